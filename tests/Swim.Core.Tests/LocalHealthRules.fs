@@ -6,7 +6,8 @@ open Expecto
 open Swim
 open Swim.Core
 
-let private config = Given.careful Given.refutable
+// Without roll calls, with which R14.8 says what a failed probe costs.
+let private config = { Given.careful Given.refutable with AccountableAccusers = false }
 let private withPeers addresses = Given.knowingWith config (List.map Given.alive addresses)
 let private score (core: CheckedMember) = core.State.Health.Score
 

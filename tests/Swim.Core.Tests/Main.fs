@@ -25,6 +25,7 @@ let private all =
             ForgettingRules.tests
             ConfirmationRules.tests
             LocalHealthRules.tests
+            RollCallRules.tests
             SizingRules.tests
             SyncRules.tests
             CorrectionRules.tests

@@ -20,7 +20,11 @@ internal sealed record RecordingHeader(
 /// <param name="Member">The number of the member; a live node is member 0.</param>
 /// <param name="Microseconds">The time since the recording began.</param>
 /// <typeparam name="TIdentity">The identity of members.</typeparam>
-internal abstract record RecordingEntry<TIdentity>(long Number, int Member, long Microseconds);
+internal abstract record RecordingEntry<TIdentity>(long Number, int Member, long Microseconds)
+{
+    /// <summary>Of a start or a checkpoint: whether the member takes its steps without R14.7 to R14.9.</summary>
+    public bool PredatesRollCall { get; init; }
+}
 
 /// <summary>
 /// A member started: its state is that of <c>State.create</c>. It takes the place of an earlier member with the same

@@ -58,6 +58,9 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
     /// <summary>The header of the recording; null if it cannot be read.</summary>
     public RecordingHeader? Header { get; }
 
+    /// <summary>Whether members wrote it that did not have R14.7 to R14.9.</summary>
+    public bool PredatesRollCall => _entries.Version == RecordingFormat.VersionBeforeRollCall;
+
     /// <summary>The number of entries that were read, without the header.</summary>
     public long GoodEntries { get; private set; }
 
@@ -202,7 +205,10 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
                     reader.ReadIdentity(_codec),
                     reader.UInt64(),
                     ConfigBytes.Read(ref reader)
-                );
+                )
+                {
+                    PredatesRollCall = PredatesRollCall,
+                };
             case EntryKind.Step:
                 var answers = reader.Bits();
                 var count = reader.Int32();
@@ -220,8 +226,11 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
                     member,
                     time,
                     ConfigBytes.Read(ref reader),
-                    _checkpoints.Read(ref reader)
-                );
+                    _checkpoints.Read(ref reader, PredatesRollCall)
+                )
+                {
+                    PredatesRollCall = PredatesRollCall,
+                };
             default:
                 return null;
         }

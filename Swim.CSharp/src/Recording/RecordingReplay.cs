@@ -62,14 +62,10 @@ internal sealed class RecordingReplay<TIdentity>(
         switch (entry)
         {
             case MemberStarted<TIdentity> started:
-                _members.Start(
-                    started.Member,
-                    started.Config,
-                    State.create(started.Identity, started.RandomSeed)
-                );
+                Start(started, started.Config, State.create(started.Identity, started.RandomSeed));
                 return null;
             case MemberCheckpoint<TIdentity> checkpoint:
-                _members.Start(checkpoint.Member, checkpoint.Config, Restore(checkpoint));
+                Start(checkpoint, checkpoint.Config, Restore(checkpoint));
                 return null;
             case ConfigChanged<TIdentity> changed:
                 _members.Configure(changed.Member, changed.Config);
@@ -82,6 +78,12 @@ internal sealed class RecordingReplay<TIdentity>(
             default:
                 throw new RecordingException($"An entry of this kind cannot be replayed: {entry}.");
         }
+    }
+
+    private void Start(RecordingEntry<TIdentity> entry, SwimConfig config, State<TIdentity> state)
+    {
+        state.PredatesRollCall = entry.PredatesRollCall;
+        _members.Start(entry.Member, config, state);
     }
 
     private ReplayedStep<TIdentity> Step(StepTaken<TIdentity> taken)

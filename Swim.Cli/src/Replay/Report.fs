@@ -63,7 +63,12 @@ module Report =
                 else
                     $"started at {startedAt header.StartedAt}"
 
-            [ $"{replay.Name}: written by version {header.ProductVersion}, {when'}" ]
+            [
+                $"{replay.Name}: written by version {header.ProductVersion}, {when'}"
+
+                if replay.PredatesRollCall then
+                    "rules R14.7 to R14.9 came after that version, so its steps are taken without them"
+            ]
 
     let private earlierPart (replay: CheckedReplay) =
         [

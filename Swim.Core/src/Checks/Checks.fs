@@ -27,6 +27,7 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "HealthIsBounded" "R14.1" HealthChecks.healthIsBounded
             named "NacksCountOnce" "R14.1" HealthChecks.nacksCountOnce
             named "AccusersAreIndependent" "R14.2" HealthChecks.accusersAreIndependent
+            named "RollCallsAreBounded" "R14.7" RollCallChecks.rollCallsAreBounded
             named "QuestionsHaveATimer" "R15.2" HealthChecks.questionsHaveATimer
             named "DigestIsTheSum" "R16.1" SyncChecks.digestIsTheSum
             named "SyncsHaveATimer" "R16.2" SyncChecks.syncsHaveATimer
@@ -86,6 +87,10 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "NacksAreDue" "R14.1" HealthChecks.nacksAreDue
             named "HealthIsTold" "R14.3" HealthChecks.healthIsTold
             named "TheImpairedJudgeNoOther" "R14.4" HealthChecks.theImpairedJudgeNoOther
+            named "OnlySilenceCounts" "R14.7" RollCallChecks.onlySilenceCounts
+            named "TheLoneTellNoOther" "R14.7" RollCallChecks.theLoneTellNoOther
+            named "TheWitnessIsAsked" "R14.8" RollCallChecks.theWitnessIsAsked
+            named "DownsStayOnTheirSide" "R14.9" RollCallChecks.downsStayOnTheirSide
             named "AcksTellTheDigest" "R16.2" SyncChecks.acksTellTheDigest
             named "SyncsTellWhatIsKnown" "R16.3" SyncChecks.syncsTellWhatIsKnown
             named "ItemsAreToldOnce" "R17.2" SharingChecks.itemsAreToldOnce

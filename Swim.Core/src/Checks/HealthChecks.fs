@@ -90,6 +90,8 @@ module internal HealthChecks =
             seen.Rules.Config.MaxLocalHealth > 0
             && seen.Rules.Config.AccountableAccusers
             && seen.Before.Health.Score >= LocalHealth.PoorScore
+            // The Nack of a witness may end poor health before our own probe counts (R14.8).
+            && (seen.Before.Health.Score > LocalHealth.PoorScore || seen.Before.RollCall.Witness.IsNone)
 
         let confirmations (suspicion: Suspicion<'Id>) =
             if isNull suspicion then 0 else suspicion.Confirmations
@@ -114,15 +116,6 @@ module internal HealthChecks =
             || obj.ReferenceEquals(seen.Before.Updates, seen.After.Updates)
         | _ -> true
 
-    /// The end of a probe period, if this step is one that concludes a probe (R7.2).
-    let private isConclusion (seen: Observation<'Id>) =
-        match seen.Event with
-        | TimerFired(ProbeRandomMember token) ->
-            token = seen.Before.Token
-            && seen.Before.Connection = ConnectionState.Active
-            && seen.Before.PendingReply.IsNone
-        | _ -> false
-
     /// R14.1: an answered probe makes health better, and a failed one worse by each helper that said nothing.
     let probesChangeHealth (seen: Observation<'Id>) =
         let probe = seen.Before.Probe
@@ -130,18 +123,21 @@ module internal HealthChecks =
         let change =
             if probe.Target.IsNone || not probe.ReachedIndirect then 0
             elif probe.Answered then -1
-            elif seen.Before.Health.IsImpaired then 0
+            elif seen.Before.Health.IsImpaired || seen.Before.SilentPeriods > 0 then 0
+            elif RollCallChecks.mayCall seen then RollCallChecks.costOfSilence seen
             elif probe.Helpers.IsEmpty then 1
             else probe.Helpers.Length - probe.Nacks.Length
 
         let expected =
             seen.Before.Health.Score + change |> max 0 |> min seen.Rules.Config.MaxLocalHealth
 
-        not (isConclusion seen) || change = 0 || seen.After.Health.Score = expected
+        not (Observation.isConclusion seen)
+        || seen.After.Health.Score = expected
+        || (change = 0 && seen.After.Health.Score = seen.Before.Health.Score)
 
     /// R14.1: the worse our health, the longer the next probe period.
     let healthStretchesPeriods (seen: Observation<'Id>) =
-        not (isConclusion seen)
+        not (Observation.isConclusion seen)
         || Observation.forAll 0 seen.Effects.Count (fun index ->
             match seen.Effects[index] with
             | Schedule(ProbeRandomMember _, after) ->

@@ -50,9 +50,20 @@ module internal Observation =
         let position = MemberTable.findActive seen.Rules.Identities identity state.Members
         if position < 0 then null else state.Members.Rows[position].Suspicion
 
-    /// Whether the member judged others before the step (R7.5, R14.4).
+    /// Whether the member judged others before the step (R7.5, R14.4, R14.7).
     let mayJudge (seen: Observation<'Id>) =
-        seen.Before.Connection = ConnectionState.Active && not seen.Before.Health.IsImpaired
+        seen.Before.Connection = ConnectionState.Active
+        && not seen.Before.Health.IsImpaired
+        && seen.Before.SilentPeriods < 2
+
+    /// Whether this step is the end of a probe period, which concludes a probe (R7.2).
+    let isConclusion (seen: Observation<'Id>) : bool =
+        match seen.Event with
+        | TimerFired(ProbeRandomMember token) ->
+            token = seen.Before.Token
+            && seen.Before.Connection = ConnectionState.Active
+            && seen.Before.PendingReply.IsNone
+        | _ -> false
 
     /// Whether `holds` is true of all numbers from `first` to `count` - 1.
     let inline forAll first count ([<InlineIfLambda>] holds: int -> bool) : bool =

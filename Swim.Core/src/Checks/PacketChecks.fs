@@ -147,6 +147,7 @@ module PacketChecks =
     /// At most one probe is in progress, and its cycle runs exactly while an active member is known (R12.2).
     let oneProbeAtATime (seen: Observation<'Id>) =
         let expected = if seen.After.Connection = ConnectionState.Active then 1 else 0
+        let calls = if seen.After.SilentPeriods > 0 then RollCall.CallsPerRound else 0
         let mutable pings = 0
 
         seen.History.ProbeTimers seen.After.Token = expected
@@ -154,7 +155,7 @@ module PacketChecks =
             if (packet.Header.Kind = MessageKind.Ping) then
                 pings <- pings + 1
 
-            pings <= 1)
+            pings <= 1 + calls)
 
     /// The timer of announcing to Down members is pending exactly if the state says so (R12.3).
     let announcingToDownHasATimer (seen: Observation<'Id>) =

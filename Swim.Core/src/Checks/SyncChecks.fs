@@ -59,20 +59,26 @@ module internal SyncChecks =
                 packet.Digest = 0UL)
 
     /// R16.3: a sync tells what we know: of a member that is Down in our view alone that it is active, and of a
-    /// forgotten one that it is Down.
+    /// forgotten one that it is Down. R14.9: during a reunion it tells a Down as a suspicion.
     let syncsTellWhatIsKnown (seen: Observation<'Id>) =
         let members = seen.After.Members
+
+        let asTold (known: MemberRecord<'Id>) =
+            if seen.After.RollCall.ReunionPeriods > 0 && not (known.IsActive || known.HasLeft) then
+                { known with Status = MemberStatus.Suspect }
+            else
+                known
 
         let isKnown (record: MemberRecord<'Id>) =
             let position = MemberTable.find seen.Rules.Identities record.Identity members
 
             if position < 0 then
-                record.Status = MemberStatus.Down
+                record = asTold { record with Status = MemberStatus.Down }
                 && (Tombstones.tryFind seen.Rules.Identities record.Identity seen.After.Tombstones).IsSome
             elif members.Rows[position].Remarks.IsOurViewAlone then
                 record.IsActive && record.Incarnation = members[position].Incarnation
             else
-                members[position] = record
+                asTold members[position] = record
 
         Observation.forAllPackets seen (fun packet ->
             not (Message.isSync packet.Header.Kind)

@@ -57,8 +57,9 @@ module internal TimerChecks =
                 && schedules seen _.IsSendIndirectProbe = 1
 
             match seen.After.Probe.Target, packetsOf seen MessageKind.Ping with
-            | ValueSome target, [ packet ] ->
+            | ValueSome target, packet :: calls ->
                 isCycle
+                && (calls.IsEmpty || seen.After.SilentPeriods > 0)
                 && packet.Header.ProbeNumber = number
                 && same seen packet.Header.Destination target.Identity
             // A header that fits no packet is reported (R11), and the cycle continues.
@@ -164,6 +165,7 @@ module internal TimerChecks =
         match timer, probe.Target with
         | ProbeRandomMember _, ValueSome target ->
             probe.ReachedIndirect
+            && seen.Before.SilentPeriods = 0
             && not probe.Answered
             && same seen target.Identity record.Identity
             && target.Incarnation = record.Incarnation
@@ -190,7 +192,7 @@ module internal TimerChecks =
             && (not isPoor || suspicion.Confirmations > 0 || suspicion.IsProlonged || suspicion.Wanted = 0))
 
     /// R7.5, R12.1, R12.13: whether this step may declare that member Down: this very suspicion expired, or this
-    /// failed probe confirmed it late (R14.2). R13.1: it is Down at the incarnation of the suspicion.
+    /// failed probe confirmed it late (R14.2), or we are alone (R14.7). R13.1: it is Down at the incarnation of the suspicion.
     let private mayBeDown
         (seen: Observation<'Id>)
         (timer: Timer<'Id>)
@@ -205,7 +207,8 @@ module internal TimerChecks =
             && same seen suspect before.Identity
             && (Observation.downIsFinal seen || after.Incarnation = incarnation)
             && isRipe seen suspect confirmations
-            && not seen.Before.Health.IsImpaired
+            && Observation.mayJudge seen
+        | ProbeRandomMember _ when RollCallChecks.isAlone seen -> after.Incarnation = before.Incarnation
         | ProbeRandomMember _ ->
             let suspicion = Observation.suspicionOf seen seen.Before before.Identity
 
@@ -244,6 +247,7 @@ module internal TimerChecks =
         | ValueSome(ProbeRandomMember token), ValueSome target when
             token = seen.Before.Token
             && Observation.mayJudge seen
+            && seen.Before.SilentPeriods = 0
             && seen.Before.Probe.ReachedIndirect
             && not seen.Before.Probe.Answered
             ->

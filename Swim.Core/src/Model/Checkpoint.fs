@@ -39,6 +39,7 @@ type internal Checkpoint<'Id> =
         Items: ItemRow<'Id>[]
         ItemQueue: BacklogCheckpoint<SharedItem<'Id>>
         Clock: uint64
+        RollCall: RollCall<'Id>
     }
 
 [<RequireQualifiedAccess>]
@@ -80,6 +81,7 @@ module internal Checkpoint =
             Items = Array.init state.Shared.Items.Count (fun position -> state.Shared.Items.Rows[position])
             ItemQueue = BacklogCheckpoint.ofBacklog state.Shared.Queue
             Clock = state.Shared.Clock
+            RollCall = state.RollCall
         }
 
     /// An index of the identities by their addresses; none if two have one address.
@@ -121,7 +123,15 @@ module internal Checkpoint =
                         let place = HashIndex.place (identities.AddressHash row.Identity)
                         Digest.add owner place (Row.digest identities &row) digest)
 
-                MemberTable(owner, MemberRows.ofArray owner rows, index, image.Cursor, activeCount, digest))
+                MemberTable(
+                    owner,
+                    MemberRows.ofArray owner rows,
+                    index,
+                    image.Cursor,
+                    activeCount,
+                    digest,
+                    OurViewAloneCount = (rows |> Array.filter _.Remarks.IsOurViewAlone).Length
+                ))
         else
             ValueNone
 
@@ -227,6 +237,7 @@ module internal Checkpoint =
         && image.Recommendations <= State.MaxIntroductions
         && image.Health.Score <= LocalHealth.Worst
         && image.Health.Helped.Length <= LocalHealth.MaxHelped
+        && RollCall.isBounded image.RollCall
         && Array.forall isRow image.Members
         && isMetadata image.Metadata
         && Array.forall isKept image.Items
@@ -263,6 +274,7 @@ module internal Checkpoint =
                     Introductions = image.Introductions,
                     Recommendations = image.Recommendations,
                     Health = image.Health,
+                    RollCall = image.RollCall,
                     DownQuestions = image.DownQuestions,
                     Sync = image.Sync,
                     Shared = shared,

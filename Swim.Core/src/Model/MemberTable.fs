@@ -32,6 +32,9 @@ type MemberTable<'Id>
     /// The number of active members.
     member val ActiveCount = activeCount with get, internal set
 
+    /// The number of members that are Down in our view alone (R14.2).
+    member val internal OurViewAloneCount = 0 with get, set
+
     /// The number of records, Down ones included.
     member table.Count = table.Rows.Count
 
@@ -83,7 +86,15 @@ module MemberTable =
         if obj.ReferenceEquals(table.Owner, owner) then
             table
         else
-            MemberTable(owner, table.Rows, table.Index, table.Cursor, table.ActiveCount, table.Digest)
+            MemberTable(
+                owner,
+                table.Rows,
+                table.Index,
+                table.Cursor,
+                table.ActiveCount,
+                table.Digest,
+                OurViewAloneCount = table.OurViewAloneCount
+            )
 
     /// R16.1: adds a difference to the sum of the range of this address.
     let private count
@@ -96,6 +107,10 @@ module MemberTable =
         if difference <> 0UL then
             let place = HashIndex.place (identities.AddressHash identity)
             owned.Digest <- Digest.add owner place difference owned.Digest
+
+    let private countView (change: int) (remarks: Remarks) (owned: MemberTable<'Id>) : unit =
+        if remarks.IsOurViewAlone then
+            owned.OurViewAloneCount <- owned.OurViewAloneCount + change
 
     let private swap
         (identities: IIdentityOperations<'Id>)
@@ -183,6 +198,10 @@ module MemberTable =
             (MemberRows.digestGrowth identities position isSame &row owned.Rows)
             owned
 
+        if not wasActive then
+            countView -1 (owned.Rows.Cells.Reference position).Remarks owned
+
+        countView 1 row.Remarks owned
         owned.Rows <- MemberRows.set owner position &row owned.Rows
 
         if wasActive && not isActive then
@@ -205,6 +224,7 @@ module MemberTable =
         let removed = owned.Rows[position]
         let hash = identities.AddressHash removed.Identity
         count identities owner removed.Identity (0UL - Row.digest identities &removed) owned
+        countView -1 removed.Remarks owned
         let mutable position = position
 
         if position < owned.ActiveCount then

@@ -256,6 +256,22 @@ type State<'Id> internal (source: State<'Id>) =
     /// How we are doing in our own view (R14.1, R14.4).
     member val Health: LocalHealth<'Id> = source.Health with get, internal set
 
+    /// What we remember while many others are silent (R14.7 to R14.9).
+    member val internal RollCall: RollCall<'Id> = source.RollCall with get, set
+
+    /// Whether this is a member of a release without R14.7 to R14.9, whose recording is replayed.
+    member val internal PredatesRollCall: bool = source.PredatesRollCall with get, set
+
+    /// Whether R14.7 to R14.9 hold. What a roll call concludes must be open to refutation.
+    member internal state.HasRollCall(config: inref<SwimConfig>) : bool =
+        config.MaxLocalHealth > 0
+        && config.AccountableAccusers
+        && not config.DownIsFinal
+        && not state.PredatesRollCall
+
+    /// The probe periods in a row in which no member answered; 0 unless we call the roll (R14.7).
+    member state.SilentPeriods: int = state.RollCall.Round
+
     /// The questions to Down members whether they are back (R15.2).
     member val DownQuestions: DownQuestions = source.DownQuestions with get, internal set
 
@@ -327,6 +343,7 @@ module State =
             Updates = Backlog.empty (),
             Broadcasts = Backlog.empty (),
             Health = LocalHealth.good,
+            RollCall = RollCall.none,
             DownQuestions = DownQuestions.none,
             Probe = Probe.none 0u,
             Shared = SharedKnowledge.none (),

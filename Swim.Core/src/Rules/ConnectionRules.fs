@@ -46,6 +46,7 @@ module internal ConnectionRules =
         state.AwaitingActive <- false
         state.Probe <- Probe.none state.Probe.Number
         state.Health <- { state.Health with Helped = [] }
+        state.RollCall <- RollCall.none
         // The timer of a sync that was waited for does nothing.
         state.Sync <- { SyncProgress.none with Sequence = state.Sync.Sequence + 1UL }
 

@@ -37,6 +37,9 @@ module internal UpdateOrigin =
     /// The same, where no other member confirmed the suspicion.
     let ownTimer = { timer with Disseminates = false; IsOurViewAlone = true }
 
+    /// A roll call that no member answered (R14.7).
+    let rollCall = { ownTimer with Cause = ChangeCause.Probe }
+
     /// Another identity of this member, or of an impostor at its address.
     let identityChange = spread ChangeCause.IdentityChange
 
@@ -118,7 +121,10 @@ module internal Merging =
         slot
         (origin: UpdateOrigin)
         : int =
-        if origin.Disseminates then UpdateQueue.enqueue step &record slot else slot
+        if origin.Disseminates && not (Reunion.withholds step &record) then
+            UpdateQueue.enqueue step &record slot
+        else
+            slot
 
     let private insert (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) (origin: UpdateOrigin) =
         step.SetTombstones(Tombstones.remove step.Identities step.Owner record.Identity step.State.Tombstones)
@@ -158,6 +164,9 @@ module internal Merging =
 
         if record.IsActive && not known.IsActive then
             AskingDown.again step
+
+            if isSame then
+                Reunion.start step
 
         follow step &record suspicion remarks (Notify(SwimEvent.changed isSame &known &record origin.Cause))
 
@@ -308,6 +317,7 @@ module internal Merging =
             tellDown step row.Identity
         else
             Suspicions.extend step position
+            Reunion.remindSuspect step &row
 
     /// R7.5, R12.1, R12.13: a suspicion expired. Only a record that is still Suspect, of that identity and
     /// that incarnation, becomes Down, and only if it still waits for so many confirmations (R14.2); the member that

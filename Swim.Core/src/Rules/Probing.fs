@@ -27,10 +27,15 @@ module internal Probing =
             Strangers.recognize step target.Identity
             Health.change step (-1)
             Health.answered step target.Identity probe.Answer
+        | ValueSome _ when step.State.RollCall.Round > 0 -> CallingRoll.endRound step
         | ValueSome target ->
             // R14.4: a member that is impaired judges no other.
             if step.MayJudge then
-                Health.change step (blame probe)
+                if CallingRoll.isOfUse step then
+                    CallingRoll.weighSilence step probe (blame probe)
+                else
+                    Health.change step (blame probe)
+
                 Merging.suspect step target
                 ConnectionRules.adjust step ChangeCause.Timer
 
@@ -62,6 +67,9 @@ module internal Probing =
         Sending.sendPing step target.Identity (Message.ping number)
         step.Schedule(SendIndirectProbe(target.Identity, step.State.Token), step.Rules.Config.ProbeRtt)
 
+        if step.State.RollCall.Round > 0 then
+            CallingRoll.call step position
+
     /// R7.2, R7.7: the probe period is over; the next begins.
     let probeRandomMember (step: StepContext<'Id>) (token: uint64) : unit =
         if step.IsCurrent token then
@@ -70,6 +78,7 @@ module internal Probing =
             else
                 conclude step
                 Strangers.forgive step
+                CallingRoll.endPeriod step
 
                 // A suspicion that we confirm may expire at once (R14.2), and leave no member to probe.
                 if step.State.Connection = ConnectionState.Active then

@@ -26,6 +26,12 @@ module Protocol =
         - Rules.UpdatesOverhead
         - Rules.BroadcastOverhead
 
+    /// Whether this member has called the roll for as long as the shortest suspicion, and no other answered (R14.7). It is
+    /// cut off then, or all others are gone.
+    let hearsNoMember (rules: Rules<'Id>) (state: State<'Id>) : bool =
+        state.RollCall.IsUnheard
+        && RollCall.outlastsSuspicion &rules.Config state.Members.ActiveCount (state.RollCall.Round - 1)
+
     let private acceptBroadcast (step: StepContext<'Id>) (state: State<'Id>) key (payload: Payload) =
         if payload.Length = 0 then
             step.Report SwimError.MalformedPacket

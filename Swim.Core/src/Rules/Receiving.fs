@@ -231,6 +231,7 @@ module internal Receiving =
     let private receiveFromOther (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
         let header = &packet.Header
         let wasIdle = step.State.Connection = ConnectionState.Idle
+        let downInOurViewAlone = step.State.Members.OurViewAloneCount
         hearNewerLife step &header
 
         if not (isForUs step &header) then
@@ -249,7 +250,13 @@ module internal Receiving =
             elif not sender.IsActive then
                 distrust step &packet
             else
+                if step.State.RollCall.Round > 0 then
+                    CallingRoll.hear step header.Source
+
                 believe step &packet
+
+                if step.State.Members.OurViewAloneCount < downInOurViewAlone then
+                    Reunion.recall step
 
                 // R16.4: a member that joins learns all that the first other one knows, unless that one joins too.
                 if wasIdle && header.Kind <> MessageKind.Announce then

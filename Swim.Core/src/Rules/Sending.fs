@@ -191,7 +191,7 @@ module internal Sending =
         sendAbout step (firstFor step destination) true destination message
 
     /// Sends a message with this record and nothing else.
-    let private sendRecord (step: StepContext<'Id>) destination message (record: MemberRecord<'Id>) : unit =
+    let sendRecord (step: StepContext<'Id>) destination message (record: MemberRecord<'Id>) : unit =
         let header = headerTo step destination message
 
         let size =
@@ -309,52 +309,28 @@ module internal Sending =
 
         fits
 
-    /// `count` active members, chosen at random, but never `except`. If only Alive ones will do, as many are looked at
-    /// as cost the same in any cluster.
-    let choose (step: StepContext<'Id>) count (except: 'Id voption) onlyAlive : ResizeArray<'Id> =
-        let destinations = ResizeArray<'Id>()
-        let members = step.State.Members
-        let draw = step.Draw
-
-        let except =
-            match except with
-            | ValueSome excluded -> MemberTable.findActive step.Identities excluded members
-            | ValueNone -> -1
-
-        let mutable looks = if onlyAlive then 4 * count + 16 else System.Int32.MaxValue
-        draw.Begin(0, members.ActiveCount, count)
-        let mutable position = draw.Next(&step.Random)
-
-        while position >= 0 && destinations.Count < count do
-            let row = members.Rows[position]
-
-            if position <> except && (not onlyAlive || row.Status = MemberStatus.Alive) then
-                destinations.Add row.Identity
-
-            looks <- looks - 1
-            position <- if destinations.Count < count && looks > 0 then draw.Next(&step.Random) else -1
-
-        destinations
-
     let private sendToAll (step: StepContext<'Id>) (destinations: ResizeArray<'Id>) (message: Message<'Id>) =
         for destination in destinations do
             send step destination message
 
     /// Sends one message to each of `count` active members, chosen at random.
     let sendToChosen (step: StepContext<'Id>) count (message: Message<'Id>) : unit =
-        sendToAll step (choose step count ValueNone false) message
+        sendToAll step (Choosing.active step count ValueNone false) message
 
     /// R7.3, R14.6: asks helpers to ping a member: active ones, and only Alive ones where local health is on. Returns
     /// whom it asked.
     let askHelpers (step: StepContext<'Id>) (probed: 'Id) (message: Message<'Id>) : ResizeArray<'Id> =
         let config = step.Rules.Config
-        let helpers = choose step config.IndirectProbes (ValueSome probed) (config.MaxLocalHealth > 0)
+
+        let helpers =
+            Choosing.withWitness step config.IndirectProbes (ValueSome probed) (config.MaxLocalHealth > 0)
+
         sendToAll step helpers message
         helpers
 
     /// R8.4: sends what is queued to `count` active members, as long as any of it fits.
     let gossipTo (step: StepContext<'Id>) count : unit =
-        for destination in choose step count ValueNone false do
+        for destination in Choosing.withWitness step count ValueNone false do
             sendAbout step ValueNone false destination Message.gossip
 
     /// R8.2: sends what is queued to a few active members.

@@ -41,7 +41,7 @@ module internal Sharing =
     /// Sends what is queued to `count` active members.
     let gossip (step: StepContext<'Id>) count : unit =
         if step.State.Shared.Queue.Count > 0 then
-            for destination in Sending.choose step count ValueNone false do
+            for destination in Choosing.active step count ValueNone false do
                 let most = Sending.mostOf step PacketChannel.Datagram
                 let room = Answering.roomIn step most destination Message.items
                 let chosen = ResizeArray()

@@ -162,8 +162,11 @@ type internal StepContext<'Id when 'Id: equality>() =
     /// Whether this is any identity at our address.
     member _.IsAtOurAddress(other: 'Id) = rules.Identities.SameAddress(state.Identity, other)
 
-    /// Whether we judge other members: we are Active, and our host can be trusted (R7.5, R14.4).
-    member _.MayJudge = state.Connection = ConnectionState.Active && not state.Health.IsImpaired
+    /// Whether we judge other members: we are Active, our host can be trusted, and we hear others (R7.5, R14.4, R14.7).
+    member _.MayJudge =
+        state.Connection = ConnectionState.Active
+        && not state.Health.IsImpaired
+        && not state.RollCall.IsUnheard
 
     /// Whether a timer with this token belongs to our current life (R4.5).
     member _.IsCurrent(token: uint64) = token = state.Token

@@ -252,7 +252,7 @@ module internal Syncing =
             match correction step &record with
             | ValueSome known when step.Rules.Sizes.MemberSize &known <= room ->
                 room <- room - step.Rules.Sizes.MemberSize &known
-                chosen.Add known
+                chosen.Add(Reunion.soften step known)
             | _ -> ()
 
         if chosen.Count > 0 then

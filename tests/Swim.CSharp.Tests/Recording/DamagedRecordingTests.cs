@@ -67,9 +67,13 @@ public sealed class DamagedRecordingTests
                 case < RecordingFormat.PreludeSize - 1:
                     Assert.Contains("is no recording", damage!.Message, StringComparison.Ordinal);
                     break;
+                case RecordingFormat.PreludeSize - 1 when bytes[at] == RecordingFormat.VersionBeforeRollCall:
+                    // A checkpoint of that version is shorter.
+                    Assert.EndsWith("contents", damage!.Message, StringComparison.Ordinal);
+                    break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
-                        $"tape is a recording of version {2 ^ flipped}; only version 2 can be read, so open it with the release that wrote it",
+                        $"tape is a recording of version {3 ^ flipped}; only versions 2 to 3 can be read, so open it with the release that wrote it",
                         damage!.Message
                     );
                     break;

@@ -13,7 +13,7 @@ namespace Swim.Recording.Format;
 internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
 {
     // Arguments are evaluated from left to right, in the order in which they were written.
-    public Checkpoint<TIdentity> Read(ref ByteReader reader) =>
+    public Checkpoint<TIdentity> Read(ref ByteReader reader, bool predatesRollCall) =>
         new(
             reader.ReadIdentity(codec),
             reader.UInt16(),
@@ -48,8 +48,17 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
                 reader.ReadList((ref ByteReader at) => at.ReadItem(codec)).ToArray(),
                 ReadPiles(ref reader)
             ),
-            reader.Varint()
+            reader.Varint(),
+            predatesRollCall ? RollCall.none<TIdentity>() : ReadRollCall(ref reader)
         );
+
+    private RollCall<TIdentity> ReadRollCall(ref ByteReader reader) =>
+        new(reader.Int32(), reader.Flag(), ReadIdentityIfAny(ref reader), reader.Int32(), reader.Int32());
+
+    private FSharpValueOption<TIdentity> ReadIdentityIfAny(ref ByteReader reader) =>
+        reader.Flag()
+            ? FSharpValueOption<TIdentity>.Some(reader.ReadIdentity(codec))
+            : FSharpValueOption<TIdentity>.None;
 
     private FSharpValueOption<SharedItem<TIdentity>> ReadMetadata(ref ByteReader reader) =>
         reader.Flag()
@@ -60,11 +69,7 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
     {
         var phase = (SyncPhase)reader.Byte();
         var sequence = reader.Varint();
-
-        var peer = reader.Flag()
-            ? FSharpValueOption<TIdentity>.Some(reader.ReadIdentity(codec))
-            : FSharpValueOption<TIdentity>.None;
-
+        var peer = ReadIdentityIfAny(ref reader);
         var channel = (PacketChannel)reader.Byte();
         var isJoining = reader.Flag();
         var digest = reader.UInt64();

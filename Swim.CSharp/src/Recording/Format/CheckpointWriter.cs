@@ -41,6 +41,30 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
         writer.Varint((ulong)image.DownQuestions.Age.Ticks);
         WriteSync(writer, image.Sync);
         WriteShared(writer, image);
+
+        if (!state.PredatesRollCall)
+        {
+            WriteRollCall(writer, image.RollCall);
+        }
+    }
+
+    private void WriteRollCall(ByteWriter writer, RollCall<TIdentity> call)
+    {
+        writer.Varint((ulong)call.Round);
+        writer.Flag(call.IsAnswered);
+        WriteIdentityIfAny(writer, call.Witness);
+        writer.Varint((ulong)call.WitnessPeriods);
+        writer.Varint((ulong)call.ReunionPeriods);
+    }
+
+    private void WriteIdentityIfAny(ByteWriter writer, FSharpValueOption<TIdentity> identity)
+    {
+        writer.Flag(identity.IsSome);
+
+        if (identity.IsSome)
+        {
+            writer.WriteIdentity(codec, identity.Value);
+        }
     }
 
     private void WriteMetadata(ByteWriter writer, FSharpValueOption<SharedItem<TIdentity>> metadata)
@@ -79,13 +103,7 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
     {
         writer.Byte((byte)sync.Phase);
         writer.Varint(sync.Sequence);
-        writer.Flag(sync.Peer.IsSome);
-
-        if (sync.Peer.IsSome)
-        {
-            writer.WriteIdentity(codec, sync.Peer.Value);
-        }
-
+        WriteIdentityIfAny(writer, sync.Peer);
         writer.Byte((byte)sync.Channel);
         writer.Flag(sync.IsJoining);
         writer.UInt64(sync.Digest);

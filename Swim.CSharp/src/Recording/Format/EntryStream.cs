@@ -22,6 +22,9 @@ internal sealed class EntryStream : IDisposable
     /// <summary>The offset at which the last entry that was read begins.</summary>
     public long Offset { get; private set; }
 
+    /// <summary>The version of the format, once the prelude was read.</summary>
+    public byte Version { get; private set; }
+
     /// <summary>Reads what precedes the first entry. Returns what is wrong with it, or null.</summary>
     public string? ReadPrelude()
     {
@@ -34,9 +37,11 @@ internal sealed class EntryStream : IDisposable
             return "is no recording: it does not begin with SWIMREC";
         }
 
-        return prelude[^1] == RecordingFormat.Version
+        Version = prelude[^1];
+
+        return Version is >= RecordingFormat.VersionBeforeRollCall and <= RecordingFormat.Version
             ? null
-            : $"is a recording of version {prelude[^1]}; only version {RecordingFormat.Version} can be read, so open it with the release that wrote it";
+            : $"is a recording of version {Version}; only versions {RecordingFormat.VersionBeforeRollCall} to {RecordingFormat.Version} can be read, so open it with the release that wrote it";
     }
 
     /// <summary>

@@ -16,7 +16,9 @@ internal sealed class FileHead<TIdentity>
     {
         ArgumentOutOfRangeException.ThrowIfNegative(options.StartedAt);
         _bytes.Write(RecordingFormat.Magic);
-        _bytes.Write([RecordingFormat.Version]);
+        _bytes.Write([
+            options.PredatesRollCall ? RecordingFormat.VersionBeforeRollCall : RecordingFormat.Version,
+        ]);
         _entry.Begin(EntryKind.Header);
         _entry.Payload.Varint((ulong)options.StartedAt);
         _entry.Payload.Text(

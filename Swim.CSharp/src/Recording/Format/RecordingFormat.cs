@@ -3,13 +3,16 @@ using Swim.Core;
 namespace Swim.Recording.Format;
 
 /// <summary>
-/// The numbers of the recording format, version 2. <c>spec/recording-format.md</c> describes it byte by byte. None of
+/// The numbers of the recording format. <c>spec/recording-format.md</c> describes it byte by byte. None of
 /// these changes within a version.
 /// </summary>
 internal static class RecordingFormat
 {
-    /// <summary>The version of the format that is written, and the only one that can be read.</summary>
-    public const byte Version = 2;
+    /// <summary>The version of the format that is written.</summary>
+    public const byte Version = 3;
+
+    /// <summary>The oldest version that can be read: that of members without R14.7 to R14.9.</summary>
+    public const byte VersionBeforeRollCall = 2;
 
     /// <summary>The bytes of the magic and the version, before the first entry.</summary>
     public const int PreludeSize = 8;

@@ -1,0 +1,116 @@
+namespace Swim.Core
+
+open Swim
+
+/// Checks of the roll call (R14.7), the witness (R14.8) and the reunion (R14.9).
+[<RequireQualifiedAccess>]
+module internal RollCallChecks =
+
+    let private countOurViewAlone (members: MemberTable<'Id>) : int =
+        let mutable count = 0
+
+        for position in members.ActiveCount .. members.Count - 1 do
+            if members.Rows[position].Remarks.IsOurViewAlone then
+                count <- count + 1
+
+        count
+
+    let private hasWitness (seen: Observation<'Id>) (members: 'Id list) : bool =
+        seen.Before.RollCall.Witness
+        |> ValueOption.exists (fun witness -> List.exists (Observation.same seen witness) members)
+
+    /// Whether this step concludes a probe that failed.
+    let private isFailure (seen: Observation<'Id>) : bool =
+        let probe = seen.Before.Probe
+
+        Observation.isConclusion seen
+        && probe.Target.IsSome
+        && probe.ReachedIndirect
+        && not probe.Answered
+        && not seen.Before.Health.IsImpaired
+
+    /// R14.7: whether silence leads to a roll call.
+    let mayCall (seen: Observation<'Id>) : bool =
+        seen.Before.HasRollCall &seen.Rules.Config
+        && seen.Before.Members.ActiveCount + countOurViewAlone seen.Before.Members >= 2
+
+    /// R14.7: whether this step ends a round after which we are alone.
+    let isAlone (seen: Observation<'Id>) : bool =
+        isFailure seen
+        && mayCall seen
+        && RollCall.isComplete &seen.Rules.Config seen.Before.Members.ActiveCount seen.Before.SilentPeriods
+
+    /// R14.8: how much worse our health gets by the probe that failed.
+    let costOfSilence (seen: Observation<'Id>) : int =
+        let probe = seen.Before.Probe
+        let wasAsked = hasWitness seen probe.Helpers
+
+        if hasWitness seen probe.Nacks then -1
+        elif not probe.Nacks.IsEmpty then (if wasAsked then 1 else 0)
+        elif not seen.Before.RollCall.IsAnswered then 0
+        elif wasAsked then probe.Helpers.Length
+        else 1
+
+    /// R14.7: only an Active member whose host runs on time calls the roll, and all that it counts is within bounds.
+    let rollCallsAreBounded (seen: Observation<'Id>) : bool =
+        let state = seen.After
+
+        RollCall.isBounded state.RollCall
+        && (state.SilentPeriods = 0
+            || (state.Connection = ConnectionState.Active && not state.Health.IsImpaired))
+        && state.Members.OurViewAloneCount = countOurViewAlone state.Members
+
+    /// R14.7: each probe of which no member said anything is one more round, nothing else is, and a packet of an active
+    /// member ends the roll call.
+    let onlySilenceCounts (seen: Observation<'Id>) : bool =
+        let before = seen.Before
+
+        match ReceiveChecks.packet seen with
+        | ValueSome packet when
+            before.SilentPeriods > 0
+            && ReceiveChecks.isForUs seen packet.Header
+            && ReceiveChecks.isFromActive seen packet.Header
+            ->
+            seen.After.SilentPeriods = 0
+        | _ when
+            isFailure seen
+            && mayCall seen
+            && before.Probe.Nacks.IsEmpty
+            && not before.RollCall.IsAnswered
+            ->
+            seen.After.SilentPeriods = before.SilentPeriods + 1
+            || seen.After.Connection = ConnectionState.Idle
+        | _ -> seen.After.SilentPeriods <= before.SilentPeriods || before.PendingReply.IsSome
+
+    /// R14.7: a member that is alone has the others Down in its own view, and neither they nor its digest show it.
+    let theLoneTellNoOther (seen: Observation<'Id>) : bool =
+        not (isAlone seen)
+        || (seen.After.Members.ActiveCount = max 0 (seen.Before.Members.ActiveCount - RollCall.DownsPerRound)
+            && seen.After.Members.Digest.Total = seen.Before.Members.Digest.Total
+            && seen.After.Updates.Count <= seen.Before.Updates.Count
+            && Observation.forAllPackets seen (fun packet -> packet.Header.Kind <> MessageKind.TurnUndead))
+
+    /// R14.8: a witness that may help is among the helpers that are asked.
+    let theWitnessIsAsked (seen: Observation<'Id>) : bool =
+        match seen.Event, seen.Before.RollCall.Witness with
+        | TimerFired(SendIndirectProbe(probed, _)), ValueSome witness when seen.Before.PendingReply.IsNone ->
+            let position = MemberTable.findActive seen.Rules.Identities witness seen.Before.Members
+
+            position < 0
+            || seen.Before.Members[position].Status <> MemberStatus.Alive
+            || Observation.same seen witness probed
+            || Observation.forAllPackets seen (fun packet -> packet.Header.Kind <> MessageKind.PingReq)
+            || hasWitness seen seen.After.Probe.Helpers
+        | _ -> true
+
+    /// R14.9: while we have a witness, and syncs, no Down begins to wait for gossip but that of a member that left.
+    let downsStayOnTheirSide (seen: Observation<'Id>) : bool =
+        let waited (record: MemberRecord<'Id>) =
+            not (Observation.forAllUpdates seen.Before (fun entry -> entry.Item <> record))
+
+        not seen.Rules.Config.Syncs
+        || seen.Before.RollCall.Witness.IsNone
+        || seen.After.Token <> seen.Before.Token
+        || obj.ReferenceEquals(seen.Before.Members, seen.After.Members)
+        || Observation.forAllUpdates seen.After (fun entry ->
+            entry.Item.IsActive || entry.Item.HasLeft || waited entry.Item)
