@@ -89,8 +89,21 @@ internal sealed class RollingCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Each member asks all for their names, again if an answer was lost, until it has all.</summary>
-    public Task QueryAsync() => Task.WhenAll(Live.Select(QueryAsync));
+    /// <summary>Each member asks all for their names and beliefs, again if an answer was lost, until it has all.</summary>
+    public Task QueryAsync() =>
+        Task.WhenAll(
+            Live.SelectMany(place => new[] { QueryAsync(place, "query name"), QueryAsync(place, "beliefs") })
+        );
+
+    /// <summary>Checks that all give each key to the same members. They must agree on the members before.</summary>
+    public async Task CompareOwnersAsync(string strategy)
+    {
+        var owners = await Task.WhenAll(Live.Select(place => place.Member!.AskAsync($"owners {strategy}")));
+        Assert.True(
+            owners.DistinctBy(each => each.GetString()).Count() == 1,
+            $"The members differ on the owners by {strategy}:\n{string.Join('\n', owners)}"
+        );
+    }
 
     /// <summary>A member begins a rotation of the keys. Waits until the new key is the only one at all.</summary>
     public async Task RotateAsync(int number)
@@ -191,7 +204,7 @@ internal sealed class RollingCluster : IAsyncDisposable
         place.Says = $"{place.Name} said={value}";
     }
 
-    private async Task QueryAsync(Place place)
+    private async Task QueryAsync(Place place, string question)
     {
         var missing = Live.Select(other => other.Name).ToHashSet();
         var started = Stopwatch.GetTimestamp();
@@ -200,9 +213,9 @@ internal sealed class RollingCluster : IAsyncDisposable
         {
             Assert.True(
                 Stopwatch.GetElapsedTime(started) < Deadline.Generous,
-                $"{place.Name} gets no answer of {string.Join(", ", missing)}"
+                $"{place.Name} gets no answer to '{question}' of {string.Join(", ", missing)}"
             );
-            var answers = await place.Member!.AskAsync("query name");
+            var answers = await place.Member!.AskAsync(question);
             missing.ExceptWith(answers.EnumerateObject().Select(answer => answer.Value.GetString()!));
         }
     }

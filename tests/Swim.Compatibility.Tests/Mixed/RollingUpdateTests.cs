@@ -28,6 +28,8 @@ public sealed class RollingUpdateTests
         await cluster.RestartAsync(2, Old);
         await TalkAsync(cluster, "back");
         await cluster.AgreeAsync();
+        await cluster.CompareOwnersAsync("Rendezvous");
+        await cluster.CompareOwnersAsync("BoundedRing");
     }
 
     private static async Task TalkAsync(RollingCluster cluster, string value)

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using Swim.Host;
+using Swim.Partitioning;
 
 namespace Swim.Released.Mixed;
 
@@ -84,6 +85,10 @@ internal sealed class DrivenMember(SwimNode node) : IAsyncDisposable
                 return null;
             case ["query", var name]:
                 return await QueryAsync(name);
+            case ["beliefs"]:
+                return await BeliefsAsync();
+            case ["owners", var strategy]:
+                return await OwnersAsync(Enum.Parse<OwnershipStrategy>(strategy));
             case ["rotate"]:
                 return await node.Keys.RotateAsync();
             case ["leave"]:
@@ -110,6 +115,34 @@ internal sealed class DrivenMember(SwimNode node) : IAsyncDisposable
         }
 
         return answers;
+    }
+
+    /// <summary>The names of the members that answer that they hold this one Alive, and its own, by their identities.</summary>
+    private async Task<Dictionary<string, string?>> BeliefsAsync()
+    {
+        var others = node.Snapshot.Members.Select(member => member.Identity).ToArray();
+
+        return await node.AskBeliefsAsync(others, TimeSpan.FromSeconds(1))
+            .Where(beliefs =>
+                beliefs.Records.Any(record =>
+                    record.Identity == node.Identity && record.Status == MemberStatus.Alive
+                )
+            )
+            .Select(beliefs => beliefs.Observer)
+            .Append(node.Identity)
+            .ToDictionaryAsync(member => member.ToString(), member => node.GetMetadata(member).Name);
+    }
+
+    /// <summary>The fingerprint of the map, and the first two owners of some keys.</summary>
+    private async Task<string> OwnersAsync(OwnershipStrategy strategy)
+    {
+        await using var ownership = ClusterOwnership.Start(
+            node,
+            new OwnershipOptions { Strategy = strategy }
+        );
+        var map = (await ownership.WatchAsync().FirstAsync(change => change.After.Members.Count > 0)).After;
+        var owners = Enumerable.Range(1, 50).SelectMany(number => map.OwnersOf($"key {number}", 2));
+        return $"{map.Fingerprint:x} {string.Join(' ', owners.Select(owner => node.GetMetadata(owner).Name))}";
     }
 
     /// <summary>What this member knows, for the class <c>View</c> of the tests.</summary>

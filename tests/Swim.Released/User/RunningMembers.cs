@@ -111,6 +111,8 @@ internal static class RunningMembers
         await ownership.WatchAsync(stop).FirstAsync(change => change.After.Members.Count == 2, stop);
         Tour.Say("owners of a key", ownership.OwnersOf(KeyHash.Of("user:42"), 3).Count);
         Tour.Say("it has an owner", ownership.OwnerOf(KeyHash.Of("user:42")) is not null);
+        KeyHash[] hashes = ["größe", 42UL, new Guid("00112233-4455-6677-8899-aabbccddeeff"), "bytes"u8];
+        Tour.Say("hashes of keys", string.Join(" ", hashes.Select(hash => hash.Value)));
     }
 
     private static async Task UntilAsync(

@@ -22,6 +22,10 @@ internal static class Services
 
         var http = app.Services.GetRequiredService<HttpClient>();
         Tour.Say("the service by its name", await http.GetStringAsync("http://catalog/", stop));
+        Tour.Say(
+            "the tags by which others find it",
+            Tags(app.Services.GetRequiredService<ISwimCluster>(), address)
+        );
         var page = await http.GetStringAsync(new Uri(address, "/swim/"), stop);
         Tour.Say("the dashboard is a page", page.Contains("<html", StringComparison.Ordinal));
 
@@ -60,6 +64,14 @@ internal static class Services
         app.MapSwim("/swim", new SwimDashboardOptions { AllowControl = false });
         return app;
     }
+
+    /// <summary>The tags of the member, without the port, which differs from run to run.</summary>
+    private static string Tags(ISwimCluster cluster, Uri address) =>
+        string.Join(
+                " ",
+                cluster.GetMetadata(cluster.Identity).Tags.Select(tag => $"{tag.Key}={tag.Value}").Order()
+            )
+            .Replace($":{address.Port}", ":PORT", StringComparison.Ordinal);
 
     private static MemberFilter Cache() =>
         new() { Tags = new Dictionary<string, string> { ["role"] = "cache" } };
