@@ -9,6 +9,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 internal sealed class RandomCluster
 {
     private const int FewestMembers = 3;
+    private const double RollingLoss = 0.05;
     private static readonly TimeSpan Faults = TimeSpan.FromSeconds(90);
 
     // A member finds one that it holds Down at the latest when it asks it once more, about every minute.
@@ -56,13 +57,40 @@ internal sealed class RandomCluster
         _network.Apart.Clear();
         _network.Loss = 0;
 
-        if (!_network.RunUntil(() => _network.Refusal is not null || Disagreement() is null, Agreement))
+        return Settle() ?? Unheard(loss: 0.1) ?? _network.Refusal ?? Repeated();
+    }
+
+    /// <summary>
+    /// Restarts one member after the other with the release, with the libraries of today, and with the release again, while 5% of
+    /// the datagrams are lost and nothing else fails. Returns what went wrong; null if nothing did.
+    /// </summary>
+    public string? Roll()
+    {
+        _network.Loss = RollingLoss;
+        _network.MaxDelay = TimeSpan.FromMilliseconds(20);
+        bool[] rounds = [true, false, true];
+        var failure = Settle();
+
+        foreach (var isReleased in rounds)
         {
-            return $"{Disagreement()} {Agreement} after the last fault";
+            for (var index = 0; index < _members.Length && failure is null; index++)
+            {
+                _members[index].Leave();
+                _members[index].IsGone = true;
+                _network.Run(TimeSpan.FromSeconds(1));
+                Start(index, isReleased);
+                failure = Settle() ?? Unheard(RollingLoss) ?? Repeated() ?? _network.WrongDown;
+            }
         }
 
-        return _network.Refusal ?? Unheard() ?? _network.Refusal ?? Repeated();
+        return _network.Refusal ?? failure;
     }
+
+    /// <summary>Lets time pass until all agree. Returns why they do not; null if they do.</summary>
+    private string? Settle() =>
+        _network.RunUntil(() => _network.Refusal is not null || Disagreement() is null, Agreement)
+            ? _network.Refusal
+            : $"{Disagreement()} {Agreement} after the last fault";
 
     private void Start(int index, bool isReleased)
     {
@@ -174,9 +202,9 @@ internal sealed class RandomCluster
     /// <summary>
     /// Every live member says something, while datagrams are lost. All must hear it, and keep it. Returns what was not heard.
     /// </summary>
-    private string? Unheard()
+    private string? Unheard(double loss)
     {
-        _network.Loss = 0.1;
+        _network.Loss = loss;
         var first = _said + 1;
 
         foreach (var member in Live)

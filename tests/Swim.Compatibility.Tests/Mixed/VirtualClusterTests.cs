@@ -7,38 +7,13 @@ namespace Swim.Compatibility.Tests.Mixed;
 [Collection(nameof(MixedClusters))]
 public sealed class VirtualClusterTests
 {
-    // SWIM_SEED=n plays a single one, SWIM_SEEDS=n those from 1 to n.
-    private static readonly int[] RandomSeeds = Variable("SWIM_SEED") is { } one
-        ? [one]
-        : [.. Enumerable.Range(1, Variable("SWIM_SEEDS") ?? 100)];
+    [Fact]
+    public void Members_of_both_releases_agree_once_the_faults_are_over_and_read_every_packet() =>
+        AssertNoneFails(100, cluster => cluster.Run());
 
     [Fact]
-    public void Members_of_both_releases_agree_once_the_faults_are_over_and_read_every_packet()
-    {
-        var failures = new ConcurrentDictionary<int, string>();
-        Parallel.ForEach(
-            RandomSeeds,
-            new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },
-            randomSeed =>
-            {
-                if (new RandomCluster(randomSeed).Run() is { } failure)
-                {
-                    failures[randomSeed] = failure;
-                }
-            }
-        );
-        var commands = failures
-            .OrderBy(failure => failure.Key)
-            .Take(5)
-            .Select(failure =>
-                $"{failure.Value}. Again: SWIM_SEED={failure.Key} dotnet test tests/Swim.Compatibility.Tests "
-                + $"--filter FullyQualifiedName~{nameof(VirtualClusterTests)}"
-            );
-        Assert.True(
-            failures.IsEmpty,
-            $"{failures.Count} of {RandomSeeds.Length} runs fail:\n{string.Join('\n', commands)}"
-        );
-    }
+    public void A_rolling_update_and_the_way_back_lose_nothing_and_put_no_running_member_down() =>
+        AssertNoneFails(10, cluster => cluster.Roll());
 
     [Fact]
     public void A_random_seed_determines_a_run()
@@ -62,6 +37,37 @@ public sealed class VirtualClusterTests
         Assert.Equal(
             Path.GetDirectoryName(ReleasedProgram.WithLibrariesOfToday),
             Path.GetDirectoryName(LibraryOf(LoadedProgram.Updated))
+        );
+    }
+
+    private static void AssertNoneFails(int runs, Func<RandomCluster, string?> run)
+    {
+        // SWIM_SEED=n plays a single one, SWIM_SEEDS=n those from 1 to n.
+        int[] randomSeeds = Variable("SWIM_SEED") is { } one
+            ? [one]
+            : [.. Enumerable.Range(1, Variable("SWIM_SEEDS") ?? runs)];
+        var failures = new ConcurrentDictionary<int, string>();
+        Parallel.ForEach(
+            randomSeeds,
+            new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },
+            randomSeed =>
+            {
+                if (run(new RandomCluster(randomSeed)) is { } failure)
+                {
+                    failures[randomSeed] = failure;
+                }
+            }
+        );
+        var commands = failures
+            .OrderBy(failure => failure.Key)
+            .Take(5)
+            .Select(failure =>
+                $"{failure.Value}. Again: SWIM_SEED={failure.Key} dotnet test tests/Swim.Compatibility.Tests "
+                + $"--filter FullyQualifiedName~{nameof(VirtualClusterTests)}"
+            );
+        Assert.True(
+            failures.IsEmpty,
+            $"{failures.Count} of {randomSeeds.Length} runs fail:\n{string.Join('\n', commands)}"
         );
     }
 

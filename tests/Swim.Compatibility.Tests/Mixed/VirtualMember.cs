@@ -33,8 +33,18 @@ internal sealed class VirtualMember
                     }
                 }
             );
+        Action<string> down = identity => network.NoteDown(this, identity);
         var type = program.Assembly.GetType("Swim.Released.Mixed.VirtualMember", throwOnError: true)!;
-        object[] arguments = [endPoint, generation, randomSeed, send, schedule, (Action<string>)Told.Add];
+        object[] arguments =
+        [
+            endPoint,
+            generation,
+            randomSeed,
+            send,
+            schedule,
+            (Action<string>)Told.Add,
+            down,
+        ];
         _inner = Activator.CreateInstance(type, arguments)!;
         Identity = Method<Func<string>>(nameof(Identity));
         Receive = Method<Func<byte[], string>>(nameof(Receive));

@@ -33,6 +33,21 @@ internal sealed class VirtualNetwork(Random random)
     /// <summary>The first packet that its receiver could not read; null if it could read all.</summary>
     public string? Refusal { get; private set; }
 
+    /// <summary>The first member that another held Down while it ran; null if there is none.</summary>
+    public string? WrongDown { get; private set; }
+
+    /// <summary>Notes that an identity went Down at an observer.</summary>
+    public void NoteDown(VirtualMember observer, string identity)
+    {
+        if (
+            _members.Values.FirstOrDefault(member => !member.IsGone && member.Identity() == identity) is
+            { } running
+        )
+        {
+            WrongDown ??= $"{observer} holds {running} Down, which runs";
+        }
+    }
+
     /// <summary>Has a member receive what is sent to its address from now on.</summary>
     public void Add(VirtualMember member) => _members[member.EndPoint] = member;
 

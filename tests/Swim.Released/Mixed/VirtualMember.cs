@@ -20,13 +20,15 @@ public sealed class VirtualMember
     /// </param>
     /// <param name="schedule">Does something once, after a time.</param>
     /// <param name="told">Is given the name of each event that the member is told of.</param>
+    /// <param name="down">Is given each identity that goes Down here.</param>
     public VirtualMember(
         IPEndPoint endPoint,
         ulong generation,
         ulong randomSeed,
         Func<IPEndPoint, byte[], bool, bool> send,
         Action<TimeSpan, Action> schedule,
-        Action<string> told
+        Action<string> told,
+        Action<string> down
     )
     {
         var identity = new NodeIdentity(endPoint, generation);
@@ -36,7 +38,7 @@ public sealed class VirtualMember
             NodeIdentityCodec.Instance,
             randomSeed
         );
-        _runtime = new Runtime(send, (timer, after) => schedule(after, () => Fire(timer)), told);
+        _runtime = new Runtime(send, (timer, after) => schedule(after, () => Fire(timer)), told, down);
     }
 
     /// <summary>The address and the generation. It changes if the member has to renew it.</summary>
@@ -92,10 +94,17 @@ public sealed class VirtualMember
     private sealed class Runtime(
         Func<IPEndPoint, byte[], bool, bool> send,
         Action<SwimTimer<NodeIdentity>, TimeSpan> schedule,
-        Action<string> told
+        Action<string> told,
+        Action<string> down
     ) : ISwimRuntime<NodeIdentity>
     {
-        public void Notify(in SwimEvent<NodeIdentity> occurred) { }
+        public void Notify(in SwimEvent<NodeIdentity> occurred)
+        {
+            if (occurred.Kind == SwimEventKind.MemberDown)
+            {
+                down(occurred.Identity.ToString());
+            }
+        }
 
         public void SendTo(NodeIdentity destination, ReadOnlySpan<byte> data) =>
             send(destination.EndPoint, data.ToArray(), false);
