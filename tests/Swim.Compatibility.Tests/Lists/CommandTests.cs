@@ -121,20 +121,23 @@ public sealed class CommandTests(SmallCluster cluster)
     /// <summary>The commands that run until they are stopped.</summary>
     private async Task InterruptAsync()
     {
-        using var watch = cluster.Start("members --watch --agent AGENT");
-        using var demo = cluster.Start("demo");
-        using var agent = cluster.Start("agent --bind 127.0.0.1:0");
+        await InterruptAsync("members --watch", "--agent AGENT");
+        await InterruptAsync("demo", "");
+        await InterruptAsync("agent", "--bind 127.0.0.1:0");
         using var simulation = cluster.Start("simulate --nodes 50 --runs 1000000 --trace run.swimrec");
 
         // It prints nothing before its end, but begins with the file.
         var trace = Path.Combine(cluster.Folder, "run.swimrec");
         await Deadline.UntilAsync(() => File.Exists(trace), () => "the simulation runs");
         _codes.Add($"swim simulate, interrupted: {await simulation.InterruptAsync()}");
+    }
 
-        await Task.WhenAll(watch.LineAsync(), demo.LineAsync(), agent.LineAsync());
-        _codes.Add($"swim members --watch, interrupted: {await watch.InterruptAsync()}");
-        _codes.Add($"swim demo, interrupted: {await demo.InterruptAsync()}");
-        _codes.Add($"swim agent, interrupted: {await agent.InterruptAsync()}");
+    /// <summary>Stops a command at its first line: the demo would end by itself some seconds later.</summary>
+    private async Task InterruptAsync(string command, string options)
+    {
+        using var running = cluster.Start($"{command} {options}");
+        await running.LineAsync();
+        _codes.Add($"swim {command}, interrupted: {await running.InterruptAsync()}");
     }
 
     private async Task ReadAsync(string command, string line, string? shown = null)
