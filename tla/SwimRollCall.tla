@@ -1,0 +1,234 @@
+---------------------------- MODULE SwimRollCall ----------------------------
+(***************************************************************************)
+(* The roll call and the witness (R14.7, R14.8): one prober whose peers    *)
+(* crash, or that is cut off, or that hears and is not heard.              *)
+(*                                                                         *)
+(* A probe period has three steps: the pings, the question to the helpers, *)
+(* and the conclusion.  An answer comes within the step or never; stale    *)
+(* answers are in SwimProbe, and a host that runs late is in SwimHealth.   *)
+(* Any active member may be probed next, and the table keeps its order.    *)
+(***************************************************************************)
+EXTENDS Integers, FiniteSets
+
+CONSTANTS
+    Peer,            \* the other members, from 1 on
+    Network,         \* "good"; "cut": no packet arrives; "mute": none of ours does
+    Survivors,       \* how many peers run at the beginning: one of these
+    Crashes,         \* how often some more crash together, between two probes
+    IndirectProbes,  \* how many helpers are asked
+    CallsPerRound,   \* how many members a round calls
+    DownsPerRound,   \* how many it declares Down
+    WitnessPeriods,  \* the probe periods that a witness stays
+    Shortest,        \* the probe periods of the shortest suspicion
+    Deadline,        \* the probe periods after which a member that is not heard must know
+    Fix              \* the rules that are on, of R14.7 and R14.8
+
+On(rule) == rule \in Fix
+
+NoOne == 0
+Passes == 2
+Poor == 3  \* also the worst score here
+
+VARIABLES
+    me,       \* what the prober knows
+    probe,    \* the probe in progress
+    running,  \* the peers that did not crash
+    crashes,  \* what is left of Crashes
+    unheard   \* the probe periods in which no peer could hear us, up to Deadline
+
+vars == <<me, probe, running, crashes, unheard>>
+
+Least(a, b) == IF a < b THEN a ELSE b
+Most(a, b) == IF a > b THEN a ELSE b
+NoProbe == [phase |-> "none", target |-> NoOne, helpers |-> {}]
+
+-----------------------------------------------------------------------------
+(* Part 1: the prober.  A peer is "alive", "suspect", "down", or "ours":   *)
+(* Down in our view alone.                                                 *)
+
+Having(s, statuses) == {p \in Peer : s.status[p] \in statuses}
+Active(s) == Having(s, {"alive", "suspect"})
+Others(s) == Cardinality(Active(s))
+Position(s, member) == Cardinality({p \in Active(s) : p < member})
+
+(* Health.change *)
+Change(s, by) == [s EXCEPT !.score = Least(Poor, Most(0, s.score + by))]
+
+(* R3.1, R14.2: these members get a status.  `told` keeps what was ever    *)
+(* disseminated of peers that run.  Merging.update                         *)
+Update(s, members, new) ==
+    [s EXCEPT !.status = [p \in Peer |-> IF p \in members THEN new ELSE s.status[p]],
+              !.told = IF new = "ours" THEN s.told ELSE s.told \cup {<<p, new>> : p \in members \cap running}]
+
+(* R4.3: an Idle member has no roll call.  ConnectionRules.adjust *)
+Adjust(s) ==
+    IF Active(s) # {} THEN s
+    ELSE [s EXCEPT !.round = 0, !.isAnswered = FALSE, !.witness = NoOne, !.periods = 0]
+
+(* RollCall.withWitness *)
+WithWitness(s, heard) == [s EXCEPT !.witness = heard, !.periods = WitnessPeriods]
+
+(* CallingRoll.endPeriod *)
+EndPeriod(s) ==
+    [s EXCEPT !.isAnswered = FALSE,
+              !.witness = IF s.periods > 1 THEN s.witness ELSE NoOne,
+              !.periods = Most(0, s.periods - 1)]
+
+(* CallingRoll.isOfUse *)
+IsOfUse(s) == On("R14.7") /\ Cardinality(Having(s, {"alive", "suspect", "ours"})) > 1
+
+(* R14.7: a packet of an active member ends the roll call.  CallingRoll.hear *)
+Hear(s, sender) ==
+    IF s.round = 0 \/ sender = NoOne THEN s
+    ELSE WithWitness([s EXCEPT !.round = 0, !.isAnswered = TRUE], sender)
+
+(* RollCall.calls *)
+Calls(s, rounds) == rounds * Least(CallsPerRound, Others(s))
+
+(* R14.7: the members of this round.  CallingRoll.call *)
+Call(s) ==
+    IF s.round = 0 THEN {}
+    ELSE LET positions == {c % Others(s) : c \in Calls(s, s.round - 1) .. (Calls(s, s.round) - 1)}
+         IN {p \in Active(s) : Position(s, p) \in positions}
+
+(* RollCall.isComplete *)
+IsComplete(s) == Calls(s, s.round) >= Passes * Others(s) /\ s.round >= Shortest
+
+(* R14.7: a round went by without a packet.  CallingRoll.endRound *)
+EndRound(s) ==
+    LET next == [s EXCEPT !.round = s.round + 1]
+        last == {p \in Active(s) : Position(s, p) >= Others(s) - DownsPerRound}
+    IN IF ~IsOfUse(s) THEN [s EXCEPT !.round = 0]
+       ELSE IF IsComplete(s) THEN Adjust(Update(next, last, "ours"))
+       ELSE next
+
+(* R14.6, R14.8: the possible choices of helpers.  Choosing.withWitness *)
+Helpers(s, target) ==
+    LET able == Having(s, {"alive"}) \ {target}
+        needed == IF On("R14.8") THEN able \cap {s.witness} ELSE {}
+    IN {h \in SUBSET able : Cardinality(h) = Least(IndirectProbes, Cardinality(able)) /\ needed \subseteq h}
+
+(* R14.1.  Probing.blame *)
+Blame(helpers, nacks) == IF helpers = {} THEN 1 ELSE Cardinality(helpers \ nacks)
+
+(* R14.7, R14.8: what a failed probe says of us.  The last Nack came from  *)
+(* `heard`.  CallingRoll.weighSilence                                      *)
+WeighSilence(s, helpers, nacks, heard) ==
+    LET blame == Blame(helpers, nacks)
+        isSilent == s.witness \in helpers \ nacks
+        cost == IF s.witness \in nacks THEN -1 ELSE IF isSilent THEN 1 ELSE 0
+    IN IF nacks = {} /\ ~s.isAnswered THEN [s EXCEPT !.round = 1]
+       ELSE IF ~On("R14.8") THEN Change(s, blame)
+       ELSE IF nacks = {} THEN Change(s, IF isSilent THEN blame ELSE 1)
+       ELSE IF isSilent \/ blame > Cardinality(nacks) THEN WithWitness(Change(s, cost), heard)
+       ELSE Change(s, cost)
+
+(* R7.2.  Merging.suspect *)
+Suspect(s, target) == Update(s, {target} \cap Active(s), "suspect")
+
+(* R7.2, R14.7: a probe failed.  Probing.conclude *)
+Fail(s, target, helpers, nacks, heard) ==
+    IF s.round > 0 THEN EndRound(s)
+    ELSE IF IsOfUse(s) THEN Suspect(WeighSilence(s, helpers, nacks, heard), target)
+    ELSE Suspect(Change(s, Blame(helpers, nacks)), target)
+
+(* R14.7: from the second round on no suspicion expires. *)
+MayJudge(s) == s.round <= 1
+
+-----------------------------------------------------------------------------
+(* Part 2: the world. *)
+
+Answering == IF Network = "good" THEN running ELSE {}
+Audible == IF Network = "cut" THEN {} ELSE running \cap Active(me)
+OneOf(members) == IF members = {} THEN {NoOne} ELSE members
+
+Init ==
+    /\ me = [status |-> [p \in Peer |-> "alive"], told |-> {}, score |-> 0,
+             round |-> 0, isAnswered |-> FALSE, witness |-> NoOne, periods |-> 0]
+    /\ running \in {r \in SUBSET Peer : Cardinality(r) \in Survivors}
+    /\ probe = NoProbe /\ crashes = Crashes /\ unheard = 0
+
+(* The probe and the round begin, and any answer is the first.  If the     *)
+(* target answers, the period holds nothing else.  Probing.start           *)
+Ping(target) ==
+    /\ probe.phase = "none" /\ target \in Active(me)
+    /\ \E first \in OneOf((Call(me) \cup {target}) \cap Answering) :
+          me' = IF target \in Answering THEN EndPeriod(Change(Hear(me, first), -1)) ELSE Hear(me, first)
+    /\ probe' = IF target \in Answering THEN NoProbe ELSE [phase |-> "pinged", target |-> target, helpers |-> {}]
+    /\ UNCHANGED <<running, crashes, unheard>>
+
+(* Helpers are asked, and those that hear it send a Nack.  Probing.sendIndirect *)
+Ask ==
+    /\ probe.phase = "pinged"
+    /\ \E chosen \in Helpers(me, probe.target) : \E first \in OneOf(chosen \cap Answering) :
+          /\ probe' = [probe EXCEPT !.phase = "asked", !.helpers = chosen]
+          /\ me' = Hear(me, first)
+    /\ UNCHANGED <<running, crashes, unheard>>
+
+(* A peer sends something by itself, before or after helpers are asked. *)
+Receive(sender) ==
+    /\ probe.phase # "none" /\ me.round > 0 /\ sender \in Audible
+    /\ me' = Hear(me, sender)
+    /\ UNCHANGED <<probe, running, crashes, unheard>>
+
+(* The period is over.  A mute member is assumed to get a packet in each:  *)
+(* one that gets none is cut off.  Probing.probeRandomMember               *)
+Conclude ==
+    /\ probe.phase = "asked"
+    /\ Network = "mute" => me.round = 0
+    /\ \E heard \in OneOf(probe.helpers \cap Answering) :
+          me' = EndPeriod(Fail(me, probe.target, probe.helpers, probe.helpers \cap Answering, heard))
+    /\ probe' = NoProbe
+    /\ unheard' = IF Answering = {} THEN Least(Deadline, unheard + 1) ELSE 0
+    /\ UNCHANGED <<running, crashes>>
+
+(* R7.5: the suspicion of a crashed peer expires, confirmed or not.  That  *)
+(* of a peer that runs is assumed to last.  Merging.expire                 *)
+Expire(member) ==
+    /\ probe.phase = "asked" /\ me.status[member] = "suspect" /\ member \notin running /\ MayJudge(me)
+    /\ \E new \in {"down", "ours"} : me' = Adjust(Update(me, {member}, new))
+    /\ probe' = IF Active(me) = {member} THEN NoProbe ELSE probe
+    /\ UNCHANGED <<running, crashes, unheard>>
+
+Crash ==
+    /\ probe.phase = "none" /\ crashes > 0 /\ crashes' = crashes - 1
+    /\ running' \in (SUBSET running) \ {running}
+    /\ UNCHANGED <<me, probe, unheard>>
+
+Next ==
+    \/ Ask \/ Conclude \/ Crash
+    \/ \E p \in Peer : Ping(p) \/ Receive(p) \/ Expire(p)
+
+Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+(* Only an Active member calls the roll, and its numbers agree (R14.7). *)
+RollCallsAreBounded ==
+    /\ me.round \in 0 .. Deadline /\ me.periods \in 0 .. WitnessPeriods
+    /\ (me.witness # NoOne) = (me.periods > 0)
+    /\ me.isAnswered => (me.witness # NoOne /\ me.round = 0)
+    /\ me.round > 0 => Active(me) # {}
+
+(* While one peer can answer, our health is worse by one at the most for   *)
+(* each time that peers crashed, however many did (R14.8).                 *)
+SurvivorsStayWell == Answering # {} => me.score <= 1 + Crashes - crashes
+
+(* A peer that can answer stays Alive, however many others crash (R14.7). *)
+SurvivorsAreNotAlone == \A p \in Answering : me.status[p] = "alive"
+
+(* A member that hears none has all others Down by the deadline, unless    *)
+(* the cluster had shrunk to two (R14.7).                                  *)
+TheLoneKnowInTime ==
+    (Network # "mute" /\ unheard = Deadline) =>
+        (Active(me) = {} \/ Cardinality(Peer \ Having(me, {"down"})) = 1)
+
+(* To be cut off for no longer than a suspicion makes no peer Down (R14.7). *)
+TheLoneAreNotHasty == unheard <= Shortest => running \subseteq Active(me)
+
+(* All that a member has to tell after it was cut off is one suspicion (R14.7). *)
+TheLoneTellNoOther ==
+    Network = "cut" => (Cardinality(me.told) <= 1 /\ \A update \in me.told : update[2] = "suspect")
+
+(* A member that hears and is not heard has poor health by the deadline (R14.8). *)
+TheMuteGetPoorHealth == (Network = "mute" /\ unheard = Deadline) => me.score = Poor
+=============================================================================
