@@ -53,6 +53,7 @@ public sealed class RoomTests
             "Security",
             "Streams.StreamConnection",
             "Streams.StreamFrame",
+            "Streams.StreamPurpose",
             "Streams.StreamTransport",
             "Telemetry.HostSign",
             "Telemetry.Log",

@@ -114,6 +114,8 @@ internal sealed class Joiner
                     instance.Announce(seed, runtime);
                 }
 
+                _loop.ExpectAnswers(seeds);
+
                 if (snapshot.ConnectionState == ConnectionState.Idle)
                 {
                     _loop.Hints.Asked(seeds, _resolver.Unresolved);

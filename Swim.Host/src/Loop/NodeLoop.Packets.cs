@@ -7,8 +7,9 @@ internal sealed partial class NodeLoop
     private const int PacketBatch = 256;
     private const int FrameBatch = 16;
 
-    // The connection of the packet that is handled, to answer on.
+    // The connection of the packet that is handled, to answer on, and its sender.
     private StreamConnection? _asking;
+    private NodeIdentity? _asker;
 
     /// <summary>Raised on the loop when another member tells this one later keys (R18.3).</summary>
     public event Action<KeyState>? ToldKeys;
@@ -25,6 +26,7 @@ internal sealed partial class NodeLoop
                 return false;
             }
 
+            HearDatagram(datagram.Source);
             Open(datagram.Data, datagram.Source, null);
             datagram.Return();
         }
@@ -106,6 +108,7 @@ internal sealed partial class NodeLoop
     private SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
         _asking = connection;
+        _asker = connection is null ? null : HeaderOf(packet)?.Source;
         var error = connection is null
             ? _instance.HandleData(packet, this)
             : _instance.HandleStreamData(packet, this);

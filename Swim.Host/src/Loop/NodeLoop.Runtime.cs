@@ -4,7 +4,7 @@ namespace Swim.Host;
 internal sealed partial class NodeLoop : ISwimRuntime<NodeIdentity>
 {
     void ISwimRuntime<NodeIdentity>.SendTo(NodeIdentity destination, ReadOnlySpan<byte> data) =>
-        _transport.Send(destination, _guard.Wrap(destination, data, PacketChannel.Datagram));
+        Route(destination, data);
 
     bool ISwimRuntime<NodeIdentity>.TrySendOverStream(
         NodeIdentity destination,
@@ -21,7 +21,8 @@ internal sealed partial class NodeLoop : ISwimRuntime<NodeIdentity>
         _streams.Send(
             destination,
             _guard.Wrap(destination, data, PacketChannel.Stream),
-            isAnswer ? _asking : null
+            isAnswer ? _asking : null,
+            HeaderOf(data)?.Kind == MessageKind.Ping ? StreamPurpose.Probe : StreamPurpose.Exchange
         );
         return true;
     }

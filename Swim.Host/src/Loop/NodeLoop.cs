@@ -193,6 +193,7 @@ internal sealed partial class NodeLoop : IDisposable
             // Before packets are taken, which can end a suspicion (R14.2).
             ObserveHealth(_clock.GetTimestamp());
             var more = TakePackets() | TakeFrames();
+            AskSilentSeeds();
 
             if (await FireTimersAsync().ConfigureAwait(false) || more)
             {
@@ -274,7 +275,7 @@ internal sealed partial class NodeLoop : IDisposable
         while (_timers.TryTakeDue(now, out var timer, out var due))
         {
             _telemetry.Late(_clock.GetElapsedTime(due, now));
-            var error = _instance.HandleTimer(timer, this);
+            var error = Fire(timer);
 
             if (error != SwimError.None)
             {
@@ -295,7 +296,7 @@ internal sealed partial class NodeLoop : IDisposable
 
     private void SetAlarm()
     {
-        var earliest = Math.Min(_timers.Earliest, _guard.StaleAt);
+        var earliest = Math.Min(_timers.Earliest, Math.Min(_guard.StaleAt, _silentSeedsDueAt));
 
         if (earliest == _alarmAt && !_alarmRang)
         {

@@ -187,8 +187,8 @@ public sealed record SwimNodeOptions
     public bool RecordBroadcastPayloads { get; init; }
 
     /// <summary>
-    /// Whether the node also uses TCP, at the port number of its UDP socket, for what is too long for packets.
-    /// Firewalls must let TCP through as well. Without it, or where TCP is blocked, the node uses UDP alone.
+    /// Whether the node also uses TCP, at the port number of its UDP socket, for what is too long for packets, and
+    /// where UDP is blocked. Firewalls must let TCP through as well. Without it, or where TCP is blocked, the node uses UDP alone.
     /// </summary>
     public bool Streams { get; init; } = true;
 

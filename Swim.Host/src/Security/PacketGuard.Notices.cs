@@ -54,6 +54,13 @@ internal sealed partial class PacketGuard
         if (source.Port != 0 && !named.HasSameAddress(source) && !source.HasSameAddress(_identity()))
         {
             _notice.Tell(new PacketNotice(SwimError.None, 0, 0), source, _credentials.Tag);
+            _elsewhere.Add(named);
         }
     }
+
+    /// <summary>
+    /// R16.8: whether such a member asks again over a stream. An answer there would let it in although no member may reach it.
+    /// </summary>
+    private bool MayHideWrongAddress(in PacketHeader<NodeIdentity> header, StreamConnection? connection) =>
+        connection is not null && header.Kind == MessageKind.Announce && _elsewhere.Contains(header.Source);
 }

@@ -19,6 +19,7 @@ internal sealed partial class PacketGuard : IDisposable
     private readonly KnownSessions _known = new(MaxSessions);
     private readonly HeldPackets _held;
     private readonly OtherKeys _otherKeys;
+    private readonly HeardElsewhere _elsewhere;
     private readonly GuardAnswer _answer = new();
     private readonly GuardAnswer _notice = new();
     private byte[] _outgoing = new byte[2048];
@@ -40,6 +41,7 @@ internal sealed partial class PacketGuard : IDisposable
         _streams = new SendingSession(clock);
         _held = new HeldPackets(clock);
         _otherKeys = new OtherKeys(clock);
+        _elsewhere = new HeardElsewhere(clock);
     }
 
     /// <summary>Whether packets have no envelope, as those of foca (R19).</summary>
@@ -140,6 +142,7 @@ internal sealed partial class PacketGuard : IDisposable
         )
         {
             NoteAddress(header.Source, source);
+            packet = MayHideWrongAddress(header, connection) ? default : packet;
         }
 
         return SwimError.None;
@@ -275,7 +278,7 @@ internal sealed partial class PacketGuard : IDisposable
             window.Add(number.Number);
             packet = opened;
         }
-        else if (_held.Add(number, opened, connection))
+        else if (!MayHideWrongAddress(header, connection) && _held.Add(number, opened, connection))
         {
             var session = SessionOf(connection is null ? PacketChannel.Datagram : PacketChannel.Stream);
             var age = (uint)Math.Min(session.Age.TotalMilliseconds, uint.MaxValue);

@@ -50,6 +50,9 @@ internal sealed class StreamConnection
     /// <summary>Whether the other member opened it.</summary>
     public bool IsIncoming { get; }
 
+    /// <summary>The member that is unreachable if it cannot be opened; none if only Announces wait for it.</summary>
+    public NodeIdentity? Expected { get; set; }
+
     /// <summary>Cancelled when the connection closes.</summary>
     public CancellationToken Closing => _closing.Token;
 

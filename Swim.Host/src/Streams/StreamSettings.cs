@@ -51,7 +51,7 @@ internal sealed record StreamSettings
     /// </summary>
     public TimeSpan OutgoingIdleTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long a member that could not be connected to is not tried again.</summary>
+    /// <summary>How long a member that could not be connected to is tried by probes and Announces only.</summary>
     public TimeSpan UnreachableTime { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The clock of all these times.</summary>

@@ -133,7 +133,12 @@ internal sealed class StreamTransport : IDisposable
     /// one connection. A frame that was written may still be lost, as the connection may break before it arrives.
     /// </summary>
     /// <exception cref="ArgumentException">The data has no byte, or more than a frame may have.</exception>
-    public void Send(NodeIdentity destination, ReadOnlySpan<byte> data, StreamConnection? answer)
+    public void Send(
+        NodeIdentity destination,
+        ReadOnlySpan<byte> data,
+        StreamConnection? answer,
+        StreamPurpose purpose = StreamPurpose.Exchange
+    )
     {
         Bounds.Require(
             data.Length is >= 1 and <= StreamSettings.MaxFrameSize,
@@ -141,7 +146,9 @@ internal sealed class StreamTransport : IDisposable
             $"must have from 1 to {StreamSettings.MaxFrameSize} bytes"
         );
 
-        var result = answer is null ? SendToMember(destination, data) : answer.Send(destination, data);
+        var result = answer is null
+            ? SendToMember(destination, data, purpose)
+            : answer.Send(destination, data);
 
         if (result == SendResult.Refused)
         {
@@ -240,17 +247,23 @@ internal sealed class StreamTransport : IDisposable
     }
 
     /// <summary>Sends over a connection that this member opened. Closed if there can be none.</summary>
-    private SendResult SendToMember(NodeIdentity destination, ReadOnlySpan<byte> data)
+    private SendResult SendToMember(NodeIdentity destination, ReadOnlySpan<byte> data, StreamPurpose purpose)
     {
         var key = (destination.AddressBits, destination.Port);
+        NodeIdentity? expected = purpose == StreamPurpose.Announce ? null : destination;
 
         lock (_lock)
         {
             var result = _outgoing.TryGetValue(key, out var open)
                 ? open.Send(destination, data)
                 : SendResult.Closed;
+            open?.Expected ??= expected;
 
-            if (result != SendResult.Closed || !CanOpen || _unreachable.Contains(destination))
+            if (
+                result != SendResult.Closed
+                || !CanOpen
+                || (purpose == StreamPurpose.Exchange && _unreachable.Contains(destination))
+            )
             {
                 return result;
             }
@@ -262,6 +275,7 @@ internal sealed class StreamTransport : IDisposable
 
             // A closed connection may still be ending. The new one takes its place.
             var connection = Create(isIncoming: false);
+            connection.Expected = expected;
             _outgoing[key] = connection;
             result = connection.Send(destination, data);
             _running.Add(connection, Task.Run(() => RunOutgoingAsync(connection, destination)));
@@ -271,7 +285,7 @@ internal sealed class StreamTransport : IDisposable
 
     private async Task RunOutgoingAsync(StreamConnection connection, NodeIdentity destination)
     {
-        using (var socket = await ConnectAsync(destination, connection.Closing).ConfigureAwait(false))
+        using (var socket = await ConnectAsync(destination, connection).ConfigureAwait(false))
         {
             if (socket is not null)
             {
@@ -294,8 +308,9 @@ internal sealed class StreamTransport : IDisposable
     }
 
     /// <summary>Connects; null if that fails. A member that cannot be reached is remembered.</summary>
-    private async Task<Socket?> ConnectAsync(NodeIdentity destination, CancellationToken closing)
+    private async Task<Socket?> ConnectAsync(NodeIdentity destination, StreamConnection connection)
     {
+        var closing = connection.Closing;
         using var timeout = new CancellationTokenSource(_settings.ConnectTimeout, _settings.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, closing);
 
@@ -311,11 +326,11 @@ internal sealed class StreamTransport : IDisposable
         }
         catch (SocketException exception)
         {
-            Remember(destination, exception.Message);
+            Remember(connection, exception.Message);
         }
         catch (OperationCanceledException) when (!closing.IsCancellationRequested)
         {
-            Remember(destination, $"no answer within {_settings.ConnectTimeout.TotalSeconds} s");
+            Remember(connection, $"no answer within {_settings.ConnectTimeout.TotalSeconds} s");
         }
         catch (OperationCanceledException)
         {
@@ -325,14 +340,21 @@ internal sealed class StreamTransport : IDisposable
         return null;
     }
 
-    private void Remember(NodeIdentity unreachable, string reason)
+    private void Remember(StreamConnection failed, string reason)
     {
+        NodeIdentity unreachable;
+
         lock (_lock)
         {
-            _unreachable.Add(unreachable);
+            if (failed.Expected is not { } expected || !_unreachable.Add(expected))
+            {
+                return;
+            }
+
+            unreachable = expected;
         }
 
-        // It is not tried again for a minute, so this is logged at most once a minute.
+        // It is remembered for a minute, so this is logged at most once a minute.
         Log.Unreachable(_logger, unreachable, reason);
     }
 

@@ -11,13 +11,14 @@ internal sealed class UnreachableMembers(StreamSettings settings)
     // In the order in which they are forgotten.
     private readonly Queue<(NodeIdentity Member, long Since)> _order = [];
 
-    public void Add(NodeIdentity member)
+    /// <summary>False if the member is one of them already.</summary>
+    public bool Add(NodeIdentity member)
     {
         Forget();
 
         if (!_members.Add(member))
         {
-            return;
+            return false;
         }
 
         _order.Enqueue((member, settings.Clock.GetTimestamp()));
@@ -26,6 +27,8 @@ internal sealed class UnreachableMembers(StreamSettings settings)
         {
             _members.Remove(_order.Dequeue().Member);
         }
+
+        return true;
     }
 
     public bool Contains(NodeIdentity member)

@@ -35,11 +35,11 @@ internal sealed class Place : IAsyncDisposable
     /// <summary>What the member that runs here says of itself.</summary>
     public string Says { get; set; } = "";
 
-    public static async Task<Place> CreateAsync(int number, string keysPath)
+    public static async Task<Place> CreateAsync(int number, string keysPath, double loss = Loss)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var relay = new Relay(Loss, randomSeed: number);
+            var relay = new Relay(loss, randomSeed: number);
 
             try
             {

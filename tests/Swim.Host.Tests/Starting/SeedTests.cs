@@ -175,6 +175,8 @@ public sealed class SeedTests
             {
                 Seeds = [silent.Seed],
                 TimeProvider = clock,
+                // The time to connect would be a wait on this clock too.
+                Streams = false,
                 JoinRetryMin = shortest,
                 JoinRetryMax = longest,
             }
@@ -204,6 +206,8 @@ public sealed class SeedTests
                 BindEndPoint = TestCluster.Options.BindEndPoint,
                 Seeds = [silent.Seed],
                 TimeProvider = clock,
+                // The time to connect would be a wait on this clock too.
+                Streams = false,
             }
         );
 
