@@ -391,7 +391,8 @@ let tests =
 
             testProperty "R16.6 a sync makes any two members equal, in packets of any size"
             <| fun (left: byte list) (right: byte list) (packetSize: byte) ->
-                let config = { syncing with MaxPacketSize = 140 + int packetSize }
+                // Without reunions, during which a Down waits for a later sync (R14.9).
+                let config = { syncing with MaxPacketSize = 140 + int packetSize; MaxLocalHealth = 0 }
                 let one = knowing Given.me two config (tableOf Given.me left)
                 let other = knowing two Given.me config (tableOf two right)
                 beginSync one two |> ignore

@@ -50,7 +50,7 @@ module internal CallingRoll =
             }
 
     /// Pings the members of this round, but for the one that is being probed. The draw of the next probe moves members
-    /// only to later positions, or probes them, so a pass from the first position on misses none.
+    /// only to later positions, or probes them, so it makes a pass from the first position on miss none.
     let call (step: StepContext<'Id>) (probed: int) : unit =
         let round = step.State.RollCall.Round
         let others = step.State.Members.ActiveCount

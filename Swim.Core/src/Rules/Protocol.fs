@@ -27,7 +27,7 @@ module Protocol =
         - Rules.BroadcastOverhead
 
     /// Whether this member has called the roll for as long as the shortest suspicion, and no other answered (R14.7). It is
-    /// cut off then, or all others are gone.
+    /// cut off then, or all others are gone. False again once it has declared them Down and is Idle, which among few members is at once.
     let hearsNoMember (rules: Rules<'Id>) (state: State<'Id>) : bool =
         state.RollCall.IsUnheard
         && RollCall.outlastsSuspicion &rules.Config state.Members.ActiveCount (state.RollCall.Round - 1)

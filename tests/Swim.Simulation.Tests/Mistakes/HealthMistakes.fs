@@ -1,4 +1,4 @@
-/// Mistakes with local health, helpers and links (R14.1, R14.4 to R14.6), and with sizes (R15).
+/// Mistakes with local health, helpers and links (R14.1, R14.4 to R14.9), and with sizes (R15).
 module Swim.Simulation.Tests.HealthMistakes
 
 open Swim
@@ -114,6 +114,25 @@ let private asksSuspects =
             | _ -> Protocol.step rules state event
     }
 
+/// Takes the steps of some events as if there were no roll call, witness or reunion.
+let private overlooksRollCall rule name (isPacket: bool) =
+    { new Mistake(rule, name) with
+        override _.Step(rules, state, event) =
+            let having call = Mistake.change (fun (copy: State<'Id>) -> copy.RollCall <- call)
+
+            let isOverlooked =
+                match event with
+                | PacketReceived _ -> isPacket
+                | TimerFired(SendIndirectProbe _) -> not isPacket
+                | _ -> false
+
+            if isOverlooked then
+                Protocol.step rules (having RollCall.none state) event
+                |> Mistake.ending (having state.RollCall)
+            else
+                Protocol.step rules state event
+    }
+
 let private ignoresClusterSize =
     { new Mistake("R15.1", "the size of the cluster does not limit transmissions") with
         override _.Step(rules, state, event) =
@@ -140,6 +159,8 @@ let all: Mistake list =
         judgesWhileImpaired
         judgesLinksAtOnce
         asksSuspects
+        overlooksRollCall "R14.7" "a packet does not end the roll call" true
+        overlooksRollCall "R14.8" "the witness is not asked to help" false
         ignoresClusterSize
         losesQuestionTimer
     ]

@@ -53,6 +53,83 @@ let private packets (from: float) (until: float) (result: MeasureResult) : int64
     |> Seq.filter (fun bucket -> bucket.At.TotalSeconds >= from && bucket.At.TotalSeconds < until)
     |> Seq.sumBy _.Traffic.Messages
 
+/// Who declared whom Down, and when, in seconds.
+let private downs (scenario: Scenario) (randomSeed: uint64) : (int * int * float) list =
+    [
+        for seen in (fst (Given.watched scenario randomSeed)).Steps do
+            for effect in seen.Effects do
+                match effect with
+                | Notify event when event.Kind = SwimEventKind.MemberDown ->
+                    seen.Node, event.Identity.Port, seen.At / 1000.0
+                | _ -> ()
+    ]
+
+let private areKnownWithin (seconds: float) (name: string) (scenario: Scenario) =
+    testCase
+        $"{name}: the rest know of a crash within {seconds} s in the median, and of all within twice that"
+    <| fun () ->
+        let results = List.map (measure scenario) randomSeeds
+
+        let times =
+            List.sort
+                [
+                    for result in results do
+                        for outage in result.Outages -> defaultValueArg outage.Full TimeSpan.MaxValue
+                ]
+
+        Expect.isLessThanOrEqual times[times.Length / 2].TotalSeconds seconds "median"
+        Expect.isLessThanOrEqual (List.last times).TotalSeconds (2.0 * seconds) "longest"
+        Expect.equal (results |> List.sumBy _.FalsePositives.Total) 0L "false positives"
+
+let private manyGoTests =
+    [
+        areKnownWithin 12.0 "most-crash.txt" (scenario "most-crash")
+
+        for crashed, members, seconds in [ 2, 3, 7.0; 4, 5, 7.0; 24, 32, 15.0; 5, 20, 8.0 ] do
+            let crashes =
+                [ for node in 1..crashed -> TimeSpan.FromSeconds 20.0, ScenarioAction.Crash node ]
+
+            areKnownWithin
+                seconds
+                $"{crashed} of {members} crash"
+                { scenario "most-crash" with Nodes = members; Actions = crashes }
+
+        isLeftInPeace "alone" true
+
+        testCase "alone.txt: the member knows within 7 s that it is alone, and is back within 5 s"
+        <| fun () ->
+            for randomSeed in randomSeeds do
+                let known =
+                    [
+                        for by, about, at in downs (scenario "alone") randomSeed do
+                            if by = 8 && at <= 17.0 then
+                                about
+                    ]
+
+                Expect.equal (List.sort known) [ 1..7 ] $"Down with random seed {randomSeed}"
+
+                Expect.isTrue
+                    (isWholeAt 45.0 (scenario "alone") randomSeed)
+                    $"whole with random seed {randomSeed}"
+
+        testCase
+            "zone-lost.txt: the members that stayed do not declare each other Down, and all are back within 5 s"
+        <| fun () ->
+            let scenario = scenario "zone-lost"
+
+            for randomSeed in randomSeeds do
+                let among =
+                    downs scenario randomSeed |> List.filter (fun (by, about, _) -> by <= 8 && about <= 8)
+
+                Expect.isEmpty among $"Down with random seed {randomSeed}"
+                Expect.equal (measure scenario randomSeed).FalsePositives.HealthyRejoins 0L "identities"
+
+                for seconds in [ 27.0; 115.0 ] do
+                    Expect.isTrue
+                        (isWholeAt seconds scenario randomSeed)
+                        $"whole with random seed {randomSeed}"
+    ]
+
 let tests =
     testList
         "spec/scenarios"
@@ -65,6 +142,7 @@ let tests =
             isLeftInPeace "frozen" true
             // It answers in time, and only what it does by itself is late.
             isLeftInPeace "starved" false
+            yield! manyGoTests
 
             testCase
                 "partition-heals.txt: five seconds later all know all, under the identities that they had"
