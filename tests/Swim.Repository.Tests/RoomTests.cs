@@ -53,7 +53,6 @@ public sealed class RoomTests
             "Security",
             "Streams.StreamConnection",
             "Streams.StreamFrame",
-            "Streams.StreamPurpose",
             "Streams.StreamTransport",
             "Telemetry.HostSign",
             "Telemetry.Log",
