@@ -23,6 +23,7 @@ let private tests =
                 KeysTests.tests
                 TopTests.tests
                 WhyTests.tests
+                WhyCrashTests.tests
                 WireTests.tests
                 RecordedCaseTests.tests
                 RotatedRecordingTests.tests

@@ -101,18 +101,15 @@ module Evidence =
 
         if position < 0 then ValueNone else ValueSome state.Members.Rows[position]
 
+    let private timeOf (suspicion: Suspicion<'Id>) : TimeSpan =
+        Suspicion.timeout suspicion.Wanted suspicion.Shortest suspicion.Longest suspicion.Confirmations
+
     /// A suspicion as the row has it: who raised and confirmed it, and how long it may last with that.
     let private ofSuspicion kind (record: MemberRecord<'Id>) (row: Row<'Id> voption) : Evidence<'Id> =
         match row with
         | ValueSome row when not (isNull row.Suspicion) ->
             let suspicion = row.Suspicion
-
-            let allowed =
-                Suspicion.timeout
-                    suspicion.Wanted
-                    suspicion.Shortest
-                    suspicion.Longest
-                    suspicion.Confirmations
+            let allowed = timeOf suspicion
 
             { about kind record with
                 Witnesses = List.rev suspicion.Accusers
@@ -126,8 +123,42 @@ module Evidence =
                 HasAnswered = row.IsSome && row.Value.Remarks.HasAnswered
             }
 
+    /// The member whose confirmation ended a suspicion in the very step that brought it (R14.2): one that an update names,
+    /// or else this one, by a failed probe. None if the timer of the suspicion fired.
+    let private lastAccuser (rules: Rules<'Id>) (self: 'Id) (input: Event<'Id>) (row: Row<'Id>) : 'Id option =
+        let confirms (record: MemberRecord<'Id>) =
+            let isAccuser other = rules.Identities.SameAddress(other, record.Accuser.Identity)
+
+            rules.Identities.SameIdentity(record.Identity, row.Identity)
+            && not (isNull record.Accuser || List.exists isAccuser row.Suspicion.Accusers)
+
+        let among updates =
+            Seq.tryFind confirms updates |> Option.map _.Accuser.Identity |> Option.orElse (Some self)
+
+        match input with
+        | TimerFired(ChangeSuspectToDown _) -> None
+        | PacketReceived packet -> among packet.Updates
+        | ApplyMany(updates, _) -> among updates
+        | _ -> Some self
+
+    /// A suspicion that expired, with all that confirmed it. No state has the confirmation that ended it.
+    let private ofExpiry rules (before: State<'Id>) input (record: MemberRecord<'Id>) : Evidence<'Id> =
+        let row = rowOf rules before record.Identity
+        let found = ofSuspicion EvidenceKind.Expired record row
+
+        match row with
+        | ValueSome row when not (isNull row.Suspicion) ->
+            match lastAccuser rules before.Identity input row with
+            | Some accuser ->
+                { found with
+                    Witnesses = found.Witnesses @ [ accuser ]
+                    Allowed = timeOf (row.Suspicion.ConfirmedBy accuser)
+                }
+            | None -> found
+        | _ -> found
+
     /// An event about the record of another member. `before` is the state before the step.
-    let private ofMember rules (before: State<'Id>) (after: State<'Id>) (event: SwimEvent<'Id>) =
+    let private ofMember rules (before: State<'Id>) input (after: State<'Id>) (event: SwimEvent<'Id>) =
         let identity = event.Identity
 
         match event.Kind with
@@ -139,16 +170,16 @@ module Evidence =
         | SwimEventKind.MemberDown when event.HasAfter && event.After.HasLeft ->
             [ about EvidenceKind.Left event.After ]
         | SwimEventKind.MemberDown when event.Cause = ChangeCause.Timer ->
-            [ ofSuspicion EvidenceKind.Expired event.Before (rowOf rules before identity) ]
+            [ ofExpiry rules before input event.Before ]
         | SwimEventKind.MemberDown when event.HasAfter -> [ about EvidenceKind.ToldDown event.After ]
         | _ -> []
 
-    let private ofEvent rules before after (event: SwimEvent<'Id>) : Evidence<'Id> list =
+    let private ofEvent rules before input after (event: SwimEvent<'Id>) : Evidence<'Id> list =
         match event.Kind with
         | SwimEventKind.SelfRefuted -> [ about EvidenceKind.OwnRefutation event.After ]
         | SwimEventKind.Rejoined -> [ between EvidenceKind.OwnRenewal event.Before event.After ]
         | SwimEventKind.AddressConflict -> [ between EvidenceKind.AddressConflict event.Before event.After ]
-        | _ -> ofMember rules before after event
+        | _ -> ofMember rules before input after event
 
     /// The helpers that said that the target of the probe did not answer them. The last Nack ends a probe in the step that
     /// it arrives in (R14.1).
@@ -256,12 +287,15 @@ module Evidence =
             []
 
     /// A TurnUndead answers a member that is not active here, and says why (R13.4): it is Down, or a newer identity is known
-    /// at its address.
-    let private ofOutcast (rules: Rules<'Id>) (packet: Packet<'Id>) =
-        if packet.Header.Kind <> MessageKind.TurnUndead || packet.Updates.Count = 0 then
+    /// at its address. One that goes to another member than the speaker tells that one that its suspicion just expired.
+    let private ofOutcast (rules: Rules<'Id>) (speaker: 'Id) (packet: Packet<'Id>) =
+        if
+            packet.Header.Kind <> MessageKind.TurnUndead
+            || packet.Updates.Count = 0
+            || not (rules.Identities.SameIdentity(speaker, packet.Header.Destination))
+        then
             []
         else
-            let speaker = packet.Header.Destination
             let known = packet.Updates[0]
 
             if rules.Identities.SameIdentity(speaker, known.Identity) then
@@ -289,15 +323,17 @@ module Evidence =
         if obj.ReferenceEquals(before, after) && effects.Count = 0 then
             []
         else
-            // A member that is declared Down is told so too, and did not speak.
-            let isAnswer = event.IsPacketReceived
+            let input = event
 
             let ofEffects =
                 [
                     for index in 0 .. effects.Count - 1 do
                         match effects[index] with
-                        | Notify event -> yield! ofEvent rules before after event
-                        | Send packet when isAnswer -> yield! ofOutcast rules packet
+                        | Notify event -> yield! ofEvent rules before input after event
+                        | Send packet ->
+                            match input with
+                            | PacketReceived heard -> yield! ofOutcast rules heard.Header.Source packet
+                            | _ -> ()
                         | _ -> ()
                 ]
 

@@ -6,8 +6,8 @@ namespace Swim.Host;
 /// </summary>
 internal static class CauseFinder
 {
-    // Two members that go down within this time most likely went for one reason.
-    private static readonly TimeSpan Together = TimeSpan.FromSeconds(15);
+    /// <summary>A member that speaks while it is Down is told so, and has refuted within this time if it can be reached.</summary>
+    public static readonly TimeSpan Refutation = TimeSpan.FromSeconds(2);
 
     // A packet of an identity that was replaced may still be on its way for that long.
     private static readonly TimeSpan OnItsWay = TimeSpan.FromMilliseconds(300);
@@ -18,16 +18,22 @@ internal static class CauseFinder
             SwimCause.AddressConflict,
             incident => incident.Noticed(EvidenceKind.AddressConflict) || IsTakenTwice(incident)
         ),
-        (SwimCause.Left, incident => LastState(incident) == EvidenceKind.Left),
+        (SwimCause.Left, HasLeft),
         (SwimCause.ClockBehind, incident => incident.Of(EvidenceKind.SpokeAsOlder).Any()),
+        (SwimCause.Restarted, IsBackAsAnother),
         (SwimCause.WrongAddress, IsOutOfReach),
         (SwimCause.StarvedAccuser, IsAccusedByTheSick),
         (SwimCause.Partition, IsSplit),
-        (SwimCause.Restarted, incident => LastState(incident) == EvidenceKind.Renamed),
-        (SwimCause.Paused, incident => WasDown(incident) && IsBack(incident)),
-        (SwimCause.Crashed, WasDown),
+        (SwimCause.Restarted, incident => incident.LastChange?.Kind == EvidenceKind.Renamed),
+        (SwimCause.Paused, incident => incident.Downs.Count > 0 && incident.IsBack),
+        (SwimCause.Crashed, incident => incident.Downs.Count > 0),
+        (
+            SwimCause.Suspected,
+            incident =>
+                incident.LastChange?.Kind == EvidenceKind.Suspected
+                && incident.About[^1].Kind != EvidenceKind.ProbedThroughHelpers
+        ),
         (SwimCause.LostLink, incident => incident.Of(EvidenceKind.ProbedThroughHelpers).Any()),
-        (SwimCause.Suspected, incident => incident.Of(EvidenceKind.Suspected).Any() && !IsBack(incident)),
     ];
 
     /// <summary>What most likely happened.</summary>
@@ -37,18 +43,26 @@ internal static class CauseFinder
             .Select(sign => sign.Cause)
             .FirstOrDefault(SwimCause.SlowAnswers);
 
-    private static EvidenceKind? LastState(Incident incident) =>
-        incident
-            .Of(
-                EvidenceKind.Joined,
-                EvidenceKind.Refuted,
-                EvidenceKind.Renamed,
-                EvidenceKind.Left,
-                EvidenceKind.Expired,
-                EvidenceKind.ToldDown
-            )
-            .LastOrDefault()
-            ?.Kind;
+    /// <summary>A member that missed the farewell may accuse it afterwards.</summary>
+    private static bool HasLeft(Incident incident) =>
+        !incident.IsBack
+        && incident.Of(EvidenceKind.Left).LastOrDefault() is { } left
+        && left.Member == incident.LastChange!.Member;
+
+    private static bool IsBackAsAnother(Incident incident) =>
+        incident.IsBack
+        && incident.Of(EvidenceKind.Expired, EvidenceKind.ToldDown, EvidenceKind.Left).LastOrDefault()
+            is { } gone
+        && !incident.Noticed(EvidenceKind.OwnRenewal)
+        && !IsSameProcess(gone.Member, incident.LastChange!.Member);
+
+    /// <summary>
+    /// A process that renews its identity adds one to its generation; a new one takes it from the clock (R12.12). The small
+    /// generations of a simulation grow by one either way.
+    /// </summary>
+    public static bool IsSameProcess(NodeIdentity earlier, NodeIdentity later) =>
+        later == earlier
+        || (earlier.Generation > uint.MaxValue && later.Generation == earlier.Generation + 1);
 
     /// <summary>An identity still speaks after another one took its place, so both processes run.</summary>
     private static bool IsTakenTwice(Incident incident) =>
@@ -64,58 +78,46 @@ internal static class CauseFinder
                     )
             );
 
-    private static IEnumerable<SwimEvidence> Downs(Incident incident) =>
-        incident.Of(EvidenceKind.Expired, EvidenceKind.ToldDown);
-
-    private static bool WasDown(Incident incident) => Downs(incident).Any();
-
-    private static bool IsBack(Incident incident) =>
-        LastState(incident) is EvidenceKind.Joined or EvidenceKind.Refuted;
-
+    /// <summary>
+    /// It runs, and never answered. Neither did one that was not probed before its trouble, but that one is back as soon as it is
+    /// heard.
+    /// </summary>
     private static bool IsOutOfReach(Incident incident)
     {
-        var failed = incident.Of(EvidenceKind.ProbeFailed).ToList();
-        var isHeard = incident.Own.Count > 0 || incident.Of(EvidenceKind.SpokeWhileDown).Any();
-        return isHeard
-            && failed.Count > 0
-            && failed.All(piece => !piece.HasAnswered)
+        var staysDown = incident.Of(EvidenceKind.SpokeWhileDown).FirstOrDefault() is { } spoke
+            ? !incident.Of(EvidenceKind.Joined).Any(back => (back.Time - spoke.Time).Duration() < Refutation)
+            : incident.RanWhileDown && !incident.IsBack && !incident.IsMutual;
+        return staysDown
+            && incident.Of(EvidenceKind.ProbeFailed).LastOrDefault() is { } failed
+            && !incident.About.Any(piece =>
+                piece.HasAnswered && piece.Member == failed.Member && Incident.IsAccusation(piece)
+            )
+            && !incident.Of(EvidenceKind.ProbeFailed).Any(piece => piece.HasAnswered)
             && !incident.Of(EvidenceKind.ProbedThroughHelpers).Any();
     }
 
-    /// <summary>Each side holds the other to be down: it does so of those that do so of it.</summary>
-    private static bool IsSplit(Incident incident)
-    {
-        var down = Downs(incident).ToList();
-
-        if (down.Count == 0)
-        {
-            return false;
-        }
-
-        var accusers = down.Select(piece => piece.Observer.EndPoint).ToHashSet();
-        var isMutual = incident.Own.Any(piece =>
-            piece.Kind is EvidenceKind.Expired && accusers.Contains(piece.Member.EndPoint)
-        );
-        var others = incident
-            .Around.Where(piece =>
-                piece.Kind is EvidenceKind.Expired or EvidenceKind.ToldDown
-                && (piece.Time - down[0].Time).Duration() < Together
+    /// <summary>It runs while others hold it to be down, or it went and came back together with others.</summary>
+    private static bool IsSplit(Incident incident) =>
+        incident.Downs.Count > 0
+        && (
+            incident.IsMutual
+            || (
+                incident.IsBack
+                    ? incident.Around.Any(piece =>
+                        piece.Kind is EvidenceKind.Joined or EvidenceKind.Refuted
+                        && incident.Companions.Contains(piece.Member)
+                    )
+                    : incident.RanWhileDown
             )
-            .Select(piece => piece.Member)
-            .ToHashSet();
-        var areBack = incident.Around.Any(piece =>
-            piece.Kind is EvidenceKind.Joined or EvidenceKind.Refuted && others.Contains(piece.Member)
         );
-        return isMutual || (others.Count > 0 && areBack && IsBack(incident));
-    }
 
-    /// <summary>One member alone accused it, and that one ran late or was heard by no other.</summary>
+    /// <summary>One member alone accused it, which ran late or was heard by no other, and it proved to be alive.</summary>
     private static bool IsAccusedByTheSick(Incident incident)
     {
         var accusations = incident.Of(EvidenceKind.Suspected, EvidenceKind.Expired).ToList();
         var accusers = accusations.SelectMany(piece => piece.Witnesses).Distinct().ToList();
         return accusers.Count == 1
-            && (IsBack(incident) || !WasDown(incident))
+            && incident.IsBack
             && incident.Around.Any(piece =>
                 piece.Observer.HasSameAddress(accusers[0])
                 && piece.Kind is EvidenceKind.OwnImpairment or EvidenceKind.OwnPoorHealth

@@ -22,6 +22,8 @@ internal static class CauseText
                 $"{member} was paused: it did not answer from {Began(incident)} on, and noticed itself that it stood still. Look for a machine that was suspended or overloaded, or a long garbage collection.",
             SwimCause.Paused =>
                 $"{member} was paused, or cut off from all others: it did not answer from {Began(incident)} on, and came back as the process that it was. Look for a machine that was suspended, or a network that was gone.",
+            SwimCause.Partition when !incident.IsBack && !incident.IsMutual =>
+                $"{member} still ran when it was held to be down: {OtherSide(incident)} could not reach it from {Began(incident)} on. Look at the network between them, in both directions.",
             SwimCause.Partition =>
                 $"The network was split: {member} could not reach {OtherSide(incident)}, and each side held the other to be down. Look at the network between them.",
             SwimCause.LostLink =>
@@ -35,6 +37,8 @@ internal static class CauseText
                 $"Two processes use the address {member}, and each takes the other for an earlier start of itself. End one, or give it another address.",
             SwimCause.Suspected =>
                 $"{member} has not answered since {Began(incident)}, and is suspected: it is declared down unless it answers soon. Ask again in a few seconds.",
+            _ when !incident.IsBack =>
+                $"{member} missed a probe at {Began(incident)}, and nothing more is known. A single time needs no action.",
             _ =>
                 $"{member} answered too late, and refuted the suspicion in time: it, or the network to it, was slow. A single time needs no action.",
         };

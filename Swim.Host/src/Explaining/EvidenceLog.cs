@@ -8,7 +8,7 @@ namespace Swim.Host;
 /// </summary>
 /// <param name="clock">The clock of the node.</param>
 /// <param name="spokeWhileDown">
-/// Called when a member speaks that is Down here, once that is kept; at most once a minute for each.
+/// Called when a member still speaks as Down although it was told so, and had the time to refute; at most once a minute for each.
 /// </param>
 internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spokeWhileDown)
     : IStepObserver<NodeIdentity>
@@ -27,7 +27,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
 
     // What an outcast says again and again would push out the rest.
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
-    private readonly Dictionary<(EvidenceKind, NodeIdentity), DateTimeOffset> _outcasts = [];
+    private readonly Dictionary<(EvidenceKind, NodeIdentity), Outcast> _outcasts = [];
     private Rules<NodeIdentity>? _rules;
 
     /// <summary>A copy, the latest last.</summary>
@@ -63,14 +63,14 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
         {
             foreach (var piece in found)
             {
-                if (IsKnown(piece, time))
+                var staysDown = StaysDown(piece, time);
+
+                if (!IsKnown(piece, time))
                 {
-                    continue;
+                    Keep(SwimEvidence.Of(time, after.Identity, piece));
                 }
 
-                Keep(SwimEvidence.Of(time, after.Identity, piece));
-
-                if (piece.Kind == EvidenceKind.SpokeWhileDown)
+                if (staysDown)
                 {
                     spokeWhileDown(piece.Identity);
                 }
@@ -101,6 +101,26 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
         }
     }
 
+    /// <summary>A member that was paused or cut off speaks while it is Down too, but only until it is told so.</summary>
+    private bool StaysDown(Evidence<NodeIdentity> piece, DateTimeOffset time)
+    {
+        var key = (piece.Kind, piece.Identity);
+
+        if (
+            piece.Kind != EvidenceKind.SpokeWhileDown
+            || !_outcasts.TryGetValue(key, out var last)
+            || last.IsReported
+            || last.Incarnation != piece.Incarnation
+            || time - last.KeptAt < CauseFinder.Refutation
+        )
+        {
+            return false;
+        }
+
+        _outcasts[key] = last with { IsReported = true };
+        return true;
+    }
+
     private bool IsKnown(Evidence<NodeIdentity> piece, DateTimeOffset time)
     {
         if (piece.Kind is not (EvidenceKind.SpokeWhileDown or EvidenceKind.SpokeAsOlder))
@@ -108,7 +128,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
             return false;
         }
 
-        if (_outcasts.TryGetValue((piece.Kind, piece.Identity), out var last) && time - last < Pause)
+        if (_outcasts.TryGetValue((piece.Kind, piece.Identity), out var last) && time - last.KeptAt < Pause)
         {
             return true;
         }
@@ -118,7 +138,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
             _outcasts.Clear();
         }
 
-        _outcasts[(piece.Kind, piece.Identity)] = time;
+        _outcasts[(piece.Kind, piece.Identity)] = new Outcast(time, piece.Incarnation, IsReported: false);
         return false;
     }
 
@@ -126,4 +146,6 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
 
     // Evidence needs the identity operations of the rules, which stay.
     public void ConfigChanged(SwimConfig config) { }
+
+    private readonly record struct Outcast(DateTimeOffset KeptAt, ushort Incarnation, bool IsReported);
 }

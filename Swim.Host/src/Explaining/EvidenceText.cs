@@ -5,7 +5,12 @@ namespace Swim.Host;
 /// <summary>What a member noticed, in words that follow its name.</summary>
 internal static class EvidenceText
 {
-    public static string Of(SwimEvidence piece)
+    // Timers fire that much late without a reason worth telling.
+    private static readonly TimeSpan Lateness = TimeSpan.FromMilliseconds(50);
+
+    /// <param name="piece">What it noticed.</param>
+    /// <param name="lasted">Of a suspicion that expired, how long it lasted, if that is known.</param>
+    public static string Of(SwimEvidence piece, TimeSpan? lasted)
     {
         var member = piece.Member.EndPoint;
 
@@ -16,7 +21,7 @@ internal static class EvidenceText
             EvidenceKind.Suspected => $"suspects {member}{AccusedBy(piece)}",
             EvidenceKind.Confirmed => $"learns that {piece.Witnesses[^1].EndPoint} suspects {member} too",
             EvidenceKind.Refuted => $"hears {member} refute that",
-            EvidenceKind.Expired => $"declares {member} down{Length(piece)}",
+            EvidenceKind.Expired => $"declares {member} down{Length(piece, lasted)}",
             EvidenceKind.ToldDown => $"hears that {member} is down",
             EvidenceKind.Left => $"hears that {member} left",
             EvidenceKind.Joined => $"sees that {member} is up",
@@ -60,18 +65,27 @@ internal static class EvidenceText
             : "";
 
     /// <summary>R14.2: why the suspicion lasted as long as it did.</summary>
-    private static string Length(SwimEvidence piece)
+    private static string Length(SwimEvidence piece, TimeSpan? lasted)
     {
         if (piece.Allowed == TimeSpan.Zero)
         {
             return "";
         }
 
-        var seconds = piece.Allowed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
+        var seconds = (lasted ?? piece.Allowed).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         var agreed = Math.Max(0, piece.Witnesses.Count - 1);
+
+        // A confirmation came late, or the observer judged no member for a while.
+        var isLonger = lasted - piece.Allowed > Lateness;
         var reason = (agreed, piece.Wanted) switch
         {
             (_, 0) => "",
+            (0, _) when isLonger => ", though no other member agreed",
+            (1, _) when isLonger => ", when 1 other had agreed",
+            _ when isLonger => string.Create(
+                CultureInfo.InvariantCulture,
+                $", when {agreed} others had agreed"
+            ),
             (0, _) => ", the longest time, as no other member agreed",
             var (some, wanted) when some >= wanted => ", the shortest time, as enough others agreed",
             _ => string.Create(
@@ -80,7 +94,7 @@ internal static class EvidenceText
             ),
         };
 
-        return $" after {seconds} s without a refutation{reason}";
+        return $" after {(lasted is null ? "at least " : "")}{seconds} s without a refutation{reason}";
     }
 
     private static string Names(IEnumerable<NodeIdentity> members) =>

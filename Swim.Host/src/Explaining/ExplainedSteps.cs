@@ -30,7 +30,7 @@ internal static class ExplainedSteps
                 .Concat(around)
                 .OrderBy(piece => piece.Time)
                 .GroupBy(KeyOf)
-                .Select(Step)
+                .Select(alike => Step(alike, incident))
                 .OrderBy(step => step.Time),
         ];
     }
@@ -56,7 +56,7 @@ internal static class ExplainedSteps
             _ => piece,
         };
 
-    private static ExplainedStep Step(IGrouping<object, SwimEvidence> alike)
+    private static ExplainedStep Step(IGrouping<object, SwimEvidence> alike, Incident incident)
     {
         var first = alike.First();
         var observers = alike.Select(piece => piece.Observer).Distinct().ToList();
@@ -70,11 +70,12 @@ internal static class ExplainedSteps
             observers.Count == 1 && alike.Count() > 1
                 ? string.Create(CultureInfo.InvariantCulture, $", {alike.Count()} times in all")
                 : "";
+        var lasted = first.Kind == EvidenceKind.Expired ? incident.LengthOf(first) : null;
         return new ExplainedStep(
             first.Time,
             observers,
             first.Kind,
-            $"{first.Observer.EndPoint} {EvidenceText.Of(first)}{again}{others}"
+            $"{first.Observer.EndPoint} {EvidenceText.Of(first, lasted)}{again}{others}"
         );
     }
 }

@@ -18,6 +18,9 @@ internal sealed record Incident(
     // minute, so this is longer.
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(90);
 
+    // Two members that go down within this time most likely went for one reason.
+    private static readonly TimeSpan Together = TimeSpan.FromSeconds(15);
+
     // The clocks of members differ a little, and what one causes another notices later.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(15);
 
@@ -25,7 +28,7 @@ internal sealed record Incident(
     public static Incident? Last(IPEndPoint member, IEnumerable<SwimEvidence> evidence)
     {
         var all = WithHelpers([.. evidence]).OrderBy(piece => piece.Time).ToList();
-        var about = all.Where(piece => IsAbout(piece, member)).ToList();
+        var about = WithoutFalseSigns(all.Where(piece => IsAbout(piece, member)));
         var last = about.FindLastIndex(IsTrouble);
 
         if (last < 0)
@@ -52,8 +55,9 @@ internal sealed record Incident(
             first++;
         }
 
-        var chosen = about[first..];
-        var from = chosen[0].Time - Margin;
+        var silence = Math.Max(first, LastSilence(about));
+        var chosen = about[silence..];
+        var from = silence > first ? chosen[0].Time : chosen[0].Time - Margin;
         var until = chosen[^1].Time + Margin;
         var meanwhile = all.Where(piece => piece.Time >= from && piece.Time <= until)
             .Concat(Sick(all, from))
@@ -65,6 +69,59 @@ internal sealed record Incident(
             [.. meanwhile.Where(piece => !piece.Observer.EndPoint.Equals(member) && !IsAbout(piece, member))]
         );
     }
+
+    /// <summary>Leaves out what looks like a sign of life, and is none.</summary>
+    private static List<SwimEvidence> WithoutFalseSigns(IEnumerable<SwimEvidence> about)
+    {
+        var kept = new List<SwimEvidence>();
+
+        foreach (var piece in about)
+        {
+            var accusations = kept.Where(earlier => IsAccusation(earlier) && earlier.Member == piece.Member);
+            var isFalse = piece.Kind switch
+            {
+                // A newcomer learns of a member that others accuse already.
+                EvidenceKind.Joined => accusations.Any(earlier => earlier.Incarnation >= piece.Incarnation)
+                    && accusations.All(earlier => earlier.Observer != piece.Observer),
+                // Members of the first release note this in the step in which they declare a member Down.
+                EvidenceKind.SpokeWhileDown => accusations.Any(earlier =>
+                    earlier.Observer == piece.Observer && earlier.Time == piece.Time
+                ),
+                _ => false,
+            };
+
+            if (!isFalse)
+            {
+                kept.Add(piece);
+            }
+        }
+
+        return kept;
+    }
+
+    /// <summary>
+    /// Where the silence begins, if the member is accused and was not heard since; otherwise 0. What it got over before that, such
+    /// as a restart or a suspicion, does not explain it.
+    /// </summary>
+    private static int LastSilence(List<SwimEvidence> about)
+    {
+        var heard = about.FindLastIndex(piece =>
+            !IsAccusation(piece) && piece.Kind != EvidenceKind.ProbeFailed
+        );
+        var wasWell =
+            heard >= 0
+            && about[heard].Kind
+                is not (EvidenceKind.Left or EvidenceKind.SpokeWhileDown or EvidenceKind.SpokeAsOlder);
+        return wasWell && about.Skip(heard).Any(IsAccusation) ? heard + 1 : 0;
+    }
+
+    /// <summary>Whether the observer holds the member to be Suspect or Down.</summary>
+    public static bool IsAccusation(SwimEvidence piece) =>
+        piece.Kind
+            is EvidenceKind.Suspected
+                or EvidenceKind.Confirmed
+                or EvidenceKind.Expired
+                or EvidenceKind.ToldDown;
 
     /// <summary>
     /// Puts helpers that forwarded an answer to the probe that needed them: which ones did is noticed at once, that the member
@@ -130,6 +187,66 @@ internal sealed record Incident(
     /// <summary>The pieces of these kinds about the member.</summary>
     public IEnumerable<SwimEvidence> Of(params EvidenceKind[] kinds) =>
         About.Where(piece => kinds.Contains(piece.Kind));
+
+    /// <summary>The pieces by which it is Down.</summary>
+    public IReadOnlyList<SwimEvidence> Downs =>
+        field ??= [.. Of(EvidenceKind.Expired, EvidenceKind.ToldDown)];
+
+    /// <summary>The other members that went down at about the same time.</summary>
+    public IReadOnlySet<NodeIdentity> Companions =>
+        field ??= Around
+            .Where(piece =>
+                piece.Kind is EvidenceKind.Expired or EvidenceKind.ToldDown
+                && Downs.Count > 0
+                && (piece.Time - Downs[0].Time).Duration() < Together
+            )
+            .Select(piece => piece.Member)
+            .ToHashSet();
+
+    /// <summary>The last change of its record.</summary>
+    public SwimEvidence? LastChange =>
+        Of(
+                EvidenceKind.Joined,
+                EvidenceKind.Suspected,
+                EvidenceKind.Refuted,
+                EvidenceKind.Renamed,
+                EvidenceKind.Left,
+                EvidenceKind.Expired,
+                EvidenceKind.ToldDown
+            )
+            .LastOrDefault();
+
+    /// <summary>Whether it is Alive again.</summary>
+    public bool IsBack => LastChange?.Kind is EvidenceKind.Joined or EvidenceKind.Refuted;
+
+    /// <summary>Whether the process that was declared Down ran after that. What it noticed before proves nothing.</summary>
+    public bool RanWhileDown =>
+        Of(EvidenceKind.SpokeWhileDown).Any()
+        || (
+            Downs.Count > 0
+            && Own.Any(piece => piece.Observer == Downs[0].Member && piece.Time > Downs[0].Time)
+        );
+
+    /// <summary>Whether it declared one of those Down that hold it to be Down.</summary>
+    public bool IsMutual =>
+        Own.Where(piece => piece.Kind == EvidenceKind.Expired)
+            .Select(piece => (piece.Observer, piece.Member))
+            .Intersect(Downs.Select(piece => (piece.Member, piece.Observer)))
+            .Any();
+
+    /// <summary>How long the suspicion lasted that ended with this piece; null if its beginning is not known.</summary>
+    public TimeSpan? LengthOf(SwimEvidence expired) =>
+        expired.Time
+        - About
+            .Concat(Own)
+            .Concat(Around)
+            .LastOrDefault(piece =>
+                piece.Kind == EvidenceKind.Suspected
+                && piece.Time <= expired.Time
+                && (piece.Observer, piece.Member, piece.Incarnation)
+                    == (expired.Observer, expired.Member, expired.Incarnation)
+            )
+            ?.Time;
 
     /// <summary>Whether the member noticed this of itself.</summary>
     public bool Noticed(EvidenceKind kind) => Own.Any(piece => piece.Kind == kind);

@@ -56,6 +56,46 @@ public sealed class CauseTests
             )
         );
 
+    [Theory]
+    [InlineData(EvidenceKind.Expired, EvidenceKind.Joined, SwimCause.Crashed)]
+    [InlineData(EvidenceKind.Left, EvidenceKind.Expired, SwimCause.Left)]
+    public void A_member_that_is_behind_with_the_news_changes_no_cause(
+        EvidenceKind known,
+        EvidenceKind late,
+        SwimCause expected
+    ) =>
+        Assert.Equal(
+            expected,
+            Explain(
+                Noticed(0, known, Life(10), Life(10)),
+                Noticed(500, late, Life(10), Life(10)) with
+                {
+                    Observer = new(IPEndPoint.Parse("10.0.0.2:7946"), 1),
+                }
+            )
+        );
+
+    [Fact]
+    public void A_member_of_the_first_release_does_not_hear_the_one_that_it_declares_down() =>
+        Assert.Equal(
+            SwimCause.Crashed,
+            Explain(
+                Noticed(0, EvidenceKind.ProbeFailed, Life(10), Life(10)),
+                Noticed(5000, EvidenceKind.Expired, Life(10), Life(10)),
+                Noticed(5000, EvidenceKind.SpokeWhileDown, Life(10), Life(10))
+            )
+        );
+
+    [Fact]
+    public void A_member_that_is_heard_while_it_is_down_has_not_crashed() =>
+        Assert.Equal(
+            SwimCause.Partition,
+            Explain(
+                Noticed(0, EvidenceKind.Expired, Life(10), Life(10)),
+                Noticed(5000, EvidenceKind.SpokeWhileDown, Life(10), Life(10))
+            )
+        );
+
     private static SwimCause Explain(params SwimEvidence[] evidence) =>
         SwimExplanation.Of(Life(0).EndPoint, evidence).Cause;
 

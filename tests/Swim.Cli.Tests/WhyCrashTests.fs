@@ -1,0 +1,109 @@
+/// What `swim why` says of a crash is true: with any random seed, at any moment, and whichever members are asked.
+module Swim.Cli.Tests.WhyCrashTests
+
+open System
+open System.IO
+open System.Net
+open System.Text.RegularExpressions
+open Expecto
+open Swim
+open Swim.Host
+
+module Evidence = Swim.Cli.Why.Evidence
+
+let private third = IPEndPoint.Parse "10.0.0.1:3"
+let private at (seconds: int) = DateTimeOffset.UnixEpoch.AddSeconds(float seconds)
+
+/// Checks what the members noticed in each of several runs.
+let private testRuns (name: string) (nodes: int) (happens: string) (check: SwimEvidence list -> unit) =
+    Tool.testInFolder $"{name}: {nodes} members, {happens}"
+    <| fun folder ->
+        let scenario = folder.File "trouble.txt"
+        let lines = happens.Replace("; ", "\n")
+        File.WriteAllText(scenario, $"nodes {nodes}\nconfig lan\nbegin joined\nlength 70s\n{lines}\n")
+
+        for randomSeed in 1..4 do
+            let trace = folder.File $"{randomSeed}.swimrec"
+
+            Tool.succeed $"simulate --scenario {scenario} --runs 1 --random-seed {randomSeed} --trace {trace}"
+            |> ignore
+
+            check (Evidence.ofRecording [] trace)
+
+/// The evidence of all members, and that of each but the third.
+let private sources (evidence: SwimEvidence list) =
+    evidence
+    :: [
+        for port, own in List.groupBy (fun (piece: SwimEvidence) -> piece.Observer.Port) evidence do
+            if port <> 3 then
+                own
+    ]
+
+let private expectCause (causes: SwimCause list) (evidence: SwimEvidence list) =
+    let explanation = SwimExplanation.Of(third, evidence)
+    Expect.contains causes explanation.Cause (string explanation)
+
+let private expectTrueLength (evidence: SwimEvidence list) =
+    for step in SwimExplanation.Of(third, evidence).Steps do
+        let said = Regex.Match(step.Text, @"declares 10.0.0.1:3 down after ([\d.]+) s")
+
+        if said.Success then
+            let began =
+                evidence
+                |> List.findBack (fun piece ->
+                    piece.Kind = EvidenceKind.Suspected
+                    && piece.Observer = step.Observers[0]
+                    && piece.Member.Port = 3)
+
+            Expect.isLessThan
+                (abs (float said.Groups[1].Value - (step.Time - began.Time).TotalSeconds))
+                0.06
+                step.Text
+
+/// The members, the second at which the third crashes, and what else happens.
+let private crashes =
+    [
+        3, 0, ""
+        5, 0, ""
+        3, 10, "at 10s crash 2; "
+        8, 10, "at 10s crash 4; at 10s crash 5; at 10s crash 6; at 10s crash 7; "
+        8, 0, "at 0s crash 4; at 0s crash 5; at 0s crash 6; "
+        5, 20, "at 5s restart-behind 3; "
+        5, 30, "at 5s cut 1 -> 3; "
+        5, 35, "at 5s split 1,2 | 3,4,5; at 25s heal; "
+    ]
+
+let tests =
+    testList
+        "why of a crash"
+        [
+            for nodes, second, besides in crashes do
+                testRuns
+                    "a process that was killed is never said to live"
+                    nodes
+                    $"{besides}at {second}s crash 3"
+                <| fun evidence ->
+                    let isAfter (piece: SwimEvidence) = piece.Member.Port = 3 && piece.Time > at (second + 1)
+
+                    Expect.all
+                        (List.filter isAfter evidence)
+                        (fun piece -> piece.Kind <> EvidenceKind.SpokeWhileDown)
+                        "it is not heard"
+
+                    for source in sources evidence do
+                        expectTrueLength source
+
+                        for piece in List.filter isAfter source do
+                            source
+                            |> List.filter (fun known -> known.Time <= piece.Time)
+                            |> expectCause [ SwimCause.Suspected; SwimCause.Crashed ]
+
+            testRuns
+                "a new process is not taken for the one that was down"
+                5
+                "at 5s crash 3; at 25s restart 3"
+            <| fun evidence -> sources evidence |> List.iter (expectCause [ SwimCause.Restarted ])
+
+            testRuns "a pause before the first probe is no wrong address" 5 "at 0s freeze 3 for 20s"
+            <| fun evidence -> sources evidence |> List.iter (expectCause [ SwimCause.Paused ])
+        ]
