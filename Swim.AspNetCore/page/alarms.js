@@ -40,6 +40,12 @@ export function drawAlarms(counters, now) {
   fill(find("alarm-list"), alarms, item);
 }
 
+/** What is wrong with this member now, and what to do about it. */
+export function drawHints(hints) {
+  find("hints").hidden = hints.length === 0;
+  fill(find("hint-list"), hints, ({ text }) => make("p", "", text));
+}
+
 function item({ name, total, by, at }) {
   const element = make("li");
   element.dataset.alarm = name;

@@ -1,6 +1,6 @@
 // The page: follows the stream, and draws at most once per frame.
 
-import { drawAlarms } from "./alarms.js";
+import { drawAlarms, drawHints } from "./alarms.js";
 import { ClusterPage } from "./cluster.js";
 import { Link } from "./link.js";
 import { MemberPage } from "./member.js";
@@ -76,6 +76,7 @@ function drawAll() {
   const now = serverNow();
   memberPage.draw(now);
   if (find("overview-page").hidden) return;
+  drawHints(status.hints ?? []);
   drawAlarms(counters, now);
   members.draw(now);
   timeline.draw(now);

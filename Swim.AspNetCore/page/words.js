@@ -29,7 +29,8 @@ const causes = {
 };
 
 /** Why it happened; empty where the kind of the event says it. */
-export const causeOf = ({ cause }) => causes[cause] ?? "";
+export const causeOf = ({ kind, cause }) =>
+  cause === "probe" && (kind === "member-down" || kind === "idle") ? "no member answers this one" : (causes[cause] ?? "");
 
 /** The address part of an identity. */
 export const addressOf = (identity) => identity.slice(0, identity.lastIndexOf("#"));

@@ -234,7 +234,8 @@ internal sealed partial class DashboardMonitor(
             snapshot.UpdatesBacklog,
             snapshot.CustomBroadcastBacklog,
             options.AllowControl,
-            ViewConversion.Convert(cluster.Statistics)
+            ViewConversion.Convert(cluster.Statistics),
+            [.. cluster.Hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)]
         );
     }
 

@@ -50,7 +50,7 @@ internal sealed record EventView(
 
 /// <summary>
 /// The member that serves the dashboard. Its local health (R14.1) is from 0, which is good, to 7, and it is impaired while
-/// its process runs late (R14.4). The counts of members by status include itself.
+/// its process runs late (R14.4). The counts of members by status include itself. The hints are those about itself.
 /// </summary>
 internal sealed record StatusView(
     string Identity,
@@ -69,7 +69,8 @@ internal sealed record StatusView(
     int UpdatesBacklog,
     int CustomBroadcastBacklog,
     bool AllowsControl,
-    StatisticsView Statistics
+    StatisticsView Statistics,
+    IReadOnlyList<HintView> Hints
 );
 
 /// <summary>The figures of the member since it started.</summary>

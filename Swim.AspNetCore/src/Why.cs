@@ -37,7 +37,7 @@ internal static class Why
         return Answer.JsonAsync(context, StatusCodes.Status200OK, view, DashboardJson.Default.WhyView);
     }
 
-    private static HintView ViewOf(SwimHint hint) =>
+    public static HintView ViewOf(SwimHint hint) =>
         new(hint.Since, hint.Observer.ToString(), Hyphenated(hint.Kind), hint.Text);
 
     private static EvidenceView ViewOf(SwimEvidence piece) =>

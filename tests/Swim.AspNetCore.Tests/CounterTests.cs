@@ -30,6 +30,23 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>
     }
 
     [Fact]
+    public async Task A_hint_of_this_member_is_shown_while_it_holds()
+    {
+        var self = _cluster.Identity;
+        _cluster.Hints =
+        [
+            new(SwimHintKind.CutOff, DateTimeOffset.UnixEpoch, self, self.EndPoint, "It is cut off."),
+        ];
+        await using var server = await DashboardServer.StartAsync(_cluster);
+        var page = await browser.OpenAsync(server.Page.ToString());
+        await page.ReadsAsync("#hints:visible p", "It is cut off.");
+
+        _cluster.Hints = [];
+        await page.HasAsync("#hints:visible", 0);
+        Assert.Empty(browser.Faults);
+    }
+
+    [Fact]
     public async Task Only_counters_that_move_are_alarms()
     {
         _cluster.Statistics = Figures(failed: 7, forged: 0);

@@ -170,6 +170,15 @@ let tests =
                 Expect.equal (Rows.columns |> List.map (sorted >> String.concat "")) orders "by each column"
             }
 
+            test "it shows the hints of the agent" {
+                let text = (message 10 3 snapshotOnly).GetRawText()
+                let hints = """ "hints": [ { "text": "It is cut off." } ], "localHealth" """
+                let snapshot = JsonDocument.Parse(text.Replace("\"localHealth\"", hints)).RootElement
+                let view = ClusterView.apply "snapshot" snapshot None
+                Expect.contains (Overview.lines view) "hint      It is cut off." "above the table"
+                Expect.stringContains (JsonReport.write view []) ""","hints":["It is cut off."]""" "in JSON"
+            }
+
             testCase "it asks a running agent"
             <| fun () ->
                 use first = new Agent("--name web-1 --tag zone=eu-1")

@@ -60,6 +60,15 @@ let private expectTrueLength (evidence: SwimEvidence list) =
                 0.06
                 step.Text
 
+/// What one member says of the third, with what it noticed until that second.
+let private expectSaid (port: int) (second: int) cause (words: string) (evidence: SwimEvidence list) =
+    let known =
+        evidence
+        |> List.filter (fun piece -> piece.Observer.Port = port && piece.Time < at second)
+
+    expectCause [ cause ] known
+    Expect.stringContains (SwimExplanation.Of(third, known).Summary) words "in words"
+
 /// The members, the second at which the third crashes, and what else happens.
 let private crashes =
     [
@@ -96,13 +105,59 @@ let tests =
                         for piece in List.filter isAfter source do
                             source
                             |> List.filter (fun known -> known.Time <= piece.Time)
-                            |> expectCause [ SwimCause.Suspected; SwimCause.Crashed ]
+                            |> expectCause [ SwimCause.Suspected; SwimCause.Crashed; SwimCause.Silence ]
 
             testRuns
                 "a new process is not taken for the one that was down"
                 5
                 "at 5s crash 3; at 25s restart 3"
             <| fun evidence -> sources evidence |> List.iter (expectCause [ SwimCause.Restarted ])
+
+            for nodes, healed in [ 3, 30; 40, 21 ] do
+                let others = [ 1..nodes ] |> List.except [ 3 ] |> List.map string |> String.concat ","
+
+                testRuns
+                    "silence can be either, until the others are back"
+                    nodes
+                    $"at 10s split 3 | {others}; at {healed}s heal"
+                <| fun evidence ->
+                    expectSaid
+                        3
+                        healed
+                        SwimCause.Silence
+                        "Either 10.0.0.1:3 is cut off, or all others are gone"
+                        evidence
+
+                    expectSaid 3 70 SwimCause.Partition "10.0.0.1:3 was cut off" evidence
+                    let meanwhile = evidence |> List.filter (fun piece -> piece.Time < at healed)
+
+                    Expect.stringStarts
+                        (SwimExplanation.Of(third, meanwhile).Summary)
+                        "10.0.0.1:3 is cut off"
+                        "both sides know more"
+
+            testRuns "a member that is cut off blames no other" 5 "at 10s split 1 | 2,3,4,5; at 30s heal"
+            <| fun evidence ->
+                expectSaid 1 30 SwimCause.Silence "Either 10.0.0.1:1 is cut off" evidence
+                expectSaid 1 70 SwimCause.Partition "10.0.0.1:1 was cut off" evidence
+
+            testRuns
+                "members that start again were gone"
+                3
+                "at 10s crash 1; at 10s crash 2; at 30s restart 1"
+                (expectSaid 3 70 SwimCause.OthersGone "10.0.0.1:1 started again")
+
+            testRuns
+                "members that left are not missed"
+                3
+                "at 10s leave 1; at 10s leave 2"
+                (expectSaid 3 70 SwimCause.None "Nothing is known that went wrong")
+
+            testRuns
+                "survivors that hear each other are not cut off"
+                6
+                "at 10s crash 3; at 10s crash 4; at 10s crash 5"
+                (expectSaid 1 70 SwimCause.Crashed "still heard each other")
 
             testRuns "a pause before the first probe is no wrong address" 5 "at 0s freeze 3 for 20s"
             <| fun evidence -> sources evidence |> List.iter (expectCause [ SwimCause.Paused ])

@@ -18,13 +18,15 @@ let private troubles =
         "at 5s restart 3", "restarted", "10.0.0.1:3 ended and started again"
         "at 5s freeze 3 for 20s", "paused", "10.0.0.1:3 was paused"
         "at 5s split 1,2 | 3,4,5\nat 25s heal", "partition", "The network was split"
+        "at 5s split 3 | 1,2,4,5\nat 25s heal", "partition", "10.0.0.1:3 was cut off"
+        "at 5s crash 1\nat 5s crash 2\nat 5s crash 4\nat 5s crash 5", "silence", "or all others are gone"
         "at 5s cut 1 -> 3\nat 5s cut 3 -> 1",
         "lost-link",
         "The network between 10.0.0.1:3 and 10.0.0.1:1 loses their packets"
-        "at 5s deafen 1 by 100%",
+        "at 8s deafen 1 by 100%\nat 11s heal",
         "starved-accuser",
         "10.0.0.1:1 accused 10.0.0.1:3 falsely: packets between it and the others got lost"
-        "at 5s deafen 1 by 100%\nat 24s slow-timers 1 by 2s",
+        "at 8s deafen 1 by 100%\nat 10s slow-timers 1 by 2s\nat 11s heal",
         "starved-accuser",
         "10.0.0.1:1 accused 10.0.0.1:3 falsely: its own process ran late"
         "at 5s restart-behind 3", "clock-behind", "with a clock that was behind"

@@ -10,7 +10,7 @@ public sealed class RoomTests
         ["Model"] = ["Collections"],
         ["Rules"] = ["Collections", "Model"],
         ["Driving"] = ["Collections", "Model", "Rules"],
-        ["Explaining"] = ["Model"],
+        ["Explaining"] = ["Model", "Rules"],
         ["Checks"] = ["Collections", "Model"],
     };
 

@@ -18,7 +18,12 @@ internal sealed class ProbeObserver<TIdentity>(IInstanceWatcher<TIdentity> watch
     {
         if (!ReferenceEquals(before.Probe, after.Probe))
         {
-            Follow(before.Probe, after.Probe, @event.IsHealthObserved);
+            Follow(
+                before.Probe,
+                after.Probe,
+                @event.IsHealthObserved,
+                before.SilentPeriods > 0 && @event.IsTimerFired
+            );
         }
     }
 
@@ -26,7 +31,7 @@ internal sealed class ProbeObserver<TIdentity>(IInstanceWatcher<TIdentity> watch
 
     public void ConfigChanged(SwimConfig config) { }
 
-    private void Follow(Probe<TIdentity> before, Probe<TIdentity> after, bool isVoid)
+    private void Follow(Probe<TIdentity> before, Probe<TIdentity> after, bool isVoid, bool endsRollCall)
     {
         var isNext = after.Number != before.Number;
 
@@ -36,7 +41,7 @@ internal sealed class ProbeObserver<TIdentity>(IInstanceWatcher<TIdentity> watch
             {
                 watcher.ProbeEnded(before.Target.Value.Identity, ResultOf(isNext ? before : after));
             }
-            else if (after.Target.IsNone && (isVoid || AwaitsOneNack(before)))
+            else if (after.Target.IsNone && (isVoid || endsRollCall || AwaitsOneNack(before)))
             {
                 watcher.ProbeEnded(
                     before.Target.Value.Identity,

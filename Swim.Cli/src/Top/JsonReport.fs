@@ -50,6 +50,12 @@ module JsonReport =
             for status in [ "alive"; "suspect"; "down"; "left" ] do
                 writer.WriteNumber(status, Overview.count status view)
 
+            writer.WriteStartArray "hints"
+
+            for hint in Overview.hints view do
+                writer.WriteStringValue hint
+
+            writer.WriteEndArray()
             writer.WriteStartObject "alarms"
 
             for alarm in Overview.alarms view do

@@ -47,6 +47,12 @@ module Overview =
         ]
         |> List.map (fun (name, words, count) -> { Name = name; Words = words; Count = count })
 
+    /// What the agent says is wrong with it. One of the first release does not say.
+    let hints (view: ClusterView) : string list =
+        match view.Own.TryGetProperty "hints" with
+        | true, hints -> [ for hint in hints.EnumerateArray() -> text "text" hint ]
+        | _ -> []
+
     let private rate (value: float) = value.ToString("0.0", CultureInfo.InvariantCulture)
 
     /// One direction of the traffic: the sum, and the kinds with the most packets.
@@ -91,6 +97,8 @@ module Overview =
         [
             $"""{Timestamp.text view.Time}  {name}{endPoint}  {text "connection" own}, local health {health} (0 is good){late}"""
             $"members   {counts}"
+            for hint in hints view do
+                $"hint      {hint}"
             $"alarms    {raised}"
             traffic "sent     " _.PacketsSent _.BytesSent rates
             traffic "received " _.PacketsReceived _.BytesReceived rates

@@ -20,12 +20,14 @@ module TimelinePlot =
     let private colour kind =
         match kind with
         | EvidenceKind.Expired
+        | EvidenceKind.OwnIsolation
         | EvidenceKind.ToldDown -> "#D55E00"
         | EvidenceKind.Suspected
         | EvidenceKind.Confirmed
         | EvidenceKind.ProbeFailed
         | EvidenceKind.ProbedThroughHelpers -> "#E69F00"
         | EvidenceKind.Joined
+        | EvidenceKind.OwnContact
         | EvidenceKind.Refuted
         | EvidenceKind.OwnRefutation
         | EvidenceKind.OwnRecovery -> "#009E73"

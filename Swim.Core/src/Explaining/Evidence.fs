@@ -1,48 +1,3 @@
-namespace Swim
-
-/// What a member noticed that can explain why another one, or itself, went down. The kinds from `OwnRefutation` on are
-/// about the member that noticed it.
-type EvidenceKind =
-    /// A probe of the member failed: neither it nor a helper answered (R7.2).
-    | ProbeFailed = 0uy
-    /// A probe of the member was answered through helpers only, or over a stream (R7.4, R16.5).
-    | ProbedThroughHelpers = 1uy
-    /// A helper forwarded the answer of the member to a probe, as none had come directly (R7.4). That alone is no trouble:
-    /// the direct answer may only be late.
-    | AckForwarded = 2uy
-    /// The member became Suspect (R7.2).
-    | Suspected = 3uy
-    /// One more member confirmed a suspicion (R14.2).
-    | Confirmed = 4uy
-    /// The member refuted a suspicion, or a Down (R5.2, R13.3).
-    | Refuted = 5uy
-    /// A suspicion ended here, and the member was declared Down (R7.5).
-    | Expired = 6uy
-    /// Others said that the member is Down (R2.2).
-    | ToldDown = 7uy
-    /// The member left, as it says itself (R13.2).
-    | Left = 8uy
-    /// The member became active: it is new, or back.
-    | Joined = 9uy
-    /// Another identity took over the address of the member: it started again, or renewed its identity (R2.3).
-    | Renamed = 10uy
-    /// The member spoke under an identity that is older than the one known at its address (R13.4).
-    | SpokeAsOlder = 11uy
-    /// The member spoke although it is Down here (R9.4).
-    | SpokeWhileDown = 12uy
-    /// This member refuted what others said of it (R5.2, R13.3).
-    | OwnRefutation = 13uy
-    /// This member renewed its identity, as others held it to be Down or older (R5.3, R13.5).
-    | OwnRenewal = 14uy
-    /// Another process claims the address of this member (R13.5).
-    | AddressConflict = 15uy
-    /// The process of this member ran late, or lost packets: it suspects no other member until that is over (R14.4).
-    | OwnImpairment = 16uy
-    /// Other members seem not to hear this one (R14.1, R14.3).
-    | OwnPoorHealth = 17uy
-    /// Both are over.
-    | OwnRecovery = 18uy
-
 namespace Swim.Core
 
 open System
@@ -66,7 +21,7 @@ type Evidence<'TIdentity> =
         /// Of a failed probe the helpers that said that the member did not answer them (R14.1); of a forwarded answer its
         /// helper. Of a suspicion the members that raised and confirmed it, the first one first.
         Witnesses: 'TIdentity list
-        /// Of a failed probe the helpers that said nothing.
+        /// Of a failed probe the helpers that said nothing. Of a Down by a roll call the member itself.
         Silent: 'TIdentity list
         /// How many confirmations would have ended the suspicion soonest (R14.2).
         Wanted: int
@@ -171,6 +126,8 @@ module Evidence =
             [ about EvidenceKind.Left event.After ]
         | SwimEventKind.MemberDown when event.Cause = ChangeCause.Timer ->
             [ ofExpiry rules before input event.Before ]
+        | SwimEventKind.MemberDown when event.Cause = ChangeCause.Probe ->
+            [ { about EvidenceKind.Expired event.Before with Silent = [ identity ] } ]
         | SwimEventKind.MemberDown when event.HasAfter -> [ about EvidenceKind.ToldDown event.After ]
         | _ -> []
 
@@ -189,7 +146,7 @@ module Evidence =
             packet.Header.Source :: probe.Nacks
         | _ -> probe.Nacks
 
-    /// The probe that ended in this step, if it tells something of its target.
+    /// The probe that ended in this step, if it tells something of its target. In a roll call, silence does not (R14.7).
     let private ofProbe rules (before: State<'Id>) (event: inref<Event<'Id>>) (after: State<'Id>) =
         let probe = before.Probe
 
@@ -199,6 +156,7 @@ module Evidence =
             && probe.Answer <> ProbeAnswer.Direct
             && (after.Probe.Number <> probe.Number || after.Probe.Target.IsNone)
             && not event.IsHealthObserved
+            && (before.SilentPeriods = 0 || event.IsPacketReceived)
             ->
             match rowOf rules before target.Identity with
             // Of a target that left or was renamed meanwhile, the probe tells nothing.
@@ -286,6 +244,44 @@ module Evidence =
         else
             []
 
+    /// The beginning or the end of a time in which no other member answers. `shown` is what the effects of the step show.
+    let private ofIsolation
+        (rules: Rules<'Id>)
+        (before: State<'Id>)
+        (input: Event<'Id>)
+        (after: State<'Id>)
+        (shown: Evidence<'Id> list)
+        =
+        let isIdle (state: State<'Id>) = state.Connection = ConnectionState.Idle
+        let isAlone state = isIdle state || Protocol.hearsNoMember rules state
+
+        let isolation suspected =
+            let period = Sizing.probePeriod &rules.Config before.Health.Score
+
+            { about EvidenceKind.OwnIsolation (after.Self false) with
+                Wanted = before.Members.ActiveCount
+                Allowed = suspected + period * float (before.SilentPeriods + 1)
+            }
+
+        // A member that joins for the first time has missed no other.
+        if isAlone before = isAlone after || (isIdle before && before.Token = 0UL) then
+            []
+        elif isAlone before then
+            let heard =
+                match input with
+                | PacketReceived packet -> [ packet.Header.Source ]
+                | _ -> []
+
+            [ { about EvidenceKind.OwnContact (after.Self false) with Witnesses = heard } ]
+        elif before.SilentPeriods > 0 && input.IsTimerFired then
+            [ isolation TimeSpan.Zero ]
+        else
+            // A last member that left said so, and one that never answered may be made up (R18.4).
+            shown
+            |> List.tryFind (fun found -> found.Kind = EvidenceKind.Expired && found.HasAnswered)
+            |> Option.map (fun last -> isolation last.Allowed)
+            |> Option.toList
+
     /// A TurnUndead answers a member that is not active here, and says why (R13.4): it is Down, or a newer identity is known
     /// at its address. One that goes to another member than the speaker tells that one that its suspicion just expired.
     let private ofOutcast (rules: Rules<'Id>) (speaker: 'Id) (packet: Packet<'Id>) =
@@ -347,6 +343,7 @@ module Evidence =
                          ofProbe rules before &event after @ ofForwardedAck before &event after)
                     @ ofHealth before after
                     @ ofConfirmations rules before &event after
+                    @ ofIsolation rules before input after ofEffects
                     @ ofEffects
 
             List.map (withAnswer rules before) found

@@ -22,10 +22,16 @@ internal static class CauseFinder
         (SwimCause.ClockBehind, incident => incident.Of(EvidenceKind.SpokeAsOlder).Any()),
         (SwimCause.Restarted, IsBackAsAnother),
         (SwimCause.WrongAddress, IsOutOfReach),
+        (SwimCause.Partition, incident => incident.CutOff is not null),
         (SwimCause.StarvedAccuser, IsAccusedByTheSick),
         (SwimCause.Partition, IsSplit),
         (SwimCause.Restarted, incident => incident.LastChange?.Kind == EvidenceKind.Renamed),
         (SwimCause.Paused, incident => incident.Downs.Count > 0 && incident.IsBack),
+        (
+            SwimCause.Silence,
+            incident =>
+                incident.LoneAccuser is { Cause: SwimCause.Silence, IsTelling: true } && !incident.IsRefusing
+        ),
         (SwimCause.Crashed, incident => incident.Downs.Count > 0),
         (
             SwimCause.Suspected,
@@ -62,7 +68,11 @@ internal static class CauseFinder
     /// </summary>
     public static bool IsSameProcess(NodeIdentity earlier, NodeIdentity later) =>
         later == earlier
-        || (earlier.Generation > uint.MaxValue && later.Generation == earlier.Generation + 1);
+        || (
+            earlier.Generation > uint.MaxValue
+            && later.HasSameAddress(earlier)
+            && later.Generation == earlier.Generation + 1
+        );
 
     /// <summary>An identity still speaks after another one took its place, so both processes run.</summary>
     private static bool IsTakenTwice(Incident incident) =>
@@ -86,8 +96,9 @@ internal static class CauseFinder
     {
         var staysDown = incident.Of(EvidenceKind.SpokeWhileDown).FirstOrDefault() is { } spoke
             ? !incident.Of(EvidenceKind.Joined).Any(back => (back.Time - spoke.Time).Duration() < Refutation)
-            : incident.RanWhileDown && !incident.IsBack && !incident.IsMutual;
+            : incident.RanWhileDown && incident.CutOff is null && !incident.IsBack && !incident.IsMutual;
         return staysDown
+            && incident.LoneAccuser is not { IsTelling: true }
             && incident.Of(EvidenceKind.ProbeFailed).LastOrDefault() is { } failed
             && !incident.About.Any(piece =>
                 piece.HasAnswered && piece.Member == failed.Member && Incident.IsAccusation(piece)
@@ -118,9 +129,14 @@ internal static class CauseFinder
         var accusers = accusations.SelectMany(piece => piece.Witnesses).Distinct().ToList();
         return accusers.Count == 1
             && incident.IsBack
-            && incident.Around.Any(piece =>
-                piece.Observer.HasSameAddress(accusers[0])
-                && piece.Kind is EvidenceKind.OwnImpairment or EvidenceKind.OwnPoorHealth
-            );
+            && incident
+                .Around.Concat(incident.About)
+                .Any(piece =>
+                    piece.Observer.HasSameAddress(accusers[0])
+                    && piece
+                        is { Kind: EvidenceKind.OwnImpairment or EvidenceKind.OwnPoorHealth }
+                            // R14.7: silent helpers cost no health at first.
+                            or { Kind: EvidenceKind.ProbeFailed, Witnesses.Count: 0, Silent.Count: > 1 }
+                );
     }
 }

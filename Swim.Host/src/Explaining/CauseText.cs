@@ -14,8 +14,14 @@ internal static class CauseText
         {
             SwimCause.Left =>
                 $"{member} left the cluster, as it said itself. That is how a service stops in order: nothing is wrong.",
+            SwimCause.Crashed when incident.IsRefusing =>
+                $"{member} crashed: it stopped answering at {Began(incident)}, and its machine refused a connection, so most likely the machine runs and the process is gone.{Company(incident)} Look at what it logged last.",
+            SwimCause.Silence => HeldDownBy(incident.LoneAccuser!, incident),
+            SwimCause.Partition when incident.CutOff is { } cutOff => cutOff.Member.Equals(member)
+                ? cutOff.Summary
+                : HeldDownBy(cutOff, incident),
             SwimCause.Crashed =>
-                $"{member} crashed, or its machine or network did: it stopped answering all others at {Began(incident)}, and nothing was heard of it since. Look at its machine, and at what it logged last.",
+                $"{member} crashed, or its machine or network did: it stopped answering all others at {Began(incident)}, and nothing was heard of it since.{Company(incident)} Look at its machine, and at what it logged last.",
             SwimCause.Restarted =>
                 $"{member} ended and started again: a new process answers at its address. If no deployment did that, look at what the old process logged last.",
             SwimCause.Paused when incident.Noticed(EvidenceKind.OwnImpairment) =>
@@ -44,18 +50,52 @@ internal static class CauseText
         };
     }
 
-    private static string Began(Incident incident) =>
-        incident.About[0].Time.UtcDateTime.ToString("HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    /// <summary>The time of the day.</summary>
+    public static string Time(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>The members that held it to be down, or the first of many.</summary>
-    private static string OtherSide(Incident incident)
+    /// <summary>Of a member that was lost in a roll call, the first piece is the end of that.</summary>
+    private static string Began(Incident incident) =>
+        Time(
+            incident is { About: [{ Kind: EvidenceKind.Expired }, ..], LoneAccuser: { } alone }
+                ? alone.Since
+                : incident.About[0].Time
+        );
+
+    private static string HeldDownBy(Isolation accuser, Incident incident) =>
+        $"{incident.Member} was declared down by {accuser.Member}, which heard no member at all. {accuser.Summary}";
+
+    /// <summary>Who went with it, and whether the fault may be with the member that tells of it.</summary>
+    private static string Company(Incident incident)
+    {
+        var together =
+            incident.Companions.Count == 0
+                ? ""
+                : $" {Few(incident.Companions)} went down at about the same time.";
+        var accusers = incident
+            .About.SelectMany(piece => piece.Witnesses.Prepend(piece.Observer))
+            .Except(incident.Companions)
+            .ToList();
+
+        return incident switch
+        {
+            { IsRefusing: true } => together,
+            { LoneAccuser: { Cause: not SwimCause.OthersGone } alone } =>
+                $"{together} {alone.Member} heard no other member, so the fault may be in its own network too.",
+            { Companions.Count: > 0, LoneAccuser: null } when accusers.Count > 1 =>
+                $"{together} {Few(accusers)} still heard each other: those that went are gone, or behind a split of the network.",
+            _ => together,
+        };
+    }
+
+    /// <summary>The members that held it to be down.</summary>
+    private static string OtherSide(Incident incident) => Few(incident.Downs.Select(piece => piece.Observer));
+
+    /// <summary>The addresses of these members, or of the first of many.</summary>
+    public static string Few(IEnumerable<NodeIdentity> identities)
     {
         const int Named = 4;
-        var members = incident
-            .Of(EvidenceKind.Expired, EvidenceKind.ToldDown)
-            .Select(piece => piece.Observer.EndPoint.ToString())
-            .Distinct()
-            .ToList();
+        var members = identities.Select(member => member.EndPoint.ToString()).Distinct().ToList();
         return EvidenceText.Listed(
             members.Count <= Named
                 ? members

@@ -23,12 +23,55 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
     private readonly LinkedList<SwimEvidence> _kept = new();
 
     // The pieces about members that never answered a probe. One packet can make up dozens of those (R18.4).
+    // What sockets tell is among them, as it may be about such members.
     private readonly Queue<LinkedListNode<SwimEvidence>> _strangers = new();
 
     // What an outcast says again and again would push out the rest.
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
     private readonly Dictionary<(EvidenceKind, NodeIdentity), Outcast> _outcasts = [];
     private Rules<NodeIdentity>? _rules;
+
+    // What the sockets told of late. Each counts once in a silence, and otherwise once in this time.
+    private static readonly TimeSpan SocketPause = TimeSpan.FromSeconds(3);
+    private readonly HashSet<(EvidenceKind, NodeIdentity)> _noted = [];
+    private long _notedSince;
+    private long _heardAt = clock.GetTimestamp();
+
+    /// <summary>Called with the piece by which an isolation begins or ends, once that is kept.</summary>
+    public Action<SwimEvidence>? IsolationChanged { get; init; }
+
+    /// <summary>Keeps what a socket tells of the way to a member. Any thread may call it.</summary>
+    public void Note(EvidenceKind kind, NodeIdentity self, NodeIdentity member)
+    {
+        lock (_lock)
+        {
+            if (Volatile.Read(ref _heardAt) > _notedSince && clock.GetElapsedTime(_notedSince) > SocketPause)
+            {
+                _noted.Clear();
+                _notedSince = clock.GetTimestamp();
+            }
+
+            if (_noted.Count < StrangersShare && _noted.Add((kind, member)))
+            {
+                Keep(
+                    new SwimEvidence(
+                        clock.GetUtcNow(),
+                        self,
+                        kind,
+                        self,
+                        self,
+                        0,
+                        0,
+                        [member],
+                        [],
+                        0,
+                        TimeSpan.Zero,
+                        false
+                    )
+                );
+            }
+        }
+    }
 
     /// <summary>A copy, the latest last.</summary>
     public SwimEvidence[] Read()
@@ -50,6 +93,11 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
         Effects<NodeIdentity> effects
     )
     {
+        if (@event.IsPacketReceived)
+        {
+            Volatile.Write(ref _heardAt, clock.GetTimestamp());
+        }
+
         var found = Core.Evidence.ofStep(_rules!, before, in @event, after, effects);
 
         if (found.IsEmpty)
@@ -67,7 +115,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
 
                 if (!IsKnown(piece, time))
                 {
-                    Keep(SwimEvidence.Of(time, after.Identity, piece));
+                    Take(SwimEvidence.Of(time, after.Identity, piece));
                 }
 
                 if (staysDown)
@@ -75,6 +123,26 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
                     spokeWhileDown(piece.Identity);
                 }
             }
+        }
+    }
+
+    private void Take(SwimEvidence piece)
+    {
+        // The core has no clock, and can only count the periods of its last roll call.
+        if (
+            piece.Kind == EvidenceKind.OwnIsolation
+            && clock.GetElapsedTime(_heardAt) is var silence
+            && silence > piece.Allowed
+        )
+        {
+            piece = piece with { Allowed = silence };
+        }
+
+        Keep(piece);
+
+        if (piece.Kind is EvidenceKind.OwnIsolation or EvidenceKind.OwnContact)
+        {
+            IsolationChanged?.Invoke(piece);
         }
     }
 
@@ -95,7 +163,13 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<NodeIdentity> spoke
 
         var kept = _kept.AddLast(piece);
 
-        if (piece.Kind < EvidenceKind.OwnRefutation && !piece.HasAnswered)
+        if (
+            piece.Kind
+                is < EvidenceKind.OwnRefutation
+                    or EvidenceKind.OwnConnectionRefused
+                    or EvidenceKind.OwnSendFailure
+            && !piece.HasAnswered
+        )
         {
             _strangers.Enqueue(kept);
         }

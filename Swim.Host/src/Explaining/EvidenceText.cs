@@ -21,6 +21,8 @@ internal static class EvidenceText
             EvidenceKind.Suspected => $"suspects {member}{AccusedBy(piece)}",
             EvidenceKind.Confirmed => $"learns that {piece.Witnesses[^1].EndPoint} suspects {member} too",
             EvidenceKind.Refuted => $"hears {member} refute that",
+            EvidenceKind.Expired when piece.Silent.Count > 0 =>
+                $"declares {member} down for itself alone, as no member answers",
             EvidenceKind.Expired => $"declares {member} down{Length(piece, lasted)}",
             EvidenceKind.ToldDown => $"hears that {member} is down",
             EvidenceKind.Left => $"hears that {member} left",
@@ -34,6 +36,12 @@ internal static class EvidenceText
             EvidenceKind.OwnImpairment => "runs late itself, and judges no other member meanwhile",
             EvidenceKind.OwnRecovery => "keeps up again",
             EvidenceKind.OwnPoorHealth => "is hardly heard by the others",
+            EvidenceKind.OwnIsolation => "gets no answer from any member",
+            EvidenceKind.OwnContact when piece.Witnesses.Count > 0 => $"hears {Names(piece.Witnesses)}",
+            EvidenceKind.OwnContact => "stops waiting for an answer",
+            EvidenceKind.OwnConnectionRefused => $"is refused a connection to {Names(piece.Witnesses)}",
+            EvidenceKind.OwnSendFailure =>
+                "cannot send to a member, as its system has no route or forbids it",
             var other => other.ToString(),
         };
     }

@@ -10,17 +10,23 @@ internal static class ExplainedSteps
     {
         var accusers = incident.About.Select(piece => piece.Observer).ToHashSet();
         var around = incident.Around.Where(piece =>
-            piece.Kind >= EvidenceKind.OwnImpairment
-                ? accusers.Contains(piece.Observer)
-                : cause == SwimCause.Partition && piece.Kind == EvidenceKind.Expired
+            piece.Kind switch
+            {
+                EvidenceKind.OwnContact => false,
+                EvidenceKind.OwnConnectionRefused => incident.IsRefusal(piece),
+                >= EvidenceKind.OwnImpairment => accusers.Contains(piece.Observer),
+                _ => IsOfSplit(piece),
+            }
         );
         // Packets that a member sent before it left may arrive after its farewell.
         var about = incident.About.Where(piece =>
             cause != SwimCause.Left || piece.Kind != EvidenceKind.SpokeWhileDown
         );
         var own = incident.Own.Where(piece =>
-            piece.Kind >= EvidenceKind.OwnRefutation
-            || (piece.Kind == EvidenceKind.Expired && cause == SwimCause.Partition)
+            piece.Kind
+                is >= EvidenceKind.OwnRefutation
+                    and not (EvidenceKind.OwnContact or EvidenceKind.OwnConnectionRefused)
+            || IsOfSplit(piece)
         );
 
         return
@@ -30,6 +36,25 @@ internal static class ExplainedSteps
                 .Concat(around)
                 .OrderBy(piece => piece.Time)
                 .GroupBy(KeyOf)
+                .Select(alike => Step(alike, incident))
+                .OrderBy(step => step.Time),
+        ];
+
+        // A roll call ends with all members Down, which one step says.
+        bool IsOfSplit(SwimEvidence piece) =>
+            cause == SwimCause.Partition && piece is { Kind: EvidenceKind.Expired, Silent.Count: 0 };
+    }
+
+    /// <summary>The steps of an isolation, in order of time. The same happens with every member, so the first few stand for all.</summary>
+    public static IReadOnlyList<ExplainedStep> Of(Isolation isolation)
+    {
+        const int OfKind = 4;
+        var incident = new Incident(isolation.Member, [], isolation.Evidence, [], isolation.Evidence);
+        return
+        [
+            .. isolation
+                .Evidence.GroupBy(piece => piece.Kind)
+                .SelectMany(alike => alike.GroupBy(KeyOf).Take(OfKind))
                 .Select(alike => Step(alike, incident))
                 .OrderBy(step => step.Time),
         ];
@@ -52,6 +77,8 @@ internal static class ExplainedSteps
             < EvidenceKind.OwnRefutation => (piece.Kind, piece.Member),
             // A loaded machine is late again and again.
             EvidenceKind.OwnImpairment or EvidenceKind.OwnRecovery => (piece.Kind, piece.Observer),
+            EvidenceKind.OwnConnectionRefused => (piece.Kind, piece.Witnesses[0]),
+            EvidenceKind.OwnSendFailure => (piece.Kind, piece.Observer),
             // What members notice of themselves.
             _ => piece,
         };

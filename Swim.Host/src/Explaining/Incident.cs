@@ -7,11 +7,13 @@ namespace Swim.Host;
 /// <param name="About">What other members noticed of it, in order of time.</param>
 /// <param name="Own">What it noticed itself meanwhile.</param>
 /// <param name="Around">What others noticed meanwhile that is not about it.</param>
+/// <param name="All">All evidence, in order of time.</param>
 internal sealed record Incident(
     IPEndPoint Member,
     IReadOnlyList<SwimEvidence> About,
     IReadOnlyList<SwimEvidence> Own,
-    IReadOnlyList<SwimEvidence> Around
+    IReadOnlyList<SwimEvidence> Around,
+    IReadOnlyList<SwimEvidence> All
 )
 {
     // A member that was well for this long has put an earlier trouble behind it. What an outcast says again is kept once a
@@ -57,7 +59,13 @@ internal sealed record Incident(
 
         var silence = Math.Max(first, LastSilence(about));
         var chosen = about[silence..];
-        var from = silence > first ? chosen[0].Time : chosen[0].Time - Margin;
+        var from = chosen[0].Time - Margin;
+
+        if (silence > first && about[silence - 1].Time > from)
+        {
+            from = about[silence - 1].Time;
+        }
+
         var until = chosen[^1].Time + Margin;
         var meanwhile = all.Where(piece => piece.Time >= from && piece.Time <= until)
             .Concat(Sick(all, from))
@@ -66,7 +74,8 @@ internal sealed record Incident(
             member,
             chosen,
             [.. meanwhile.Where(piece => piece.Observer.EndPoint.Equals(member))],
-            [.. meanwhile.Where(piece => !piece.Observer.EndPoint.Equals(member) && !IsAbout(piece, member))]
+            [.. meanwhile.Where(piece => !piece.Observer.EndPoint.Equals(member) && !IsAbout(piece, member))],
+            all
         );
     }
 
@@ -149,7 +158,10 @@ internal sealed record Incident(
 
     /// <summary>What members had noticed of their own health before that time, if it was not over yet.</summary>
     private static IEnumerable<SwimEvidence> Sick(IEnumerable<SwimEvidence> all, DateTimeOffset before) =>
-        all.Where(piece => piece.Kind >= EvidenceKind.OwnImpairment && piece.Time < before)
+        all.Where(piece =>
+                piece.Kind is >= EvidenceKind.OwnImpairment and <= EvidenceKind.OwnRecovery
+                && piece.Time < before
+            )
             .GroupBy(piece => piece.Observer)
             .Select(own => own.Last())
             .Where(last => last.Kind != EvidenceKind.OwnRecovery);
@@ -168,7 +180,8 @@ internal sealed record Incident(
         && piece.Member.EndPoint.Equals(member)
         && !piece.Observer.EndPoint.Equals(member);
 
-    private static bool IsTrouble(SwimEvidence piece) =>
+    /// <summary>Whether a piece about a member tells of something that went wrong.</summary>
+    public static bool IsTrouble(SwimEvidence piece) =>
         piece.Kind is not (EvidenceKind.Joined or EvidenceKind.Refuted or EvidenceKind.AckForwarded);
 
     /// <summary>Whether the member is Suspect or Down after this, so that what follows belongs to it, however late.</summary>
@@ -233,6 +246,34 @@ internal sealed record Incident(
             .Select(piece => (piece.Observer, piece.Member))
             .Intersect(Downs.Select(piece => (piece.Member, piece.Observer)))
             .Any();
+
+    /// <summary>Whether its machine refused a connection to the process that is Down, so that none listened.</summary>
+    public bool IsRefusing => Around.Any(IsRefusal);
+
+    /// <summary>Whether this piece says so.</summary>
+    public bool IsRefusal(SwimEvidence piece) =>
+        piece.Kind == EvidenceKind.OwnConnectionRefused
+        && Downs.Count > 0
+        && piece.Witnesses.Contains(Downs[^1].Member)
+        && !Around.Any(own => own.Kind == EvidenceKind.OwnSendFailure && own.Observer == piece.Observer);
+
+    /// <summary>The isolation of a member that holds it to be Down, if no member that does heard any other.</summary>
+    public Isolation? LoneAccuser =>
+        field ??=
+            Downs.Count > 0 && Downs.All(down => Isolation.At(down.Observer, All, down.Time) is not null)
+                ? Isolation.At(Downs[^1].Observer, All, Downs[^1].Time)
+                : null;
+
+    /// <summary>The isolation of the member that was cut off, if that explains the incident: this one, or its only accuser.</summary>
+    public Isolation? CutOff =>
+        About.LastOrDefault(IsAccusation) is { } last
+        && Isolation.At(last.Member, All, (Downs.Count > 0 ? Downs[0] : last).Time)
+            is { Cause: SwimCause.Partition, IsTelling: true } own
+            ? own
+        : LoneAccuser is { Cause: SwimCause.Partition, IsTelling: true } accuser
+        && (IsBack || !accuser.IsOver)
+            ? accuser
+        : null;
 
     /// <summary>How long the suspicion lasted that ended with this piece; null if its beginning is not known.</summary>
     public TimeSpan? LengthOf(SwimEvidence expired) =>

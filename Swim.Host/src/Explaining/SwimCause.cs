@@ -18,7 +18,7 @@ public enum SwimCause
     /// <summary>It stood still for a while, or was cut off from all others, and came back as it was.</summary>
     Paused,
 
-    /// <summary>The network was split: members on each side held those on the other side to be down.</summary>
+    /// <summary>The network was split: members on each side held those on the other side to be down. A side may be one member.</summary>
     Partition,
 
     /// <summary>The network between it and one other member fails, while others reach it.</summary>
@@ -41,4 +41,10 @@ public enum SwimCause
 
     /// <summary>It stopped answering a moment ago, and still has time to refute the suspicion.</summary>
     Suspected,
+
+    /// <summary>It runs, and the processes of the other members are gone.</summary>
+    OthersGone,
+
+    /// <summary>No other member answers the one that was asked. Nothing tells whether that one is cut off or they are gone.</summary>
+    Silence,
 }

@@ -20,7 +20,7 @@ namespace Swim.Host;
 /// Of a failed probe the helpers that could not reach the member either; of a forwarded answer its helper; of a suspicion the
 /// members that raised and confirmed it, the first one first.
 /// </param>
-/// <param name="Silent">Of a failed probe the helpers that said nothing.</param>
+/// <param name="Silent">Of a failed probe the helpers that said nothing; of a Down by a roll call the member itself.</param>
 /// <param name="Wanted">How many confirmations would have ended the suspicion soonest (R14.2).</param>
 /// <param name="Allowed">How long the suspicion could last with those that it had; zero where that is not known.</param>
 /// <param name="HasAnswered">Whether the member, or a former life of it, had ever answered a probe of the observer.</param>

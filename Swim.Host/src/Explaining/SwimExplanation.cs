@@ -60,9 +60,42 @@ public sealed class SwimExplanation
             .DistinctBy(hint => hint.Text)
             .ToList();
 
-        if (Incident.Last(member, evidence) is not { } incident)
+        var all = evidence.OrderBy(piece => piece.Time).ToList();
+        var incident = Incident.Last(member, all);
+
+        // Of a member that was alone, others may have noticed nothing.
+        if (
+            Isolation.Last(member, all, DateTimeOffset.MaxValue) is { } own
+            && (own.IsTelling || !own.IsOver)
+            && (
+                incident is null
+                || !incident.About.Any(piece => Incident.IsTrouble(piece) && piece.Time >= own.Since)
+            )
+        )
         {
-            var others = Incident.Members(evidence).Take(5).ToList();
+            return new SwimExplanation(member, own.Cause, own.Summary, now, ExplainedSteps.Of(own));
+        }
+
+        if (
+            incident is null
+            && all.FindLast(piece => piece.Kind is EvidenceKind.OwnIsolation or EvidenceKind.OwnContact)
+                is { Kind: EvidenceKind.OwnIsolation } alone
+            && now.Count == 0
+            && all.TrueForAll(piece => piece.Observer.HasSameAddress(alone.Observer))
+        )
+        {
+            return new SwimExplanation(
+                member,
+                SwimCause.None,
+                $"Nothing is known of {member} itself. {new Isolation(alone, all).Summary}",
+                now,
+                []
+            );
+        }
+
+        if (incident is null)
+        {
+            var others = Incident.Members(all).Take(5).ToList();
             var elsewhere = others.Count == 0 ? "" : $" There was trouble with {string.Join(", ", others)}.";
             var summary =
                 now.Count == 0 ? $"Nothing is known that went wrong with {member}.{elsewhere}" : now[0].Text;

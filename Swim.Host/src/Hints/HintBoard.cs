@@ -128,9 +128,9 @@ internal sealed class HintBoard(Func<NodeIdentity> self, TimeProvider clock, ILo
         }
     }
 
-    // An event tells of the end of a lost link, and nothing does meanwhile.
+    // An event tells of the end of a lost link or an isolation, and nothing does meanwhile.
     private bool IsOld(Entry entry) =>
-        (entry.IsOver || entry.Hint.Kind != SwimHintKind.LostLink)
+        (entry.IsOver || !(entry.Hint.Kind == SwimHintKind.LostLink || entry.Hint.IsOfIsolation))
         && clock.GetElapsedTime(entry.Noticed) >= Memory;
 
     private readonly record struct Entry(SwimHint Hint, long Noticed, bool IsOver, bool IsLogged);

@@ -115,6 +115,25 @@ internal sealed class NodeHints
         }
     }
 
+    /// <summary>No other member answers this one.</summary>
+    /// <param name="kind">Why, as far as that is known.</param>
+    /// <param name="text">The same in words.</param>
+    public void Isolated(SwimHintKind kind, string text)
+    {
+        if (_board.IsNews(kind))
+        {
+            _board.Add(kind, text);
+        }
+    }
+
+    /// <summary>This member hears another one again, or takes no part any more.</summary>
+    public void EndIsolation()
+    {
+        _board.End(SwimHintKind.CutOff);
+        _board.End(SwimHintKind.OthersGone);
+        _board.End(SwimHintKind.Silence);
+    }
+
     /// <summary>An event of the node.</summary>
     public void Occurred(in SwimEvent<NodeIdentity> occurred)
     {

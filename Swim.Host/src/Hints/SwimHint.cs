@@ -22,6 +22,10 @@ public sealed record SwimHint(
     /// <summary>Whether the observer has the trouble itself.</summary>
     public bool IsOwn => Member.Equals(Observer.EndPoint);
 
+    /// <summary>Whether it says that no other member answers the observer.</summary>
+    internal bool IsOfIsolation =>
+        Kind is SwimHintKind.CutOff or SwimHintKind.OthersGone or SwimHintKind.Silence;
+
     /// <summary>The text.</summary>
     public override string ToString() => Text;
 }

@@ -26,4 +26,13 @@ public enum SwimHintKind
 
     /// <summary>This member refuses the packets of a stranger, which may be meant to join.</summary>
     Stranger,
+
+    /// <summary>No other member answers, and the system of this one does not send its packets.</summary>
+    CutOff,
+
+    /// <summary>No other member answers, and their machines refuse connections: the processes are gone.</summary>
+    OthersGone,
+
+    /// <summary>No other member answers, and nothing tells whether this one is cut off or they are gone.</summary>
+    Silence,
 }

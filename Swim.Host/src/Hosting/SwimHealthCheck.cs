@@ -5,7 +5,8 @@ namespace Swim.Host;
 
 /// <summary>
 /// The health of a member, by its connection (R4.1) and the number of active members. Its hints are details: they do not change
-/// the status, as a restart, or other members in its place, would not help.
+/// the status, as a restart, or other members in its place, would not help. Members that do not answer a roll call count as
+/// gone before all of them are declared Down, which takes long in a large cluster (R14.7).
 /// </summary>
 internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) : IHealthCheck
 {
@@ -22,7 +23,9 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
         }
 
         var snapshot = node.Snapshot;
-        var count = snapshot.Members.Count + 1;
+        var hints = node.Hints;
+        var isolation = hints.FirstOrDefault(hint => hint.IsOfIsolation);
+        var count = isolation is null ? snapshot.Members.Count + 1 : 1;
 
         var data = new Dictionary<string, object>
         {
@@ -31,7 +34,10 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
             ["minimum_members"] = minimumMembers,
         };
 
-        var hints = node.Hints;
+        if (isolation is not null)
+        {
+            data["isolation"] = isolation.Kind.ToString();
+        }
 
         if (hints.Count > 0)
         {
@@ -48,7 +54,7 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
             return new HealthCheckResult(failure, "draining, because the host stops", null, data);
         }
 
-        var hint = hints.FirstOrDefault(hint => hint.IsOwn) is { } own ? $". {own}" : "";
+        var hint = (isolation ?? hints.FirstOrDefault(hint => hint.IsOwn)) is { } own ? $". {own}" : "";
 
         return snapshot.ConnectionState switch
         {

@@ -165,6 +165,20 @@ internal sealed class UdpTransport : IDisposable
         {
             // An unreachable network or a full buffer is loss, which the protocol tolerates.
             _telemetry.SendFailed();
+
+            // Not HostUnreachable, which a machine that is switched off causes too.
+            if (
+                exception is SocketException
+                {
+                    SocketErrorCode: SocketError.NetworkUnreachable
+                        or SocketError.NetworkDown
+                        or SocketError.AddressNotAvailable
+                        or SocketError.AccessDenied
+                }
+            )
+            {
+                _telemetry.SendRefused?.Invoke(destination);
+            }
         }
     }
 

@@ -5,33 +5,6 @@ namespace Swim.Host;
 /// <content>The operations of a running node.</content>
 public sealed partial class SwimNode
 {
-    private readonly EvidenceLog _evidence;
-
-    /// <inheritdoc/>
-    public IReadOnlyList<SwimEvidence> Evidence => _evidence.Read();
-
-    /// <inheritdoc/>
-    public IReadOnlyList<SwimHint> Hints => _loop.Hints.Current;
-
-    /// <summary>A member that speaks while it is Down was paused, or does not get the answers.</summary>
-    private void Diagnose(NodeIdentity member)
-    {
-        var evidence = Evidence;
-
-        // After a split that is over, many speak at once, and all of them have answered before.
-        if (
-            evidence.Any(piece =>
-                piece.Kind == EvidenceKind.ProbeFailed
-                && !piece.HasAnswered
-                && piece.Member.HasSameAddress(member)
-            )
-            && SwimExplanation.Of(member.EndPoint, evidence) is { Cause: SwimCause.WrongAddress } explanation
-        )
-        {
-            _loop.Hints.Unreachable(member, explanation.Summary);
-        }
-    }
-
     /// <summary>Waits until an active member is known for the first time (R4.2).</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="OperationCanceledException">The wait was cancelled; the node continues to join.</exception>

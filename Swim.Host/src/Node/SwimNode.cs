@@ -64,7 +64,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         _instance = instance;
         _logger = options.LoggerFactory.CreateLogger<SwimNode>();
         _recorder = NodeRecorder.Start(options, instance, randomSeed, _logger);
-        _evidence = new EvidenceLog(options.TimeProvider, Diagnose);
+        _evidence = CreateEvidenceLog();
         instance.Observe(_evidence);
         instance.Watch(telemetry);
         telemetry.Observe(

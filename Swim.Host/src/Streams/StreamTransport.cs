@@ -326,6 +326,11 @@ internal sealed class StreamTransport : IDisposable
         }
         catch (SocketException exception)
         {
+            if (exception.SocketErrorCode == SocketError.ConnectionRefused)
+            {
+                _telemetry.ConnectionRefused?.Invoke(destination);
+            }
+
             Remember(connection, exception.Message);
         }
         catch (OperationCanceledException) when (!closing.IsCancellationRequested)

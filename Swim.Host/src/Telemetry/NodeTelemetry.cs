@@ -30,6 +30,12 @@ internal sealed class NodeTelemetry : IInstanceWatcher<NodeIdentity>, IDisposabl
     /// <summary>Called on the loop when a probe ended.</summary>
     public Action<SwimProbe>? Probed { get; set; }
 
+    /// <summary>Called on any thread when the machine of a member refused a connection.</summary>
+    public Action<NodeIdentity>? ConnectionRefused { get; set; }
+
+    /// <summary>Called on the loop when the system has no route for a datagram to a member, or forbids it.</summary>
+    public Action<NodeIdentity>? SendRefused { get; set; }
+
     /// <summary>The last probes that ended, the latest last.</summary>
     public SwimProbe[] RecentProbes => _probes.Read();
 
@@ -164,7 +170,7 @@ internal sealed class NodeTelemetry : IInstanceWatcher<NodeIdentity>, IDisposabl
         {
             _instruments.Suspicion(SuspicionEvent.Refuted);
         }
-        else if (wasSuspect && occurred.Cause == ChangeCause.Timer)
+        else if (wasSuspect && occurred.Cause is ChangeCause.Timer or ChangeCause.Probe)
         {
             _instruments.Suspicion(SuspicionEvent.Expired);
         }

@@ -96,6 +96,61 @@ public sealed class CauseTests
             )
         );
 
+    /// <summary>The silence lasts from second 5 to second 10.</summary>
+    [Theory]
+    [InlineData(0, 0, SwimCause.Silence)]
+    [InlineData(6000, 0, SwimCause.OthersGone)]
+    [InlineData(0, 6000, SwimCause.Partition)]
+    [InlineData(6000, 6000, SwimCause.Partition)]
+    public void What_sockets_say_during_a_silence_tells_its_cause(
+        int refusedAt,
+        int unsentAt,
+        SwimCause expected
+    )
+    {
+        SwimEvidence[] evidence =
+        [
+            Noticed(refusedAt, EvidenceKind.OwnConnectionRefused, Observer, Observer) with
+            {
+                Witnesses = [Life(10)],
+            },
+            Noticed(unsentAt, EvidenceKind.OwnSendFailure, Observer, Observer) with
+            {
+                Witnesses = [Life(10)],
+            },
+            Noticed(10_000, EvidenceKind.OwnIsolation, Observer, Observer) with
+            {
+                Wanted = 2,
+                Allowed = TimeSpan.FromSeconds(5),
+            },
+        ];
+        Assert.Equal(expected, SwimExplanation.Of(Observer.EndPoint, evidence).Cause);
+    }
+
+    [Fact]
+    public void A_member_that_is_lost_in_a_roll_call_crashed_when_the_silence_began()
+    {
+        SwimEvidence[] evidence =
+        [
+            Noticed(0, EvidenceKind.Suspected, Life(10), Life(10)),
+            Noticed(500, EvidenceKind.Refuted, Life(10), Life(10)),
+            Noticed(6000, EvidenceKind.OwnConnectionRefused, Observer, Observer) with
+            {
+                Witnesses = [Life(10)],
+            },
+            Noticed(10_000, EvidenceKind.OwnIsolation, Observer, Observer) with
+            {
+                Wanted = 2,
+                Allowed = TimeSpan.FromSeconds(5),
+            },
+            Noticed(10_000, EvidenceKind.Expired, Life(10), Life(10)),
+        ];
+        Assert.Contains(
+            "at 00:00:05Z, and its machine refused a connection",
+            SwimExplanation.Of(Life(10).EndPoint, evidence).Summary
+        );
+    }
+
     private static SwimCause Explain(params SwimEvidence[] evidence) =>
         SwimExplanation.Of(Life(0).EndPoint, evidence).Cause;
 

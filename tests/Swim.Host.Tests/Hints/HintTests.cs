@@ -204,6 +204,17 @@ public sealed class HintTests : IDisposable
     }
 
     [Fact]
+    public void A_member_that_no_other_answers_says_so_until_one_does()
+    {
+        _hints.Isolated(SwimHintKind.CutOff, "It is cut off.");
+        _clock.Advance(TimeSpan.FromHours(1));
+        AssertHint(SwimHintKind.CutOff, "It is cut off.");
+        _hints.EndIsolation();
+        Assert.Empty(_hints.Current);
+        Assert.Single(_log.Entries());
+    }
+
+    [Fact]
     public void Another_process_at_the_same_address_is_named()
     {
         Occurs(SwimEventKind.AddressConflict, NodeIdentity.Create(_self.EndPoint));

@@ -1,0 +1,63 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Swim.Host.Tests.Hints;
+
+/// <summary>What a member on real sockets says when no other answers it.</summary>
+public sealed class IsolationTests
+{
+    private static readonly SwimNodeOptions Crashing = TestCluster.Options with { LeaveOnDispose = false };
+
+    [Fact]
+    public async Task A_survivor_says_that_the_others_are_gone_and_stays_healthy()
+    {
+        await using var cluster = new TestCluster();
+        var others = await cluster.FormAsync(2, Crashing);
+        using var host = TestHost.Create(services =>
+        {
+            services.AddSwim(options => TestHost.Quicken(options, others));
+            services.AddHealthChecks().AddSwim();
+        });
+        await host.StartAsync(Deadline.Token);
+        var survivor = host.Cluster();
+        await survivor.SeesAsync(2);
+        await Task.WhenAll(others.Select(other => other.DisposeAsync().AsTask()));
+
+        var hint = await survivor.HintAsync(SwimHintKind.OthersGone);
+        await survivor.SeesAsync(0);
+        Assert.Equal(hint.Text, Why(survivor, survivor).Summary);
+        Assert.All(others, other => Assert.Equal(SwimCause.Crashed, Why(other, survivor).Cause));
+
+        var report = await host
+            .Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(Deadline.Token);
+        var health = report.Entries["swim"];
+        Assert.Equal((HealthStatus.Healthy, $"1 member. {hint}"), (health.Status, health.Description));
+        Assert.Equal("OthersGone", health.Data["isolation"]);
+        await host.StopAsync(Deadline.Token);
+    }
+
+    [Fact]
+    public async Task A_member_whose_packets_vanish_knows_that_it_was_cut_off_when_the_others_are_back()
+    {
+        await using var cluster = new TestCluster();
+        var nodes = await cluster.FormAsync(3);
+        var alone = nodes[2];
+        alone.IsCutOff = true;
+        await alone.HintAsync(SwimHintKind.Silence);
+        await alone.LosesAsync(nodes[0].Identity);
+        Assert.Contains(
+            cluster.Log.Hints(SwimHintKind.Silence),
+            entry => entry.Message.Contains($"{alone.LocalEndPoint} is cut off, or")
+        );
+
+        alone.IsCutOff = false;
+        await alone.SeesAsync(nodes[..2]);
+        await alone.SettleAsync();
+        Assert.DoesNotContain(alone.Hints, hint => hint.IsOfIsolation);
+        Assert.Equal(SwimCause.Partition, Why(alone, alone).Cause);
+    }
+
+    private static SwimExplanation Why(ISwimCluster member, ISwimCluster asked) =>
+        SwimExplanation.Of(member.LocalEndPoint, asked.Evidence);
+}
