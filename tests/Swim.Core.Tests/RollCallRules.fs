@@ -258,17 +258,16 @@ let private reunionTests =
 
         testCase "R14.9 a suspect is told once more of our suspicion that too few confirm"
         <| fun () ->
-            let core = calling [ 2..6 ]
-            let suspect = Seen.records core |> List.find (fun one -> one.Status = MemberStatus.Suspect)
-            core.Step(Given.apply [ Given.suspect 7 ]) |> ignore
+            let core = withPeers [ 2..6 ]
+            core.Step(Given.apply [ Given.suspect 2 ]) |> ignore
+            let effects = core.FireAll _.IsChangeSuspectToDown
 
             Expect.equal
-                [
-                    for packet in Seen.packets (core.FireAll _.IsChangeSuspectToDown) ->
-                        packet.Header.Destination, Seen.updates packet
-                ]
-                [ suspect.Identity, [ suspect ] ]
-                "and not of that of another member"
+                (Seen.messages effects)
+                [ Given.peer 2, Message.ping 0u ]
+                "by a ping, whose answer refutes it"
+
+            Expect.equal (List.collect Seen.updates (Seen.packets effects)) [ Given.suspect 2 ] "the record"
     ]
 
 let tests = testList "Roll call" (callTests @ witnessTests @ reunionTests)

@@ -31,14 +31,11 @@ module internal Reunion =
         && step.Rules.Config.Syncs
         && step.State.RollCall.Witness.IsSome
 
-    /// Tells a member once more that we suspect it. Our gossip of that may have been spent while it reached no one.
+    /// Asks a suspect itself. The gossip of the suspicion, or of its refutation, may have been spent before it arrived.
     let remindSuspect (step: StepContext<'Id>) (row: inref<Row<'Id>>) : unit =
-        if
-            step.State.HasRollCall &step.Rules.Config
-            && step.Rules.Config.NotifySuspects
-            && List.exists step.IsOurs row.Suspicion.Accusers
-        then
-            Sending.sendRecord step row.Identity Message.gossip (Row.record &row)
+        if step.State.HasRollCall &step.Rules.Config && step.Rules.Config.NotifySuspects then
+            // It is no probe, and gives away the number of none (R18.4).
+            Sending.sendRecord step row.Identity (Message.ping 0u) (Row.record &row)
 
     /// Tells a few members that they are Down in our view alone, which no gossip and no sync would. Each that refutes
     /// it leads to a few more.
