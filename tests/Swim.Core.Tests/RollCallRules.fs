@@ -46,8 +46,6 @@ let private failWithNacks (chosen: TestId list -> TestId list) (core: CheckedMem
 
     core.Fire(ProbeRandomMember core.State.Token) |> ignore
 
-let private sent kind effects = Seen.packets effects |> List.filter (fun packet -> packet.Header.Kind = kind)
-
 let private comesBack address =
     PacketReceived(Given.packet (Given.peer address) 1us Given.me Message.gossip [] [])
 
@@ -87,7 +85,7 @@ let private callTests =
                         yield! core.Fire(ProbeRandomMember core.State.Token)
                     yield! Given.indirectStage core
                 ]
-                |> sent MessageKind.Ping
+                |> Seen.sent MessageKind.Ping
 
             for channel in [ PacketChannel.Datagram; PacketChannel.Stream ] do
                 let called =
@@ -122,7 +120,7 @@ let private callTests =
             let core = calling [ 2..6 ]
             failProbes 3 core |> ignore
             hearWitness core |> ignore
-            Expect.hasLength (sent MessageKind.Ping (failProbe core)) 1 "the next probe alone"
+            Expect.hasLength (Seen.sent MessageKind.Ping (failProbe core)) 1 "the next probe alone"
             Expect.equal (Seen.activeAddresses core) [ 2..6 ] "none is Down"
 
         testCase "R14.7 a host that runs late ends the roll call"
@@ -172,6 +170,14 @@ let private witnessTests =
             Expect.equal (score core) 0 "they may be gone"
             Expect.isTrue core.State.RollCall.Witness.IsSome "most were silent"
 
+        testCase "R14.8 a probe of a member that leaves meanwhile says nothing of us"
+        <| fun () ->
+            let core = withPeers [ 2..6 ]
+            let target, _ = Given.probe core
+            core.Step(Given.apply [ MemberRecord.left target ]) |> ignore
+            failProbe core |> ignore
+            Expect.equal (score core, core.State.SilentPeriods) (0, 0) "no helper was silent"
+
         testCase "R14.8 one silent helper of three makes no witness"
         <| fun () ->
             let core = withPeers [ 2..30 ]
@@ -216,7 +222,7 @@ let private corrections (core: CheckedMember) =
     let part = SyncPart.OfRanges([| true |], 0u, System.UInt32.MaxValue)
 
     core.Step(PacketReceived { packet with Extras = PacketExtras.Of(part, System.ArraySegment.Empty) })
-    |> sent MessageKind.SyncReply
+    |> Seen.sent MessageKind.SyncReply
     |> List.collect Seen.updates
 
 let private reunionTests =
@@ -253,8 +259,8 @@ let private reunionTests =
         <| fun () ->
             let core = calling [ 2..9 ]
             failProbes 4 core |> ignore
-            Expect.hasLength (sent MessageKind.TurnUndead (core.Step(comesBack 2))) 3 "they can refute"
-            Expect.isEmpty (sent MessageKind.TurnUndead (core.Step(comesBack 2))) "not for each packet"
+            Expect.hasLength (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) 3 "they can refute"
+            Expect.isEmpty (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) "not for each packet"
 
         testCase "R14.9 a suspect is told once more of our suspicion that too few confirm"
         <| fun () ->

@@ -11,6 +11,10 @@ let packets (effects: Effect<TestId> list) : Packet<TestId> list =
         | Send packet -> Some packet
         | _ -> None)
 
+/// The packets of one kind.
+let sent (kind: MessageKind) effects : Packet<TestId> list =
+    packets effects |> List.filter (fun packet -> packet.Header.Kind = kind)
+
 /// Who was sent what, without what rode along.
 let messages effects : (TestId * Message<TestId>) list =
     packets effects

@@ -18,11 +18,6 @@ let private told (core: CheckedMember) (source: TestId) : uint64 =
         | Send packet when packet.Header.Kind = MessageKind.Ack -> Some packet.Digest
         | _ -> None)
 
-let private sent kind (effects: Effect<TestId> list) : Packet<TestId> list =
-    effects
-    |> List.choose (function
-        | Send packet when packet.Header.Kind = kind -> Some packet
-        | _ -> None)
 
 /// An Ack with this digest.
 let private ack (source: TestId) (digest: uint64) : Event<TestId> =
@@ -58,7 +53,7 @@ let private converse (first: CheckedMember) (second: CheckedMember) (effects: Ef
 
             deliver (count + 1) (others @ answers)
 
-    effects |> sent MessageKind.SyncDigest |> deliver 0
+    effects |> Seen.sent MessageKind.SyncDigest |> deliver 0
 
 /// Has the member begin a sync with the other now.
 let private beginSync (core: CheckedMember) (peer: TestId) : Effect<TestId> list =
@@ -141,12 +136,12 @@ let private waitingTests =
         testCase "R16.2 a digest that differs for longer than news is on its way begins a sync over a stream"
         <| fun () ->
             let core = Given.knowingWith syncing [ Given.alive 2; Given.alive 3 ]
-            Expect.isEmpty (sent MessageKind.SyncDigest (core.Step(ack two 7UL))) "not at once"
+            Expect.isEmpty (Seen.sent MessageKind.SyncDigest (core.Step(ack two 7UL))) "not at once"
 
             // Half of four transmissions, one in each probe period.
             Expect.equal (syncTimer core) (Some(2.0 * syncing.ProbePeriod)) "the time for news"
 
-            match core.Fire(SyncDue core.State.Sync.Sequence) |> sent MessageKind.SyncDigest with
+            match core.Fire(SyncDue core.State.Sync.Sequence) |> Seen.sent MessageKind.SyncDigest with
             | [ packet ] ->
                 Expect.equal packet.Header.Destination two "with the member that differs"
                 Expect.equal packet.Channel PacketChannel.Stream "over a stream"
@@ -166,10 +161,13 @@ let private waitingTests =
             let one = knowing Given.me two syncing [ Given.alive 3 ]
             let other = knowing two Given.me syncing [ Given.alive 3; Given.alive 4 ]
             converse one other (beginSync one two) |> ignore
-            Expect.isNonEmpty (sent MessageKind.SyncDigest (one.Step(ack two 7UL))) "at once"
+            Expect.isNonEmpty (Seen.sent MessageKind.SyncDigest (one.Step(ack two 7UL))) "at once"
             converse one other (beginSync one two) |> ignore
             one.Fire(SyncDue one.State.Sync.Sequence) |> ignore
-            Expect.isEmpty (sent MessageKind.SyncDigest (one.Step(ack two 7UL))) "but not again and again"
+
+            Expect.isEmpty
+                (Seen.sent MessageKind.SyncDigest (one.Step(ack two 7UL)))
+                "but not again and again"
 
         testCase
             "R16.3 a sync without an answer over a stream continues by datagrams for a probe period, and is over then"
@@ -178,7 +176,7 @@ let private waitingTests =
             beginSync core two |> ignore
             Expect.equal (syncTimer core) (Some syncing.ProbePeriod) "a probe period"
 
-            match core.Fire(SyncDue core.State.Sync.Sequence) |> sent MessageKind.SyncDigest with
+            match core.Fire(SyncDue core.State.Sync.Sequence) |> Seen.sent MessageKind.SyncDigest with
             | [ packet ] -> Expect.equal packet.Channel PacketChannel.Datagram "by a datagram"
             | packets -> failtestf "%d packets" packets.Length
 
@@ -211,10 +209,10 @@ let private syncTests =
             let one = knowing Given.me two syncing (List.map Given.alive [ 3..1000 ])
             let other = knowing two Given.me syncing (List.map Given.alive [ 3..1001 ])
             let effects = beginSync one two
-            let digest = List.exactlyOne (sent MessageKind.SyncDigest effects)
+            let digest = List.exactlyOne (Seen.sent MessageKind.SyncDigest effects)
 
             let records =
-                other.Step(PacketReceived digest) |> sent MessageKind.SyncRecords |> List.exactlyOne
+                other.Step(PacketReceived digest) |> Seen.sent MessageKind.SyncRecords |> List.exactlyOne
 
             Expect.isLessThan records.Updates.Count 20 "one of 256 ranges"
             Expect.equal (converse one other effects) 2 "one round trip"
@@ -257,7 +255,7 @@ let private syncTests =
             beginSync core two |> ignore
             Expect.isEmpty (core.Step(StreamFailed(Given.peer 3))) "another stream"
 
-            match core.Step(StreamFailed two) |> sent MessageKind.SyncDigest with
+            match core.Step(StreamFailed two) |> Seen.sent MessageKind.SyncDigest with
             | [ packet ] ->
                 Expect.equal packet.Channel PacketChannel.Datagram "by a datagram"
                 Expect.isLessThanOrEqual (Packet.size core.Rules packet) 1200 "that passes every network"
@@ -272,7 +270,7 @@ let private syncTests =
             let extras = PacketExtras.Of(part, ArraySegment.Empty)
             let packet = Given.packet two 0us Given.me Message.syncRecords [ Given.alive 9 ] []
             let effects = core.Step(PacketReceived { packet with Extras = extras })
-            Expect.isEmpty (sent MessageKind.SyncReply effects) "no answer"
+            Expect.isEmpty (Seen.sent MessageKind.SyncReply effects) "no answer"
             Expect.isSome (core.RecordAt 9) "applied"
     ]
 
@@ -298,19 +296,19 @@ let private joiningTests =
         <| fun () ->
             let core = Given.coreWith syncing Given.me
 
-            match core.Step(Given.from two Message.feed) |> sent MessageKind.SyncDigest with
+            match core.Step(Given.from two Message.feed) |> Seen.sent MessageKind.SyncDigest with
             | [ packet ] -> Expect.equal packet.Header.Destination two "with it"
             | packets -> failtestf "%d packets" packets.Length
 
             Expect.isEmpty
-                (sent MessageKind.SyncDigest (core.Step(Given.from (Given.peer 3) Message.feed)))
+                (Seen.sent MessageKind.SyncDigest (core.Step(Given.from (Given.peer 3) Message.feed)))
                 "and with no other"
 
         testCase "R16.4 a member that is asked first does not sync with the one that joins"
         <| fun () ->
             let core = Given.coreWith syncing Given.me
             let effects = core.Step(Given.from two Message.announce)
-            Expect.isEmpty (sent MessageKind.SyncDigest effects) "the other knows less"
+            Expect.isEmpty (Seen.sent MessageKind.SyncDigest effects) "the other knows less"
     ]
 
 let private probeTests =
@@ -320,7 +318,7 @@ let private probeTests =
             let core = Given.knowingWith syncing (List.map Given.alive [ 2..5 ])
             let target, number = Given.probe core
 
-            match Given.indirectStage core |> sent MessageKind.Ping with
+            match Given.indirectStage core |> Seen.sent MessageKind.Ping with
             | [ packet ] ->
                 Expect.equal packet.Header.Destination target "the target"
                 Expect.equal packet.Header.ProbeNumber number "the same probe"
@@ -343,7 +341,11 @@ let private probeTests =
 
             for channel in [ PacketChannel.Datagram; PacketChannel.Stream ] do
                 let effects = core.Step(PacketReceived { ping with Channel = channel })
-                Expect.equal (sent MessageKind.Ack effects |> List.exactlyOne).Channel channel "the same way"
+
+                Expect.equal
+                    (Seen.sent MessageKind.Ack effects |> List.exactlyOne).Channel
+                    channel
+                    "the same way"
     ]
 
 /// The transmissions that the waiting updates have left.

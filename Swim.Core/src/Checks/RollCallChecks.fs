@@ -29,6 +29,13 @@ module internal RollCallChecks =
         && not probe.Answered
         && not seen.Before.Health.IsImpaired
 
+    /// Whether the probe that failed asked no helper, as its target is not active any more.
+    let private isMoot (seen: Observation<'Id>) : bool =
+        let probe = seen.Before.Probe
+
+        probe.Helpers.IsEmpty
+        && not (MemberTable.isActive seen.Rules.Identities probe.Target.Value.Identity seen.Before.Members)
+
     /// R14.7: whether silence leads to a roll call.
     let mayCall (seen: Observation<'Id>) : bool =
         seen.Before.HasRollCall &seen.Rules.Config
@@ -47,7 +54,7 @@ module internal RollCallChecks =
 
         if hasWitness seen probe.Nacks then -1
         elif not probe.Nacks.IsEmpty then (if wasAsked then 1 else 0)
-        elif not seen.Before.RollCall.IsAnswered then 0
+        elif not seen.Before.RollCall.IsAnswered || isMoot seen then 0
         elif wasAsked then probe.Helpers.Length
         else 1
 
@@ -77,6 +84,7 @@ module internal RollCallChecks =
             && mayCall seen
             && before.Probe.Nacks.IsEmpty
             && not before.RollCall.IsAnswered
+            && (before.SilentPeriods > 0 || not (isMoot seen))
             ->
             seen.After.SilentPeriods = before.SilentPeriods + 1
             || seen.After.Connection = ConnectionState.Idle

@@ -23,6 +23,12 @@ module internal CallingRoll =
                |> List.exists (fun other -> step.Identities.SameIdentity(call.Witness.Value, other))
 
         match probe.Nacks with
+        // The target went Down before helpers were due, so none was asked, and none was silent.
+        | [] when
+            probe.Helpers.IsEmpty
+            && not (MemberTable.isActive step.Identities probe.Target.Value.Identity step.State.Members)
+            ->
+            ()
         | [] when call.IsAnswered -> Health.change step (if hasWitness probe.Helpers then blame else 1)
         | [] -> step.Change().RollCall <- { call with Round = 1 }
         | heard :: _ ->
