@@ -7,11 +7,10 @@
 (* Once the partition is over no packet is lost, and a round trip is       *)
 (* shorter than any timer.  So a suspicion among the peers is refuted in   *)
 (* time, and only a Down that crosses makes them Down for each other.      *)
-(* That none crosses needs three more assumptions, those of Given:         *)
+(* That none crosses needs an empty Gone, and the assumptions of Given:    *)
 (*                                                                         *)
 (*   "witness"  we have a witness until our last suspicion has expired;    *)
-(*   "long"     the partition lasts until all peers are Down here;         *)
-(*   "prompt"   each confirmed Down is refuted before the reunion ends.    *)
+(*   "long"     the partition lasts until all peers are Down here.         *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
@@ -55,19 +54,19 @@ Start(s, members) ==
               !.isReunion = s.isReunion \/ members \cap Down(s) # {}]
 
 (* R14.9, 2: what a sync tells of a Down.  Reunion.soften *)
-Soften(s) == IF On("soften") /\ s.isReunion THEN "suspect" ELSE "down"
+Soften(s) == IF On("soften") /\ (s.isReunion \/ s.hasWitness) THEN "suspect" ELSE "down"
 
 Tell(s, members) == [s EXCEPT !.telling = s.telling \cup members]
 
-(* R14.9, 3: the possible outcomes where one Down member is chosen.  Reunion.recall *)
+(* R14.9, 3: the possible outcomes where one Down member is chosen, among few.  Reunion.recall *)
 Recall(s) ==
     IF On("recall") /\ s.isReunion /\ Down(s) # {}
-    THEN {Tell(s, {p} \cap Having(s, {"ours"})) : p \in Down(s) \cup Gone}
+    THEN {Tell(s, {p} \ Gone) : p \in Down(s) \cup Gone}
     ELSE {s}
 
 (* The possible outcomes of a packet with refutations.  Receiving.receiveFromOther *)
 Receive(s, members) ==
-    IF members \cap Having(s, {"ours"}) # {} THEN Recall(Start(s, members)) ELSE {Start(s, members)}
+    IF members \cap Down(s) # {} THEN Recall(Start(s, members)) ELSE {Start(s, members)}
 
 (* R14.9, 4.  Reunion.remindSuspect *)
 RemindSuspect(s, member) == IF On("remind") THEN Tell(s, {member}) ELSE s
@@ -104,7 +103,6 @@ EndWitness ==
 
 EndReunion ==
     /\ me.isReunion
-    /\ "prompt" \in Given => Having(me, {"down"}) = {}
     /\ Fire([me EXCEPT !.isReunion = FALSE])
 
 Heal ==

@@ -225,6 +225,8 @@ let private corrections (core: CheckedMember) =
     |> Seen.sent MessageKind.SyncReply
     |> List.collect Seen.updates
 
+let private softened = [ MemberRecord.accused (Given.peer 3) 0us Given.me; Given.left 4 ]
+
 let private reunionTests =
     [
         testCase "R14.9 a member with a witness disseminates no Down but that of a member that left"
@@ -248,12 +250,29 @@ let private reunionTests =
                 Given.knowingWith config [ Given.down 2; Given.down 3; Given.left 4; Given.alive 5 ]
 
             core.Step(comesBack 2) |> ignore
-            Expect.equal (corrections core) [ Given.suspect 3; Given.left 4 ] "during it"
+            Expect.equal (corrections core) softened "during it"
 
             for _ in 1 .. RollCall.ReunionPeriods do
                 Given.answeredPeriod core |> ignore
 
             Expect.equal (corrections core) [ Given.down 3; Given.left 4 ] "after it"
+
+        testCase "R14.9 a member with a witness tells a Down as a suspicion in a sync"
+        <| fun () ->
+            let core = calling [ 5..9 ]
+            hearWitness core |> ignore
+            core.Step(Given.apply [ Given.down 3; Given.left 4 ]) |> ignore
+            Expect.equal (corrections core) softened "before any member is back"
+
+        testCase "R14.9 when a member comes back, others are told that they are Down, unless they left"
+        <| fun () ->
+            let core =
+                Given.knowingWith config [ Given.down 2; Given.down 3; Given.left 4; Given.alive 5 ]
+
+            Expect.equal
+                (Seen.receivers Message.turnUndead (core.Step(comesBack 2)))
+                [ 3 ]
+                "so that they refute it"
 
         testCase "R14.9 a member that was alone tells a few more for each that comes back"
         <| fun () ->

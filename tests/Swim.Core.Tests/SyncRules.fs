@@ -13,11 +13,8 @@ let private digestOf (core: CheckedMember) = core.State.Members.Digest.Total
 
 /// The digest that a member tells of itself in an Ack.
 let private told (core: CheckedMember) (source: TestId) : uint64 =
-    core.Step(PacketReceived(Given.packet source 0us core.Identity (Message.ping 1u) [] []))
-    |> List.pick (function
-        | Send packet when packet.Header.Kind = MessageKind.Ack -> Some packet.Digest
-        | _ -> None)
-
+    let answers = core.Step(Given.fromTo core.Identity [] source (Message.ping 1u))
+    (Seen.sent MessageKind.Ack answers).Head.Digest
 
 /// An Ack with this digest.
 let private ack (source: TestId) (digest: uint64) : Event<TestId> =
@@ -43,10 +40,9 @@ let private converse (first: CheckedMember) (second: CheckedMember) (effects: Ef
 
             let answers =
                 receiver.Step(PacketReceived packet)
-                |> List.choose (function
-                    | Send answer when Message.isSync answer.Header.Kind || answer.Channel = packet.Channel ->
-                        Some answer
-                    | _ -> None)
+                |> Seen.packets
+                |> List.filter (fun answer ->
+                    Message.isSync answer.Header.Kind || answer.Channel = packet.Channel)
                 // What they send to others is not part of it.
                 |> List.filter (fun answer ->
                     answer.Header.Destination = first.Identity || answer.Header.Destination = second.Identity)

@@ -59,13 +59,13 @@ module internal SyncChecks =
                 packet.Digest = 0UL)
 
     /// R16.3: a sync tells what we know: of a member that is Down in our view alone that it is active, and of a
-    /// forgotten one that it is Down. R14.9: during a reunion it tells a Down as a suspicion.
+    /// forgotten one that it is Down. R14.9: around a partition it tells a Down as a suspicion.
     let syncsTellWhatIsKnown (seen: Observation<'Id>) =
         let members = seen.After.Members
 
         let asTold (known: MemberRecord<'Id>) =
-            if seen.After.RollCall.ReunionPeriods > 0 && not (known.IsActive || known.HasLeft) then
-                { known with Status = MemberStatus.Suspect }
+            if seen.After.RollCall.DoubtsDowns && not (known.IsActive || known.HasLeft) then
+                MemberRecord.accused known.Identity known.Incarnation seen.After.Identity
             else
                 known
 
@@ -73,7 +73,7 @@ module internal SyncChecks =
             let position = MemberTable.find seen.Rules.Identities record.Identity members
 
             if position < 0 then
-                record = asTold { record with Status = MemberStatus.Down }
+                record = asTold (MemberRecord.down record.Identity record.Incarnation)
                 && (Tombstones.tryFind seen.Rules.Identities record.Identity seen.After.Tombstones).IsSome
             elif members.Rows[position].Remarks.IsOurViewAlone then
                 record.IsActive && record.Incarnation = members[position].Incarnation

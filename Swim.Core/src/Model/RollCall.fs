@@ -21,6 +21,9 @@ type internal RollCall<'Id> =
     /// Whether a whole round went by without a packet, so that no refutation could have reached us either.
     member call.IsUnheard: bool = call.Round > 1
 
+    /// Whether our Downs may be those of one side of a partition (R14.9).
+    member call.DoubtsDowns: bool = call.Witness.IsSome || call.ReunionPeriods > 0
+
 /// The sizes of a roll call (R14.7).
 [<RequireQualifiedAccess>]
 module internal RollCall =

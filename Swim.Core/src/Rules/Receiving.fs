@@ -231,7 +231,8 @@ module internal Receiving =
     let private receiveFromOther (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
         let header = &packet.Header
         let wasIdle = step.State.Connection = ConnectionState.Idle
-        let downInOurViewAlone = step.State.Members.OurViewAloneCount
+        let activeBefore = step.State.Members.ActiveCount
+        let ourViewAloneBefore = step.State.Members.OurViewAloneCount
         hearNewerLife step &header
 
         if not (isForUs step &header) then
@@ -255,8 +256,8 @@ module internal Receiving =
 
                 believe step &packet
 
-                if step.State.Members.OurViewAloneCount < downInOurViewAlone then
-                    Reunion.recall step
+                if step.State.RollCall.ReunionPeriods > 0 then
+                    Reunion.recall step activeBefore ourViewAloneBefore
 
                 // R16.4: a member that joins learns all that the first other one knows, unless that one joins too.
                 if wasIdle && header.Kind <> MessageKind.Announce then

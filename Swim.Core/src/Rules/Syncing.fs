@@ -249,10 +249,10 @@ module internal Syncing =
         for index in 0 .. told.Count - 1 do
             let record = told[index]
 
-            match correction step &record with
+            match correction step &record |> ValueOption.map (Reunion.soften step) with
             | ValueSome known when step.Rules.Sizes.MemberSize &known <= room ->
                 room <- room - step.Rules.Sizes.MemberSize &known
-                chosen.Add(Reunion.soften step known)
+                chosen.Add known
             | _ -> ()
 
         if chosen.Count > 0 then
