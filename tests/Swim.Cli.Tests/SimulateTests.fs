@@ -114,7 +114,12 @@ let tests =
 
                 Expect.equal (number "at_healthy" positives) 0L "no healthy member believes it"
                 Expect.equal (number "identity_changes_at_healthy" document.RootElement) 0L "new identities"
-                Expect.equal (number "sick" health) 7L "the deaf member knows that it is sick"
+
+                Expect.equal
+                    (number "sick" health)
+                    1L
+                    "silence costs the deaf member nothing (R14.7), its refutation one"
+
                 Expect.isLessThan (number "healthy" health) 3L "the others are well"
 
             testCase "the JSON of simulate has durations in milliseconds, and counts"

@@ -159,6 +159,18 @@ let tests =
                 "at 10s crash 3; at 10s crash 4; at 10s crash 5"
                 (expectSaid 1 70 SwimCause.Crashed "still heard each other")
 
+            testRuns
+                "the one that ran while all others stood still is not blamed"
+                3
+                "at 5s freeze 3 for 300ms; at 10s freeze 2,3 for 20s"
+            <| fun evidence ->
+                expectCause [ SwimCause.Paused ] evidence
+
+                Expect.exists
+                    (SwimExplanation.Of(third, evidence).Steps)
+                    (fun step -> step.Kind = EvidenceKind.OwnImpairment && step.Time >= at 30)
+                    "the pause is a step of its own"
+
             testRuns "a pause before the first probe is no wrong address" 5 "at 0s freeze 3 for 20s"
             <| fun evidence -> sources evidence |> List.iter (expectCause [ SwimCause.Paused ])
         ]

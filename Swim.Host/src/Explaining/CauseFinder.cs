@@ -23,6 +23,7 @@ internal static class CauseFinder
         (SwimCause.Restarted, IsBackAsAnother),
         (SwimCause.WrongAddress, IsOutOfReach),
         (SwimCause.Partition, incident => incident.CutOff is not null),
+        (SwimCause.Paused, incident => incident.LoneAccuser?.Cause == SwimCause.Paused && incident.IsBack),
         (SwimCause.StarvedAccuser, IsAccusedByTheSick),
         (SwimCause.Partition, IsSplit),
         (SwimCause.Restarted, incident => incident.LastChange?.Kind == EvidenceKind.Renamed),

@@ -15,7 +15,7 @@ internal static class CauseText
             SwimCause.Left =>
                 $"{member} left the cluster, as it said itself. That is how a service stops in order: nothing is wrong.",
             SwimCause.Crashed when incident.IsRefusing =>
-                $"{member} crashed: it stopped answering at {Began(incident)}, and its machine refused a connection, so most likely the machine runs and the process is gone.{Company(incident)} Look at what it logged last.",
+                $"{member} crashed: it stopped answering at {Began(incident)}, and its machine refused a connection, so most likely the machine runs and the process is gone. Look at what it logged last.{Company(incident)}",
             SwimCause.Silence => HeldDownBy(incident.LoneAccuser!, incident),
             SwimCause.Partition when incident.CutOff is { } cutOff => cutOff.Member.Equals(member)
                 ? cutOff.Summary

@@ -35,7 +35,8 @@ internal static class ExplainedSteps
                 .Concat(own)
                 .Concat(around)
                 .OrderBy(piece => piece.Time)
-                .GroupBy(KeyOf)
+                // A hiccup before the trouble must not stand for the pause that caused it.
+                .GroupBy(piece => (object)(KeyOf(piece), piece.Time < incident.About[0].Time))
                 .Select(alike => Step(alike, incident))
                 .OrderBy(step => step.Time),
         ];

@@ -39,7 +39,16 @@ internal sealed class Isolation
             && piece.Time > noticed.Time - (noticed.Allowed / 2)
             && Covers(piece.Time)
         );
-        (Cause, Summary) = Judge([.. accusers.Select(piece => piece.Observer)]);
+
+        // A process that stood still notices that when it runs again, just before it answers.
+        var woken = all.Where(piece =>
+            piece.Kind == EvidenceKind.OwnImpairment
+            && (piece.Time - _contact?.Time)?.Duration() < CauseFinder.Refutation
+        );
+        (Cause, Summary) = Judge(
+            [.. accusers.Select(piece => piece.Observer)],
+            [.. woken.Select(piece => piece.Observer)]
+        );
     }
 
     /// <summary>The address of the member that was alone.</summary>
@@ -54,7 +63,7 @@ internal sealed class Isolation
     /// <summary>What the member noticed meanwhile, and who came back.</summary>
     public IReadOnlyList<SwimEvidence> Evidence { get; }
 
-    /// <summary>Partition if the member was cut off, OthersGone, or Silence if nothing tells.</summary>
+    /// <summary>Partition if the member was cut off, Paused if the others were, OthersGone, or Silence if nothing tells.</summary>
     public SwimCause Cause { get; }
 
     /// <summary>The same in words, with the reason and what to do.</summary>
@@ -86,7 +95,7 @@ internal sealed class Isolation
     private IEnumerable<SwimEvidence> Of(EvidenceKind kind) => Evidence.Where(piece => piece.Kind == kind);
 
     /// <summary>The surest sign decides.</summary>
-    private (SwimCause, string) Judge(List<NodeIdentity> accusers)
+    private (SwimCause, string) Judge(List<NodeIdentity> accusers, List<NodeIdentity> woken)
     {
         var since = CauseText.Time(Since);
         var silence = _contact is null
@@ -112,6 +121,14 @@ internal sealed class Isolation
             );
         }
 
+        if (same.Count > 0 && same.Concat(accusers).All(woken.Contains))
+        {
+            return (
+                SwimCause.Paused,
+                $"{Member} was left alone while {CauseText.Few(same)} stood still: {silence}. Look for machines that were suspended or overloaded."
+            );
+        }
+
         if (accusers.Count > 0)
         {
             return (
@@ -132,7 +149,7 @@ internal sealed class Isolation
         {
             return (
                 SwimCause.OthersGone,
-                $"{gone}, and connections to {CauseText.Few(refusing)} were refused, so the network works and no process listened there. Look at what ended them; if they run, for a firewall that rejects packets."
+                $"{gone}, and connections to {CauseText.Few(refusing)} were refused, so the network works and no process listened there. Find out what ended them. If they never ended, a firewall rejects the packets."
             );
         }
 

@@ -155,7 +155,7 @@ internal sealed class NodeHints
                 var member = AddressOf(occurred.Identity);
                 _board.Add(
                     SwimHintKind.LostLink,
-                    $"{member.EndPoint} answers {_self().EndPoint} through other members only. Let UDP through between the two, in both directions.",
+                    $"{member.EndPoint} answers {_self().EndPoint} only through other members, or over TCP. Let UDP through between the two, in both directions.",
                     member
                 );
                 break;
