@@ -5,7 +5,12 @@ open Expecto
 open Swim
 open Swim.Core
 
-let private config = { Given.careful Given.refutable with PeriodicGossip = Given.every 200 3 }
+let private config =
+    { Given.careful Given.refutable with
+        PeriodicGossip = Given.every 200 3
+        PeriodicAnnounceToDown = Given.every 65_000 2
+    }
+
 let private withPeers addresses = Given.knowingWith config (List.map Given.alive addresses)
 let private score (core: CheckedMember) = core.State.Health.Score
 
@@ -137,13 +142,13 @@ let private callTests =
             for _ in 1..10 do
                 Expect.isEmpty (Seen.events (core.FireAll _.IsChangeSuspectToDown)) "its time begins again"
 
-        testCase
-            "R14.7 there is no roll call among two members, where Down is final, or without accountable accusers"
+        testCase "R14.7 there is no roll call among two members, or without a setting that it needs"
         <| fun () ->
             for config, addresses in
                 [
                     config, [ 2 ]
                     { config with DownIsFinal = true }, [ 2..6 ]
+                    { config with PeriodicAnnounceToDown = System.Nullable() }, [ 2..6 ]
                     { config with AccountableAccusers = false }, [ 2..6 ]
                 ] do
                 let core = Given.knowingWith config (List.map Given.alive addresses)

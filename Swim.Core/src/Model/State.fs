@@ -262,10 +262,12 @@ type State<'Id> internal (source: State<'Id>) =
     /// Whether this is a member of a release without R14.7 to R14.9, whose recording is replayed.
     member val internal PredatesRollCall: bool = source.PredatesRollCall with get, set
 
-    /// Whether R14.7 to R14.9 hold. What a roll call concludes must be open to refutation.
+    /// Whether R14.7 to R14.9 hold. What a roll call concludes must be open to refutation, and its members must be asked
+    /// again: else a short blackout would leave every member alone for good.
     member internal state.HasRollCall(config: inref<SwimConfig>) : bool =
         config.MaxLocalHealth > 0
         && config.AccountableAccusers
+        && config.PeriodicAnnounceToDown.HasValue
         && not config.DownIsFinal
         && not state.PredatesRollCall
 
