@@ -137,7 +137,16 @@ let tests =
             // The one that it hears may help each time that it is probed.
             isLeftInPeace "hears-only-one-other" false
             isLeftInPeace "hears-no-other" true
-            isLeftInPeace "loses-four-of-five" true
+            isLeftInPeace "loses-four-of-five" false
+
+            // In about one run of twenty it refutes every suspicion in time.
+            testCase "loses-four-of-five.txt: the sick member is found in at least 50 of 60 runs"
+            <| fun () ->
+                let run = Measure.run (Measure.options IdentityScheme.node) (scenario "loses-four-of-five")
+                let positives = [ for randomSeed in 1UL .. 60UL -> (run randomSeed).FalsePositives ]
+                let found = positives |> List.filter (fun one -> one.Total > one.AboutHealthy)
+                Expect.isGreaterThanOrEqual found.Length 50 "runs"
+
             isLeftInPeace "paused" true
             isLeftInPeace "frozen" true
             // It answers in time, and only what it does by itself is late.
