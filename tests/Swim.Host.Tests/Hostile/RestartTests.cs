@@ -112,7 +112,11 @@ public sealed class RestartTests
     [Fact]
     public async Task A_cluster_of_which_all_but_one_were_gone_for_a_while_is_whole_soon()
     {
-        var options = Options with { Config = RelayedCluster.Options.Config };
+        // With roll calls (R14.7) it stays in good health, which restarted-without-seeds.txt plays.
+        var options = Options with
+        {
+            Config = RelayedCluster.Options.Config with { AccountableAccusers = false },
+        };
         await using var cluster = new TestCluster();
         var nodes = await cluster.FormAsync(6, options);
         await StopAllButFirstAsync(nodes);
