@@ -7,17 +7,19 @@ public sealed class AgentCrashTests
     private const string Preset = "local";
 
     /// <summary>
-    /// The longest time to detect a crash: with n members to probe, each of the others probes it after 2n - 1 periods
-    /// at the latest, waits one more for the answer, and then waits until the suspicion expires: not before the other one
-    /// confirms it, which takes as long again.
+    /// The longest time to detect a crash: with n members to probe, each of the others probes it after 2n - 1 periods at the
+    /// latest, and waits one more. An agent that ran late at its start stretches its periods, and confirms nothing (R14.3).
     /// </summary>
     private static TimeSpan DetectionBound
     {
         get
         {
-            const int Members = 3;
+            const int Others = 2;
             var config = SwimConfig.Local();
-            return config.ProbePeriod * 2 * Members * 2;
+            var shortestSuspicion = config.ProbePeriod * config.SuspicionMultiplier;
+
+            return (config.ProbePeriod * 2 * Others * (config.MaxLocalHealth + 1))
+                + (shortestSuspicion * config.MaxSuspicionFactor);
         }
     }
 
