@@ -10,7 +10,7 @@ internal sealed partial class NodeLoop
     private const int SilentPeriods = 8;
 
     // Where datagrams get through a local network, the answer comes sooner, and no connection is opened in vain.
-    private static readonly TimeSpan DatagramHeadStart = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan DatagramHeadStart = TimeSpan.FromMilliseconds(5);
 
     // The seeds that were asked last, those of them that are to be asked over streams, and when.
     private IReadOnlyList<NodeIdentity> _seeds = [];
