@@ -12,7 +12,8 @@ EXTENDS Integers, FiniteSets
 
 CONSTANTS
     Peer,            \* the other members, from 1 on
-    Network,         \* "good"; "cut": no packet arrives; "mute": none of ours does
+    Network,         \* "good"; "cut": no packet arrives; "mute": none of ours does;
+                     \* "slow": only the witness, or one helper, answers within the period
     Survivors,       \* how many peers run at the beginning: one of these
     Crashes,         \* how often some more crash together, between two probes
     IndirectProbes,  \* how many helpers are asked
@@ -21,7 +22,7 @@ CONSTANTS
     WitnessPeriods,  \* the probe periods that a witness stays
     Shortest,        \* the probe periods of the shortest suspicion
     Deadline,        \* the probe periods after which a member that is not heard must know
-    Fix              \* the rules that are on, of R14.7 and R14.8
+    Fix              \* the rules that are on, of R14.7, R14.8 and "late": excused silence may count
 
 On(rule) == rule \in Fix
 
@@ -63,7 +64,7 @@ Update(s, members, new) ==
 (* R4.3: an Idle member has no roll call.  ConnectionRules.adjust *)
 Adjust(s) ==
     IF Active(s) # {} THEN s
-    ELSE [s EXCEPT !.round = 0, !.isAnswered = FALSE, !.witness = NoOne, !.periods = 0]
+    ELSE [s EXCEPT !.round = 0, !.isAnswered = FALSE, !.witness = NoOne, !.periods = 0, !.excused = {}]
 
 (* RollCall.withWitness *)
 WithWitness(s, heard) == [s EXCEPT !.witness = heard, !.periods = WitnessPeriods]
@@ -77,10 +78,18 @@ EndPeriod(s) ==
 (* CallingRoll.isOfUse *)
 IsOfUse(s) == On("R14.7") /\ Cardinality(Having(s, {"alive", "suspect", "ours"})) > 1
 
+(* R14.8: a helper that was excused is not gone.  CallingRoll.hearExcused *)
+HearExcused(s, sender) ==
+    IF sender \notin s.excused THEN s
+    ELSE Change([s EXCEPT !.excused = s.excused \ {sender}], IF On("late") THEN 1 ELSE 0)
+
 (* R14.7: a packet of an active member ends the roll call.  CallingRoll.hear *)
 Hear(s, sender) ==
-    IF s.round = 0 \/ sender = NoOne THEN s
-    ELSE WithWitness([s EXCEPT !.round = 0, !.isAnswered = TRUE], sender)
+    IF s.round = 0 \/ sender = NoOne THEN HearExcused(s, sender)
+    ELSE HearExcused(WithWitness([s EXCEPT !.round = 0, !.isAnswered = TRUE], sender), sender)
+
+(* R14.1, R14.8: a probe was answered.  CallingRoll.forgetExcused *)
+Succeed(s) == Change([s EXCEPT !.excused = {}], -1)
 
 (* RollCall.calls *)
 Calls(s, rounds) == rounds * Least(CallsPerRound, Others(s))
@@ -117,11 +126,12 @@ WeighSilence(s, helpers, nacks, heard) ==
     LET blame == Blame(helpers, nacks)
         isSilent == s.witness \in helpers \ nacks
         cost == IF s.witness \in nacks THEN -1 ELSE IF isSilent THEN 1 ELSE 0
-    IN IF nacks = {} /\ ~s.isAnswered THEN [s EXCEPT !.round = 1]
+        excusing == [s EXCEPT !.excused = s.excused \cup (helpers \ (nacks \cup {s.witness}))]
+    IN IF nacks = {} /\ ~s.isAnswered THEN [excusing EXCEPT !.round = 1]
        ELSE IF ~On("R14.8") THEN Change(s, blame)
        ELSE IF nacks = {} THEN Change(s, IF isSilent THEN blame ELSE 1)
-       ELSE IF isSilent \/ blame > Cardinality(nacks) THEN WithWitness(Change(s, cost), heard)
-       ELSE Change(s, cost)
+       ELSE IF isSilent \/ blame > Cardinality(nacks) THEN WithWitness(Change(excusing, cost), heard)
+       ELSE Change(excusing, cost)
 
 (* R7.2.  Merging.suspect *)
 Suspect(s, target) == Update(s, {target} \cap Active(s), "suspect")
@@ -142,9 +152,15 @@ Answering == IF Network = "good" THEN running ELSE {}
 Audible == IF Network = "cut" THEN {} ELSE running \cap Active(me)
 OneOf(members) == IF members = {} THEN {NoOne} ELSE members
 
+(* Those of the helpers whose Nacks come in time. *)
+Nacking(helpers) ==
+    IF Network # "slow" THEN {helpers \cap Answering}
+    ELSE IF me.witness \in helpers THEN {{me.witness}}
+    ELSE {{p} : p \in helpers}
+
 Init ==
     /\ me = [status |-> [p \in Peer |-> "alive"], told |-> {}, score |-> 0,
-             round |-> 0, isAnswered |-> FALSE, witness |-> NoOne, periods |-> 0]
+             round |-> 0, isAnswered |-> FALSE, witness |-> NoOne, periods |-> 0, excused |-> {}]
     /\ running \in {r \in SUBSET Peer : Cardinality(r) \in Survivors}
     /\ probe = NoProbe /\ crashes = Crashes /\ unheard = 0
 
@@ -153,7 +169,7 @@ Init ==
 Ping(target) ==
     /\ probe.phase = "none" /\ target \in Active(me)
     /\ \E first \in OneOf((Call(me) \cup {target}) \cap Answering) :
-          me' = IF target \in Answering THEN EndPeriod(Change(Hear(me, first), -1)) ELSE Hear(me, first)
+          me' = IF target \in Answering THEN EndPeriod(Succeed(Hear(me, first))) ELSE Hear(me, first)
     /\ probe' = IF target \in Answering THEN NoProbe ELSE [phase |-> "pinged", target |-> target, helpers |-> {}]
     /\ UNCHANGED <<running, crashes, unheard>>
 
@@ -167,17 +183,19 @@ Ask ==
 
 (* A peer sends something by itself, before or after helpers are asked. *)
 Receive(sender) ==
-    /\ probe.phase # "none" /\ me.round > 0 /\ sender \in Audible
+    /\ probe.phase # "none" /\ (me.round > 0 \/ sender \in me.excused) /\ sender \in Audible
     /\ me' = Hear(me, sender)
     /\ UNCHANGED <<probe, running, crashes, unheard>>
 
 (* The period is over.  A mute member is assumed to get a packet in each:  *)
-(* one that gets none is cut off.  Probing.probeRandomMember               *)
+(* one that gets none is cut off.  Slow helpers are heard one period late. *)
+(* Probing.probeRandomMember                                               *)
 Conclude ==
     /\ probe.phase = "asked"
     /\ Network = "mute" => me.round = 0
-    /\ \E heard \in OneOf(probe.helpers \cap Answering) :
-          me' = EndPeriod(Fail(me, probe.target, probe.helpers, probe.helpers \cap Answering, heard))
+    /\ Network = "slow" => me.excused = {}
+    /\ \E nacks \in Nacking(probe.helpers) : \E heard \in OneOf(nacks) :
+          me' = EndPeriod(Fail(me, probe.target, probe.helpers, nacks, heard))
     /\ probe' = NoProbe
     /\ unheard' = IF Answering = {} THEN Least(Deadline, unheard + 1) ELSE 0
     /\ UNCHANGED <<running, crashes>>
@@ -219,7 +237,7 @@ SurvivorsAreNotAlone == \A p \in Answering : me.status[p] = "alive"
 (* A member that hears none has all others Down by the deadline, unless    *)
 (* the cluster had shrunk to two (R14.7).                                  *)
 TheLoneKnowInTime ==
-    (Network # "mute" /\ unheard = Deadline) =>
+    (Network \in {"good", "cut"} /\ unheard = Deadline) =>
         (Active(me) = {} \/ Cardinality(Peer \ Having(me, {"down"})) = 1)
 
 (* To be cut off for no longer than a suspicion makes no peer Down (R14.7). *)
@@ -231,4 +249,7 @@ TheLoneTellNoOther ==
 
 (* A member that hears and is not heard has poor health by the deadline (R14.8). *)
 TheMuteGetPoorHealth == (Network = "mute" /\ unheard = Deadline) => me.score = Poor
+
+(* A member whose helpers answer late slows down, as by R14.1 (R14.8). *)
+TheSlowBackOff == (Network = "slow" /\ unheard = Deadline) => me.score > 0
 =============================================================================

@@ -175,6 +175,31 @@ let private witnessTests =
             Expect.equal (score core) 0 "they may be gone"
             Expect.isTrue core.State.RollCall.Witness.IsSome "most were silent"
 
+        testCase "R14.8 the silence of a helper that is heard later costs one, once"
+        <| fun () ->
+            let core = withPeers [ 2..30 ]
+            Given.probe core |> ignore
+            failWithNacks (List.take 1) core
+            let silent = core.State.RollCall.Excused
+
+            for helper in silent @ silent do
+                core.Step(Given.from helper Message.gossip) |> ignore
+
+            Expect.equal (score core) 2 "as by R14.1"
+
+        testCase "R14.8 an answered probe makes earlier silence void"
+        <| fun () ->
+            let core = withPeers [ 2..30 ]
+            Given.probe core |> ignore
+            failWithNacks (List.take 1) core
+            let silent = core.State.RollCall.Excused.Head
+            let probe = core.State.Probe
+            core.Step(Given.from probe.Target.Value.Identity (Message.ack probe.Number)) |> ignore
+            Given.indirectStage core |> ignore
+            core.Fire(ProbeRandomMember core.State.Token) |> ignore
+            core.Step(Given.from silent Message.gossip) |> ignore
+            Expect.equal (score core) 0 "we are heard"
+
         testCase "R14.8 a probe of a member that leaves meanwhile says nothing of us"
         <| fun () ->
             let core = withPeers [ 2..6 ]

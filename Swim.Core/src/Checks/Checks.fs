@@ -90,6 +90,7 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "OnlySilenceCounts" "R14.7" RollCallChecks.onlySilenceCounts
             named "TheLoneTellNoOther" "R14.7" RollCallChecks.theLoneTellNoOther
             named "TheWitnessIsAsked" "R14.8" RollCallChecks.theWitnessIsAsked
+            named "LateHelpersCount" "R14.8" RollCallChecks.lateHelpersCount
             named "DownsStayOnTheirSide" "R14.9" RollCallChecks.downsStayOnTheirSide
             named "AcksTellTheDigest" "R16.2" SyncChecks.acksTellTheDigest
             named "SyncsTellWhatIsKnown" "R16.3" SyncChecks.syncsTellWhatIsKnown

@@ -111,6 +111,21 @@ module internal RollCallChecks =
             || hasWitness seen seen.After.Probe.Helpers
         | _ -> true
 
+    /// R14.8: a packet of an excused helper ends its excuse, and costs health. A Nack may also conclude a probe.
+    let lateHelpersCount (seen: Observation<'Id>) : bool =
+        match ReceiveChecks.packet seen with
+        | ValueSome packet when
+            List.exists (Observation.same seen packet.Header.Source) seen.Before.RollCall.Excused
+            && packet.Header.Kind <> MessageKind.Nack
+            && seen.After.Token = seen.Before.Token
+            && ReceiveChecks.isForUs seen packet.Header
+            && ReceiveChecks.isFromActive seen packet.Header
+            ->
+            seen.After.RollCall.Excused.Length < seen.Before.RollCall.Excused.Length
+            && seen.After.Health.Score
+               >= min (seen.Before.Health.Score + 1) seen.Rules.Config.MaxLocalHealth
+        | _ -> true
+
     /// R14.9: while we have a witness, and syncs, no Down begins to wait for gossip but that of a member that left.
     let downsStayOnTheirSide (seen: Observation<'Id>) : bool =
         let waited (record: MemberRecord<'Id>) =

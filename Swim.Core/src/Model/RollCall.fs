@@ -16,6 +16,8 @@ type internal RollCall<'Id> =
         WitnessPeriods: int
         /// The probe periods that are left of a reunion, in which members come back that were Down (R14.9).
         ReunionPeriods: int
+        /// The helpers whose silence was not held against us, as they may be gone; the latest first (R14.8).
+        Excused: 'Id list
     }
 
     /// Whether a whole round went by without a packet, so that no refutation could have reached us either.
@@ -48,6 +50,10 @@ module internal RollCall =
     [<Literal>]
     let ReunionPeriods = 4
 
+    /// The silent helpers that are remembered: enough for the worst health of the presets (R14.8).
+    [<Literal>]
+    let MaxExcused = 8
+
     /// No roll call, no witness and no reunion.
     let none<'Id> : RollCall<'Id> =
         {
@@ -56,6 +62,7 @@ module internal RollCall =
             Witness = ValueNone
             WitnessPeriods = 0
             ReunionPeriods = 0
+            Excused = []
         }
 
     /// This member was heard while others were silent.
@@ -80,6 +87,7 @@ module internal RollCall =
         && (not call.IsAnswered || (call.Witness.IsSome && call.Round = 0))
         && call.ReunionPeriods >= 0
         && call.ReunionPeriods <= ReunionPeriods
+        && call.Excused.Length <= MaxExcused
 
     /// Whether so many rounds last as long as the shortest suspicion among so many other members.
     let outlastsSuspicion (config: inref<SwimConfig>) (others: int) (rounds: int) : bool =

@@ -12,15 +12,26 @@ module internal CallingRoll =
         step.State.HasRollCall &step.Rules.Config
         && step.State.Members.ActiveCount + step.State.Members.OurViewAloneCount > 1
 
-    /// R14.7, R14.8: what a failed probe says of us, for which R14.1 would cost `blame`. Helpers may be silent because they
-    /// are gone too, so only the witness counts, which was there a moment ago.
-    let weighSilence (step: StepContext<'Id>) (probe: Probe<'Id>) (blame: int) : unit =
-        let call = step.State.RollCall
+    let private isAmong (step: StepContext<'Id>) (members: 'Id list) (identity: 'Id) : bool =
+        members |> List.exists (fun other -> step.Identities.SameIdentity(identity, other))
 
-        let hasWitness (members: 'Id list) =
-            call.Witness.IsSome
-            && members
-               |> List.exists (fun other -> step.Identities.SameIdentity(call.Witness.Value, other))
+    let private hasWitness (step: StepContext<'Id>) (members: 'Id list) : bool =
+        step.State.RollCall.Witness |> ValueOption.exists (isAmong step members)
+
+    /// R14.8: the silent helpers of a failed probe may be gone, but for the witness, which was there a moment ago.
+    let private excuse (step: StepContext<'Id>) (probe: Probe<'Id>) : unit =
+        let call = step.State.RollCall
+        let others = ValueOption.toList call.Witness @ probe.Nacks @ call.Excused
+        let silent = probe.Helpers |> List.filter (isAmong step others >> not)
+
+        step.Change().RollCall <-
+            { call with
+                Excused = List.truncate RollCall.MaxExcused (silent @ call.Excused)
+            }
+
+    /// R14.7, R14.8: what a failed probe says of us, for which R14.1 would cost `blame`.
+    let weighSilence (step: StepContext<'Id>) (probe: Probe<'Id>) (blame: int) : unit =
+        let wasAsked = hasWitness step probe.Helpers
 
         match probe.Nacks with
         // The target went Down before helpers were due, so none was asked, and none was silent.
@@ -29,16 +40,33 @@ module internal CallingRoll =
             && not (MemberTable.isActive step.Identities probe.Target.Value.Identity step.State.Members)
             ->
             ()
-        | [] when call.IsAnswered -> Health.change step (if hasWitness probe.Helpers then blame else 1)
-        | [] -> step.Change().RollCall <- { call with Round = 1 }
+        | [] when step.State.RollCall.IsAnswered -> Health.change step (if wasAsked then blame else 1)
+        | [] ->
+            excuse step probe
+            step.Change().RollCall <- { step.State.RollCall with Round = 1 }
         | heard :: _ ->
-            let isWitnessSilent = hasWitness probe.Helpers && not (hasWitness probe.Nacks)
+            let isWitnessSilent = wasAsked && not (hasWitness step probe.Nacks)
+            excuse step probe
 
-            if hasWitness probe.Helpers then
+            if wasAsked then
                 Health.change step (if isWitnessSilent then 1 else -1)
 
             if isWitnessSilent || blame > List.length probe.Nacks then
-                step.Change().RollCall <- RollCall.withWitness heard call
+                step.Change().RollCall <- RollCall.withWitness heard step.State.RollCall
+
+    /// R14.8: a helper that was excused is not gone. So packets are late or lost, and its silence counts after all.
+    let hearExcused (step: StepContext<'Id>) (sender: 'Id) : unit =
+        let call = step.State.RollCall
+
+        if isAmong step call.Excused sender then
+            let others = call.Excused |> List.filter (isAmong step [ sender ] >> not)
+            step.Change().RollCall <- { call with Excused = others }
+            Health.change step 1
+
+    /// R14.8: a probe was answered, so earlier silence says nothing of us any more.
+    let forgetExcused (step: StepContext<'Id>) : unit =
+        if not step.State.RollCall.Excused.IsEmpty then
+            step.Change().RollCall <- { step.State.RollCall with Excused = [] }
 
     /// A probe period is over.
     let endPeriod (step: StepContext<'Id>) : unit =

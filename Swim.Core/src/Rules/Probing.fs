@@ -26,6 +26,7 @@ module internal Probing =
         | ValueSome target when probe.Answered ->
             Strangers.recognize step target.Identity
             Health.change step (-1)
+            CallingRoll.forgetExcused step
             Health.answered step target.Identity probe.Answer
         | ValueSome _ when step.State.RollCall.Round > 0 -> CallingRoll.endRound step
         | ValueSome target ->

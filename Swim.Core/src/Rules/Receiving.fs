@@ -254,6 +254,9 @@ module internal Receiving =
                 if step.State.RollCall.Round > 0 then
                     CallingRoll.hear step header.Source
 
+                if not step.State.RollCall.Excused.IsEmpty then
+                    CallingRoll.hearExcused step header.Source
+
                 believe step &packet
 
                 if step.State.RollCall.ReunionPeriods > 0 then

@@ -53,7 +53,14 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
         );
 
     private RollCall<TIdentity> ReadRollCall(ref ByteReader reader) =>
-        new(reader.Int32(), reader.Flag(), ReadIdentityIfAny(ref reader), reader.Int32(), reader.Int32());
+        new(
+            reader.Int32(),
+            reader.Flag(),
+            ReadIdentityIfAny(ref reader),
+            reader.Int32(),
+            reader.Int32(),
+            ReadIdentities(ref reader)
+        );
 
     private FSharpValueOption<TIdentity> ReadIdentityIfAny(ref ByteReader reader) =>
         reader.Flag()

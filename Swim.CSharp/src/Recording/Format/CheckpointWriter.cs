@@ -55,6 +55,7 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
         WriteIdentityIfAny(writer, call.Witness);
         writer.Varint((ulong)call.WitnessPeriods);
         writer.Varint((ulong)call.ReunionPeriods);
+        WriteIdentities(writer, call.Excused);
     }
 
     private void WriteIdentityIfAny(ByteWriter writer, FSharpValueOption<TIdentity> identity)
