@@ -72,7 +72,8 @@ internal sealed class BeliefComparison
                         ]
                     )),
             ],
-            [.. Links().OrderByDescending(link => link.From == name || link.To == name).Take(MaxLinks)]
+            [.. Links().OrderByDescending(link => link.From == name || link.To == name).Take(MaxLinks)],
+            _gathered.Own.Members.Count + 1
         );
     }
 

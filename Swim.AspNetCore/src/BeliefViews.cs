@@ -10,12 +10,14 @@ namespace Swim.AspNetCore;
 /// The first of those, at most 100. Where the request names a member, that one comes first, whether they disagree or not.
 /// </param>
 /// <param name="Links">Who cannot reach whom, at most 400; those of the member that the request names come first.</param>
+/// <param name="Active">The number of members that could be asked: this one, and those that it holds to be alive or suspect.</param>
 internal sealed record BeliefsView(
     DateTime Time,
     IReadOnlyList<ObserverView> Observers,
     int Differing,
     IReadOnlyList<MemberBeliefsView> Members,
-    IReadOnlyList<LinkView> Links
+    IReadOnlyList<LinkView> Links,
+    int Active
 );
 
 /// <summary>A member that was asked what it believes.</summary>

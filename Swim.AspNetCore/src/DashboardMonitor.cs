@@ -27,6 +27,7 @@ internal sealed partial class DashboardMonitor(
     private readonly TaskCompletionSource _ready = NewSignal();
     private long _suspicions;
     private long _linkFaults;
+    private DateTime? _lastTroubleAt;
     private Roster? _roster;
     private TaskCompletionSource _updated = NewSignal();
     private bool _isOver;
@@ -235,7 +236,8 @@ internal sealed partial class DashboardMonitor(
             snapshot.CustomBroadcastBacklog,
             options.AllowControl,
             ViewConversion.Convert(cluster.Statistics),
-            [.. cluster.Hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)]
+            [.. cluster.Hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)],
+            _lastTroubleAt
         );
     }
 
@@ -258,6 +260,7 @@ internal sealed partial class DashboardMonitor(
         {
             _suspicions += occurred.Kind == ViewConversion.NameOf(SwimEventKind.MemberSuspected) ? 1 : 0;
             _linkFaults += occurred.Kind == ViewConversion.NameOf(SwimEventKind.LinkImpaired) ? 1 : 0;
+            _lastTroubleAt = IsTrouble(occurred) ? occurred.Time : _lastTroubleAt;
             _events.Enqueue(occurred);
 
             if (_events.Count > options.EventCapacity)
@@ -268,6 +271,16 @@ internal sealed partial class DashboardMonitor(
 
         _log.Add(update);
     }
+
+    /// <summary>Whether trouble begins or ends with the event. To join and to leave is none.</summary>
+    private static bool IsTrouble(EventView occurred) =>
+        occurred.Kind switch
+        {
+            "member-down" or "defunct" => occurred.Cause != "leave",
+            "member-suspected" or "member-refuted" or "self-refuted" => true,
+            "link-impaired" or "link-restored" or "address-conflict" => true,
+            _ => false,
+        };
 
     private LogPosition Position(IReadOnlyList<SwimProbe> probes) =>
         new(_log.Last, probes.Count == 0 ? null : probes[^1], _counters.Last);

@@ -51,6 +51,7 @@ internal sealed record EventView(
 /// <summary>
 /// The member that serves the dashboard. Its local health (R14.1) is from 0, which is good, to 7, and it is impaired while
 /// its process runs late (R14.4). The counts of members by status include itself. The hints are those about itself.
+/// The last trouble is the time of the latest event that a healthy cluster does not have; null if there was none.
 /// </summary>
 internal sealed record StatusView(
     string Identity,
@@ -70,7 +71,8 @@ internal sealed record StatusView(
     int CustomBroadcastBacklog,
     bool AllowsControl,
     StatisticsView Statistics,
-    IReadOnlyList<HintView> Hints
+    IReadOnlyList<HintView> Hints,
+    DateTime? LastTroubleAt
 );
 
 /// <summary>The figures of the member since it started.</summary>
