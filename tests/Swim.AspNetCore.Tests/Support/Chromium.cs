@@ -52,13 +52,22 @@ public sealed class Chromium : IAsyncLifetime
     }
 
     /// <summary>Opens a page in a window of that size. Whatever it asks of another server is a fault.</summary>
-    public async Task<IPage> OpenAsync(string url, int width = 1280, int height = 900, bool isDark = false)
+    public async Task<IPage> OpenAsync(
+        string url,
+        int width = 1280,
+        int height = 900,
+        bool isDark = false,
+        string timeZone = "UTC",
+        float scale = 1
+    )
     {
         var context = await _browser!.NewContextAsync(
             new()
             {
                 ViewportSize = new() { Width = width, Height = height },
                 ColorScheme = isDark ? ColorScheme.Dark : ColorScheme.Light,
+                DeviceScaleFactor = scale,
+                TimezoneId = timeZone,
             }
         );
         context.SetDefaultTimeout(PatienceMilliseconds);
@@ -83,12 +92,18 @@ public sealed class Chromium : IAsyncLifetime
         return page;
     }
 
-    /// <summary>Keeps a picture of the whole page as output of the tests.</summary>
-    public static async Task KeepAsync(IPage page, string name)
+    /// <summary>Closes all pages, which would otherwise draw and connect again until the last test of the class.</summary>
+    public Task ClosePagesAsync() =>
+        Task.WhenAll(_browser!.Contexts.ToList().Select(context => context.CloseAsync()));
+
+    /// <summary>Keeps a picture of the whole page, or of what its window shows, as output of the tests.</summary>
+    public static async Task<byte[]> KeepAsync(IPage page, string name, bool isWhole = true)
     {
         var folder = RepositoryFiles.PathOf("artifacts", "screenshots");
         Directory.CreateDirectory(folder);
-        await page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}.png"), FullPage = true });
+        return await page.ScreenshotAsync(
+            new() { Path = Path.Combine(folder, $"{name}.png"), FullPage = isWhole }
+        );
     }
 
     private void AddFault(string fault)

@@ -43,13 +43,20 @@ internal sealed class DashboardServer : IAsyncDisposable
     public static async Task<DashboardServer> StartAsync(
         ISwimCluster cluster,
         SwimDashboardOptions? options = null,
-        string pattern = "/swim"
+        string pattern = "/swim",
+        TimeProvider? clock = null
     )
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(cluster);
+
+        if (clock is not null)
+        {
+            builder.Services.AddSingleton(clock);
+        }
+
         var app = builder.Build();
         app.MapSwim(pattern, options);
         await app.StartAsync(Deadline.Token);

@@ -6,12 +6,12 @@ namespace Swim.AspNetCore.Tests.Support;
 /// <summary>
 /// A member that knows what it is told, without a network: any number of others, and events at any moment.
 /// </summary>
-internal sealed class FakeCluster : ISwimCluster
+internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
 {
     private readonly Channel<WatchedEvent> _published = Channel.CreateUnbounded<WatchedEvent>();
     private readonly AccumulatingRuntime<NodeIdentity> _runtime = new();
     private readonly SwimInstance<NodeIdentity> _instance = new(
-        IdentityOf(0),
+        IdentityOf(0, generation),
         SwimConfig.Local(),
         NodeIdentityCodec.Instance,
         randomSeed: 1
@@ -26,7 +26,7 @@ internal sealed class FakeCluster : ISwimCluster
 
     public NodeIdentity Identity => _instance.Identity;
 
-    public IPEndPoint LocalEndPoint { get; } = new(IPAddress.Loopback, 7946);
+    public IPEndPoint LocalEndPoint { get; init; } = new(IPAddress.Loopback, 7946);
 
     public ConnectionState ConnectionState => _instance.ConnectionState;
 
@@ -69,7 +69,7 @@ internal sealed class FakeCluster : ISwimCluster
         return TakeEvents();
     }
 
-    /// <summary>Hears what a member that it knows says of itself. Those who watch are not told.</summary>
+    /// <summary>Hears what a member that it knows says of itself, or says it of this one. Those who watch are not told.</summary>
     public void Describe(NodeIdentity member, string? name, params (string Key, string Value)[] tags)
     {
         var metadata = MetadataFormat.Encode(
@@ -80,6 +80,13 @@ internal sealed class FakeCluster : ISwimCluster
             publicKey: default,
             nameof(tags)
         );
+
+        if (member == Identity)
+        {
+            _instance.SetMetadata(metadata, _runtime);
+            return;
+        }
+
         var speaker = new SwimInstance<NodeIdentity>(
             member,
             SwimConfig.Local(),
@@ -126,6 +133,9 @@ internal sealed class FakeCluster : ISwimCluster
 
     /// <summary>Learns that a member is up, and gives the event of it to those who watch.</summary>
     public void Join(NodeIdentity identity) => Publish(identity, MemberStatus.Alive);
+
+    /// <summary>Gives all that it knows to those who watch.</summary>
+    public void Resynchronize() => _published.Writer.TryWrite(Resynchronization);
 
     public async IAsyncEnumerable<WatchedEvent> WatchAsync(
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken = default

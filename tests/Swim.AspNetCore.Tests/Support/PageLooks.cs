@@ -27,6 +27,18 @@ internal static class PageLooks
     public static Task ReadsAsync(this IPage page, string selector, string text) =>
         Expect(page.Locator(selector)).ToHaveTextAsync(text, Text);
 
+    /// <summary>Waits until the table has the members of these names, in this order.</summary>
+    public static Task ListsAsync(this IPage page, params string[] names) =>
+        Expect(page.Locator("#rows .name")).ToHaveTextAsync(names, Text);
+
+    /// <summary>How far below the top of the window an element begins, in pixels.</summary>
+    public static async Task<float> TopAsync(this IPage page, string selector) =>
+        (await page.Locator(selector).BoundingBoxAsync())!.Y;
+
+    /// <summary>The colour behind an element.</summary>
+    public static Task<string> ColourAsync(this IPage page, string selector) =>
+        page.Locator(selector).EvaluateAsync<string>("element => getComputedStyle(element).backgroundColor");
+
     /// <summary>Waits until there are that many.</summary>
     public static Task HasAsync(this IPage page, string selector, int count) =>
         Expect(page.Locator(selector)).ToHaveCountAsync(count, Count);
