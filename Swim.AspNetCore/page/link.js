@@ -33,6 +33,7 @@ export class Link {
   /** The longest silence, in milliseconds, that is no loss of the connection. */
   set patience(milliseconds) {
     this.#patience = Math.max(5_000, milliseconds);
+    this.#expect();
   }
 
   #expect() {
