@@ -1,6 +1,6 @@
 // Counters that stand still while all is well. One is shown while it moves, and for a minute after.
 
-import { count, countOf, fill, find, make, timeOfDay, write } from "./words.js";
+import { count, fill, find, make, timeOfDay } from "./words.js";
 
 const shownFor = 60_000;
 
@@ -36,14 +36,7 @@ function moved(counters, now) {
 export function drawAlarms(counters, now) {
   const alarms = moved(counters, now);
   find("alarms").hidden = alarms.length === 0;
-  write(find("alarms-title"), `${countOf(alarms.length, "counter")} moved in the last minute`);
   fill(find("alarm-list"), alarms, item);
-}
-
-/** What is wrong with this member now, and what to do about it. */
-export function drawHints(hints) {
-  find("hints").hidden = hints.length === 0;
-  fill(find("hint-list"), hints, ({ text }) => make("p", "", text));
 }
 
 function item({ name, total, by, at }) {

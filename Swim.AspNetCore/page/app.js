@@ -1,23 +1,25 @@
 // The page: follows the stream, and draws at most once per frame.
 
-import { drawAlarms, drawHints } from "./alarms.js";
+import { drawAlarms } from "./alarms.js";
 import { ClusterPage } from "./cluster.js";
 import { Link } from "./link.js";
 import { MemberPage } from "./member.js";
 import { Members } from "./members.js";
 import { Probes, Rates } from "./plots.js";
-import { follow } from "./route.js";
+import { follow, linkTo } from "./route.js";
 import { Timeline, sentence } from "./timeline.js";
-import { count, find, timeOfDay, write } from "./words.js";
+import { Trouble } from "./trouble.js";
+import { find, timeOfDay, write, zoneAt } from "./words.js";
 
 const countersKept = 180;
 
 const members = new Members();
 const nameOf = (endpoint) => members.nameOf(endpoint);
+const trouble = new Trouble(members);
 const timeline = new Timeline(nameOf);
 const probes = new Probes();
 const rates = new Rates();
-const memberPage = new MemberPage(members, timeline, probes);
+const memberPage = new MemberPage(members, timeline, probes, request);
 const clusterPage = new ClusterPage();
 
 let status = null;
@@ -74,9 +76,9 @@ function drawAll() {
   if (!status) return;
   drawStatus();
   const now = serverNow();
-  memberPage.draw(now);
+  trouble.draw(status, now);
+  memberPage.draw(status, now);
   if (find("overview-page").hidden) return;
-  drawHints(status.hints ?? []);
   drawAlarms(counters, now);
   members.draw(now);
   timeline.draw(now);
@@ -103,15 +105,12 @@ function drawLink() {
 function drawStatus() {
   const name = nameOf(status.endpoint);
   write(find("identity"), name);
+  find("identity").href = linkTo(status.endpoint);
   document.title = `Swim ${name}`;
   const address = name === status.endpoint ? "the cluster as this member sees it" : status.endpoint;
   const bound = status.boundTo === status.endpoint ? "" : `, listening on ${status.boundTo}`;
   write(find("about"), address + bound);
-
-  for (const name of ["alive", "suspect", "down", "left"]) write(find(`count-${name}`), count(status[name]));
-  write(find("connection"), status.hasLeft ? "left" : status.connection);
-  write(find("backlog"), count(status.updatesBacklog));
-  find("leave").hidden = !status.allowsControl || status.hasLeft;
+  write(find("zone"), `Times in ${zoneAt(serverNow())}`);
   find("leave").disabled = lostAt !== null;
 }
 

@@ -34,13 +34,8 @@ export class ClusterPage {
     }
   }
 
-  #draw({ time, observers, differing, members, links }) {
-    const answered = observers.filter((each) => each.hasAnswered).length;
-    const silent = observers.length - answered;
-    const agreement = observers.length > 1 ? "They agree on all members." : "No other can be asked.";
-    const verdict = differing ? `They disagree on ${countOf(differing, "member")}.` : agreement;
-    const missing = silent ? ` ${countOf(silent, "member")} did not answer.` : "";
-    write(find("cluster-summary"), `${countOf(answered, "member")} answered. ${verdict}${missing}`);
+  #draw({ time, active, observers, differing, members, links }) {
+    write(find("cluster-summary"), summaryOf(active, observers, differing));
     write(find("cluster-time"), `at ${timeOfDay(time)}`);
     fill(find("observers"), observers, observerRow);
 
@@ -54,6 +49,15 @@ export class ClusterPage {
     find("links-legend").hidden = links.length === 0;
     if (links.length) drawMatrix(links);
   }
+}
+
+function summaryOf(active, observers, differing) {
+  const asked = `Asked ${count(observers.length)} of ${countOf(active, "active member")}`;
+  const silent = observers.filter((each) => !each.hasAnswered).length;
+  if (observers.length === 1) return `${asked}. No other can be asked.`;
+  if (observers.length - silent === 1) return `${asked}. Only this one answered.`;
+  const verdict = differing ? `disagree on ${countOf(differing, "member")}` : "agree on all members";
+  return silent ? `${asked}; ${count(silent)} did not answer. The others ${verdict}.` : `${asked}. They ${verdict}.`;
 }
 
 function memberLink({ name, endpoint }) {

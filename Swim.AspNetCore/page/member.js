@@ -2,7 +2,7 @@
 
 import { Polling, get } from "./polling.js";
 import { linkTo } from "./route.js";
-import { ago, count, countOf, figure, fill, fillTerms, find, generationOf, make, makeStatus, timeOfDay, write } from "./words.js";
+import { ago, count, countOf, figure, fill, fillTerms, find, generationOf, make, makeStatus, timeOfDay, withLocalTimes, withNames, write } from "./words.js";
 
 const linkWords = {
   helpers: "is reached only through others by",
@@ -13,11 +13,13 @@ const linkWords = {
 export class MemberPage {
   #endpoint = null;
   #version = null;
+  #why = null;
   #isNew = true;
   #polling = new Polling();
 
-  /** `members` knows the rows, `timeline` and `probes` what the member that serves the page saw. */
-  constructor(members, timeline, probes) {
+  /** `members` knows the rows, `timeline` and `probes` what the member that serves the page saw. `changed` asks for a drawing. */
+  constructor(members, timeline, probes, changed) {
+    this.changed = changed;
     this.members = members;
     this.timeline = timeline;
     this.probes = probes;
@@ -27,6 +29,7 @@ export class MemberPage {
   open(endpoint) {
     this.#endpoint = endpoint;
     this.#version = this.members.at(endpoint)?.changedAt;
+    this.#why = null;
     this.#polling.stop();
     if (!endpoint) return;
 
@@ -38,8 +41,8 @@ export class MemberPage {
     this.#polling.start((isCurrent) => Promise.all([this.#ask(isCurrent), this.#askOthers(isCurrent)]));
   }
 
-  /** Draws what is known without asking; `now` is the server's time. */
-  draw(now) {
+  /** Draws what is known; `status` is of the member that serves the page, and `now` is its time. */
+  draw(status, now) {
     if (!this.#endpoint) return;
     const member = this.members.at(this.#endpoint);
     write(find("member-title"), member?.name || this.#endpoint);
@@ -48,8 +51,8 @@ export class MemberPage {
     find("member-status").dataset.status = member?.status ?? "unknown";
     write(find("member-changed"), member ? `since ${timeOfDay(member.changedAt)}, ${ago(now - member.time)}` : "not known here, or not any more");
     this.#drawTags(member);
-
-    this.#drawDetails(member);
+    this.#drawWhy(now);
+    this.#drawDetails(member, member?.isSelf ? status : null);
     find("member-quiet").hidden = this.timeline.drawOf(this.#endpoint, find("member-events")) > 0;
 
     if (member?.changedAt !== this.#version) {
@@ -68,11 +71,13 @@ export class MemberPage {
     try {
       const [why, keys] = await Promise.all([get(`why/${encodeURIComponent(this.#endpoint)}?evidence=none`), get("keys")]);
       if (!isCurrent()) return;
-      write(find("why"), this.#named(why.summary));
-      fill(find("why-steps"), why.steps.map(({ time, text }) => ({ time, text: this.#named(text) })), step);
+      this.#why = why;
+      this.changed();
       this.#drawKeys(keys);
     } catch (error) {
-      if (isCurrent()) write(find("why"), `This cannot be told: ${error.message}.`);
+      if (!isCurrent()) return;
+      this.#why = null;
+      write(find("why"), `This cannot be told: ${error.message}.`);
     }
   }
 
@@ -99,9 +104,12 @@ export class MemberPage {
     }
   }
 
-  /** A text of the server with names in place of addresses. */
-  #named(text) {
-    return text.replace(/(\d+(\.\d+){3}|\[[\da-f:.]+\]):\d+/gi, (endpoint) => this.members.nameOf(endpoint));
+  /** With each drawing, as a name may be known only after the explanation. */
+  #drawWhy(now) {
+    if (!this.#why) return;
+    const told = (text) => withNames(withLocalTimes(text, now), (endpoint) => this.members.nameOf(endpoint));
+    write(find("why"), told(this.#why.summary));
+    fill(find("why-steps"), this.#why.steps.map(({ time, text }) => ({ time, text: told(text) })), step);
   }
 
   #link({ from, fromName, to, toName, state }) {
@@ -132,7 +140,8 @@ export class MemberPage {
     fill(find("member-keys"), [state, ...uses], (text, at) => make("p", at ? "quiet" : "", text));
   }
 
-  #drawDetails(member) {
+  /** `own` is the status if it is the member that serves the page: only that one can be made to leave. */
+  #drawDetails(member, own) {
     const times = this.probes.of(this.#endpoint);
     const answered = times.filter((time) => time !== null).sort((a, b) => a - b);
     const median = answered.length ? `median ${figure(answered[answered.length >> 1])} ms of ${countOf(times.length, "probe")}` : null;
@@ -140,7 +149,10 @@ export class MemberPage {
       ["Generation", member && generationOf(member.identity)],
       ["Incarnation", member && count(member.incarnation)],
       ["Round trips", median],
+      ["Connection", own && (own.hasLeft ? "left" : own.connection)],
+      ["Updates queued", own && count(own.updatesBacklog)],
     ]);
+    find("leave").hidden = !own?.allowsControl || own.hasLeft;
   }
 }
 

@@ -6,7 +6,9 @@ import { ago, count, find, make, makeStatus, write } from "./words.js";
 
 const pageSize = 100;
 const tagsInRow = 3;
-const weight = { suspect: 0, down: 1, left: 2, alive: 3 };
+
+// Trouble first. A suspicion lasts seconds, and must not be lost among those that have been down for hours.
+const weight = { suspect: 0, down: 1, alive: 2, left: 3 };
 
 // Numbers sort by value; the key is made once per member.
 const sortKey = (text) => text.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(5, "0"));
@@ -17,12 +19,15 @@ const keys = {
   changedAt: (member) => -member.time,
 };
 
+const tiles = () => document.querySelectorAll(".tiles button");
+const chosenStatus = () => document.querySelector("input[name=status]:checked").value;
+
 export class Members {
   #all = new Map();
   #rows = new Map();
   #tags = new Tags(() => this.#restart());
   #columns = [];
-  #column = "name";
+  #column = "status";
   #isDescending = false;
   #page = 0;
 
@@ -31,6 +36,9 @@ export class Members {
 
     for (const radio of document.querySelectorAll("input[name=status]"))
       radio.addEventListener("change", () => this.#restart());
+
+    for (const tile of tiles())
+      tile.addEventListener("click", () => this.showOnly(tile.dataset.status === chosenStatus() ? "" : tile.dataset.status));
 
     find("heads").addEventListener("click", (click) => {
       const button = click.target.closest("button");
@@ -48,6 +56,27 @@ export class Members {
   /** What the member at an address is called: by its name, or else by the address. */
   nameOf(endpoint) {
     return this.#all.get(endpoint)?.name || endpoint;
+  }
+
+  /** The same, with the address if another member has that name too, as one does that took its place. */
+  uniqueNameOf(endpoint) {
+    const name = this.nameOf(endpoint);
+    const isShared = [...this.#all.values()].some((other) => other.name === name && other.endpoint !== endpoint);
+    return isShared ? `${name} (${endpoint})` : name;
+  }
+
+  /** The members of a status, without the one that serves the page. */
+  othersThatAre(status) {
+    return [...this.#all.values()].filter((member) => member.status === status && !member.isSelf);
+  }
+
+  /** Shows all members of a status, whatever was searched for; of every status if it is empty. */
+  showOnly(status) {
+    document.querySelector(`input[name=status][value="${status}"]`).checked = true;
+    find("filter").value = "";
+    find("tag").value = "";
+    this.#restart();
+    find("rows").firstElementChild?.scrollIntoView({ block: "nearest" });
   }
 
   /** Begins anew with these members. */
@@ -85,6 +114,7 @@ export class Members {
     this.now = now;
     this.#tags.draw();
     this.#placeColumns();
+    for (const tile of tiles()) tile.ariaPressed = String(tile.dataset.status === chosenStatus());
     const matching = this.#matching();
     const pages = Math.max(1, Math.ceil(matching.length / pageSize));
     this.#page = Math.min(this.#page, pages - 1);
@@ -104,7 +134,7 @@ export class Members {
 
   #matching() {
     const words = find("filter").value.toLowerCase().split(/\s+/).filter((word) => word);
-    const status = document.querySelector("input[name=status]:checked").value;
+    const status = chosenStatus();
     const hasTag = this.#tags.matches;
     const matches = (member) =>
       (!status || member.status === status) && hasTag(member) && words.every((word) => member.text.includes(word));

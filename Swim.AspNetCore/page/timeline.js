@@ -2,7 +2,7 @@
 
 import { linkTo } from "./route.js";
 import { clear, draw, scaleTime } from "./svg.js";
-import { addressOf, causeOf, count, fill, find, kindOf, make, timeOfDay, write } from "./words.js";
+import { addressOf, causeOf, countOf, fill, find, kindOf, make, timeOfDay, write } from "./words.js";
 
 const kept = 500;
 const listed = 100;
@@ -44,7 +44,7 @@ export class Timeline {
       .reverse()
       .map((event) => ({ ...event, name: this.nameOf(addressOf(event.identity)) }));
     fill(find("events"), latest, (event) => item(event, linkOf(event)));
-    write(find("happened"), latest.length ? `${count(latest[0].number)} since the start` : "nothing yet");
+    write(find("happened"), latest.length ? `${countOf(latest[0].number, "event")} since the start` : "nothing yet");
   }
 
   #strip(now) {

@@ -68,6 +68,30 @@ const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-dig
 /** The time of the day. */
 export const timeOfDay = (time) => clock.format(new Date(time));
 
+const zone = new Intl.DateTimeFormat("en-GB", { timeZoneName: "short" });
+
+/** The time zone of the reader, which all times on the page are in. */
+export const zoneAt = (time) => zone.formatToParts(time).find((part) => part.type === "timeZoneName").value;
+
+const hour = 3_600_000;
+
+/** A text of the server, whose times of the day are UTC, with the reader's. They are taken to be of the day before `now`. */
+export const withLocalTimes = (text, now) =>
+  text.replace(/\b(\d\d):(\d\d):(\d\d)Z/g, (_, hours, minutes, seconds) => {
+    const time = new Date(now).setUTCHours(hours, minutes, seconds);
+    return timeOfDay(time > now + hour ? time - 24 * hour : time);
+  });
+
+// Not one that is part of an identity, nor where the sentence is about the address itself.
+const addresses = /(?<!address )(\b(?<!\.)\d+(\.\d+){3}|\[[\da-f:.%]+\]):\d+(?![\d#])/gi;
+
+/** A text of the server with names in place of addresses. */
+export const withNames = (text, nameOf) => text.replace(addresses, (endpoint) => nameOf(endpoint));
+
+/** The same for advice, whose reader needs the addresses too. */
+export const withNamesBeside = (text, nameOf) =>
+  withNames(text, (endpoint) => (nameOf(endpoint) === endpoint ? endpoint : `${endpoint} (${nameOf(endpoint)})`));
+
 /** Writes a text where it differs, so that nothing is painted or read aloud for nothing. */
 export function write(element, text) {
   if (element.textContent !== text) element.textContent = text;

@@ -77,6 +77,10 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
         await other.ShowsAsync(second.EndPoint, "alive");
         await page.IsLiveAsync();
 
+        await page.Locator("#identity").PressAsync("Enter");
+        await page.HasAsync("#member-title:focus", 1);
+        await page.GetByText("Details").PressAsync("Enter");
+        await page.HasAsync("#leave:visible", 1);
         await page.Locator("#leave").FocusAsync();
         await page.Keyboard.PressAsync("Enter");
         await page.HasAsync("#leave-dialog[open]", 1);

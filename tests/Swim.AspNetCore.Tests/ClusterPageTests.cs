@@ -103,7 +103,7 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
         await page.GetByText("Cluster view").ClickAsync();
         await page.ReadsAsync(
             "#cluster-summary",
-            "3 members answered. They disagree on 1 member. 1 member did not answer."
+            "Asked 4 of 4 active members; 1 did not answer. The others disagree on 1 member."
         );
         await page.HasAsync("#observers tr", 4);
         await page.HasAsync("#differences tr", 1);
@@ -130,7 +130,7 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
         _cluster.Beliefs = [new(Two, 0, false, [Alive(_cluster.Identity)], true, [])];
         await using var server = await DashboardServer.StartAsync(_cluster);
         var page = await browser.OpenAsync($"{server.Page}#cluster");
-        await page.ReadsAsync("#cluster-summary", "2 members answered. They agree on all members.");
+        await page.ReadsAsync("#cluster-summary", "Asked 2 of 2 active members. They agree on all members.");
         await page.HasAsync("#links-none:visible", 1);
         await page.HasAsync("#differences-card:visible, #links-table:visible", 0);
         Assert.Empty(browser.Faults);

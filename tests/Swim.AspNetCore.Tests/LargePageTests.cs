@@ -69,8 +69,8 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>
         var page = await browser.OpenAsync(server.Page.ToString());
         await page.HasAsync("#rows tr", 5);
 
-        // Numbers in addresses go by their value: 3 before 11.
-        Assert.Equal("1 2 3 10 11", await LastNumbersAsync(page));
+        // The suspect is first. Numbers in addresses go by their value: 3 before 11.
+        Assert.Equal("10 1 2 3 11", await LastNumbersAsync(page));
 
         await page.Keyboard.PressAsync("Tab");
         await page.HasAsync(".skip:focus", 1);
@@ -93,7 +93,9 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>
         await page.ReadsAsync("#shown", "5");
 
         await page.Keyboard.PressAsync("Tab");
+        await page.Keyboard.PressAsync("Enter");
         await page.HasAsync("th:has(button:focus)[aria-sort=ascending]", 1);
+        Assert.Equal("1 2 3 10 11", await LastNumbersAsync(page));
         await page.Keyboard.PressAsync("Enter");
         await page.HasAsync("th:has(button:focus)[aria-sort=descending]", 1);
         Assert.Equal("11 10 3 2 1", await LastNumbersAsync(page));

@@ -5,12 +5,14 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>The page of one member, in a real browser.</summary>
 [Collection(nameof(Alone))]
-public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>
+public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private static readonly NodeIdentity Web = FakeCluster.IdentityOf(1, generation: 77);
     private static readonly NodeIdentity Db = FakeCluster.IdentityOf(2);
 
     private readonly FakeCluster _cluster = new();
+
+    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     /// <summary>By the keyboard, and again from the address alone, as one who was sent it.</summary>
     [Fact]
@@ -55,7 +57,7 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>
         var page = await browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
         await page.ReadsAsync("#why", Named(SwimExplanation.Of(Web.EndPoint, []).Summary));
 
-        var time = DateTimeOffset.UtcNow;
+        var time = new DateTimeOffset(2026, 1, 5, 7, 59, 48, TimeSpan.Zero);
         _cluster.Evidence =
         [
             Noticed(time, EvidenceKind.ProbeFailed),
@@ -73,7 +75,48 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>
         );
         Assert.Empty(browser.Faults);
 
-        static string Named(string text) => text.Replace($"{Web.EndPoint}", "web-1");
+        static string Named(string text) =>
+            text.Replace($"{Web.EndPoint}", "web-1").Replace("07:59:48Z", "07:59:48");
+    }
+
+    [Fact]
+    public async Task An_explanation_has_the_clock_of_the_reader_and_the_names_of_all_members()
+    {
+        await using var scene = await Scene.StartAsync(members: 5);
+        await scene.CrashAsync(2);
+        var page = await browser.OpenAsync($"{scene.Url}#member/{Db.EndPoint}", timeZone: "Asia/Kolkata");
+        await page.HasAsync("#why:has-text('web-2 crashed'):has-text('at 08:40:00,')", 1);
+        await page.ReadsAsync("#why-steps time >> nth=0", "08:40:00");
+        await page.ReadsAsync("#why-steps span >> nth=0", "api-1 got no answer from web-2");
+        await page.ReadsAsync("#zone", "Times in GMT+5:30");
+        Assert.Empty(browser.Faults);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Leaving_is_offered_only_in_the_details_of_this_member_and_with_control(
+        bool allowsControl
+    )
+    {
+        _cluster.Learn(Web, MemberStatus.Alive);
+        await using var server = await DashboardServer.StartAsync(
+            _cluster,
+            new() { AllowControl = allowsControl }
+        );
+        var page = await browser.OpenAsync(server.Page.ToString());
+        await page.IsLiveAsync();
+        await page.HasAsync("#leave:visible", 0);
+
+        await page.Locator("#identity").ClickAsync();
+        await page.GetByText("Details").ClickAsync();
+        await page.ReadsAsync("#member-details dt:text-is('Connection') + dd", "active");
+        await page.HasAsync("#leave:visible", allowsControl ? 1 : 0);
+
+        await page.GotoAsync($"{server.Page}#member/{Web.EndPoint}");
+        await page.HasAsync("#member-details:visible :text-is('77')", 1);
+        await page.HasAsync("#leave:visible", 0);
+        Assert.Empty(browser.Faults);
     }
 
     [Fact]
