@@ -6,6 +6,8 @@ import { draw, frame, linear, logarithmic, roundUp } from "./svg.js";
 const probesKept = 256;
 const shortestWindow = 10_000;
 const shortestRates = 5_000;
+const burstFactor = 4;
+const latestSeconds = 5;
 
 export class Probes {
   #probes = [];
@@ -34,7 +36,7 @@ export class Probes {
     answered.sort((a, b) => a - b);
     const quantile = (part) => answered[Math.min(answered.length - 1, Math.floor(answered.length * part))];
     const middle = answered.length ? `median ${figure(quantile(0.5))} ms, 99th ${figure(quantile(0.99))} ms, ` : "";
-    write(find("probes-summary"), this.#probes.length ? `${middle}${lost} without an answer` : "none yet");
+    write(find("probes-summary"), this.#probes.length ? `${middle}${lost} lost` : "none yet");
 
     // By powers of ten: what is usual and what is rare differ by that much.
     const scale = logarithmic(Math.max(0.01, quantile(0) ?? 0.1), quantile(1) ?? 10);
@@ -53,6 +55,13 @@ export class Probes {
       }
     }
   }
+}
+
+/** The top of the scale. A burst, such as that of the start, sets it only while it lasts: it would flatten all else for minutes. */
+function scaleOf(rates) {
+  const median = rates.toSorted((a, b) => a - b)[rates.length >> 1];
+  const usual = rates.filter((rate) => rate <= burstFactor * Math.max(1, median));
+  return roundUp(Math.max(1, ...usual, ...rates.slice(-latestSeconds)));
 }
 
 export class Rates {
@@ -76,8 +85,12 @@ export class Rates {
 
     // The first rate holds from the beginning of its second.
     if (last) points.unshift({ ...points[0], time: counters[0].time });
-    write(find("rates-summary"), last ? `${figure(last.sent)} sent, ${figure(last.received)} received per second` : "measuring");
-    const highest = roundUp(Math.max(1, ...points.map((point) => Math.max(point.sent, point.received))));
+    write(find("rates-summary"), last ? `${count(last.sent)} sent, ${count(last.received)} received per second` : "measuring");
+    const rates = points.map((point) => Math.max(point.sent, point.received));
+    const highest = scaleOf(rates);
+    const peak = Math.max(0, ...rates);
+    find("rates-peak").hidden = Math.round(peak) <= highest;
+    write(find("rates-peak"), `peak of ${count(peak)}/s is off the scale`);
 
     // As wide as what is known, so that it is full from the beginning.
     const from = Math.min(counters[0]?.time ?? now, now - shortestRates);

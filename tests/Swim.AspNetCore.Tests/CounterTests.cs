@@ -4,9 +4,11 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>Message rates from the beginning, and counters that are alarms only while they move.</summary>
 [Collection(nameof(Alone))]
-public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>
+public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly FakeCluster _cluster = new();
+
+    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     [Fact]
     public async Task A_page_that_is_opened_late_draws_the_time_before_at_once()
@@ -27,6 +29,39 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>
         var points = await page.Locator("#rates polyline").First.GetAttributeAsync("points");
         Assert.InRange(points!.Split(' ').Length, 3, 100);
         Assert.Empty(browser.Faults);
+    }
+
+    [Fact]
+    public async Task A_burst_of_messages_sets_the_scale_only_while_it_lasts()
+    {
+        await using var scene = await Scene.StartAsync(members: 5);
+        await scene.RunAsync(seconds: 2, packets: 400);
+        await scene.RunAsync(seconds: 8, packets: 9);
+        var page = await browser.OpenAsync(scene.Url);
+        await page.ReadsAsync("#rates text >> nth=2", "10/s");
+        await page.ReadsAsync("#rates-peak:visible", "peak of 400/s is off the scale");
+
+        await scene.RunAsync(seconds: 1, packets: 900);
+        await page.ReloadAsync();
+        await page.ReadsAsync("#rates text >> nth=2", "1000/s");
+        await page.HasAsync("#rates-peak:visible", 0);
+        Assert.Empty(browser.Faults);
+    }
+
+    [Fact]
+    public async Task A_long_refresh_period_is_no_loss_of_the_connection()
+    {
+        await using var scene = await Scene.StartAsync(members: 1);
+        var page = await browser.OpenAsync(scene.Url);
+        await page.Clock.InstallAsync();
+        await page.ReloadAsync();
+        await page.IsLiveAsync();
+        await page.EvaluateAsync("() => { EventSource.prototype.close = () => window.gaveUp = true; }");
+
+        await page.Clock.FastForwardAsync("00:30");
+        Assert.False(await page.EvaluateAsync<bool>("window.gaveUp === true"), "it gave up within a period");
+        await page.Clock.FastForwardAsync("04:00");
+        Assert.True(await page.EvaluateAsync<bool>("window.gaveUp === true"), "it waits without end");
     }
 
     [Fact]
