@@ -311,6 +311,13 @@ let private reunionTests =
             Expect.hasLength (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) 3 "they can refute"
             Expect.isEmpty (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) "not for each packet"
 
+        testCase "R17.2 a member that was alone is no newcomer, from which a sync would keep events"
+        <| fun () ->
+            let core = calling [ 2..4 ]
+            failProbes 4 core |> ignore
+            Expect.hasLength (Seen.sent MessageKind.SyncDigest (core.Step(comesBack 2))) 1 "it syncs at once"
+            Expect.isFalse core.State.Sync.IsJoining "and is told of the events"
+
         testCase "R14.9 a suspect is told once more of our suspicion that too few confirm"
         <| fun () ->
             let core = withPeers [ 2..6 ]

@@ -264,7 +264,7 @@ module internal Receiving =
 
                 // R16.4: a member that joins learns all that the first other one knows, unless that one joins too.
                 if wasIdle && header.Kind <> MessageKind.Announce then
-                    Syncing.join step header.Source
+                    Syncing.join step header.Source (Reunion.isReturn step ourViewAloneBefore)
 
     /// R9.2 to R9.6: a decoded packet.
     let receive (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =

@@ -16,6 +16,11 @@ module internal Reunion =
         if step.State.HasRollCall &step.Rules.Config then
             step.Change().RollCall <- { step.State.RollCall with ReunionPeriods = RollCall.ReunionPeriods }
 
+    /// R17.2: whether a member that becomes Active was alone for a while, and is no newcomer.
+    let isReturn (step: StepContext<'Id>) (ourViewAloneBefore: int) : bool =
+        step.State.HasRollCall &step.Rules.Config
+        && (step.State.RollCall.ReunionPeriods > 0 || ourViewAloneBefore > 0)
+
     /// What a sync tells of this record. Around a partition a Down is a suspicion of ours, which its member has time to refute.
     let soften (step: StepContext<'Id>) (record: MemberRecord<'Id>) : MemberRecord<'Id> =
         if step.State.RollCall.DoubtsDowns && record.Status = MemberStatus.Down && not record.HasLeft then

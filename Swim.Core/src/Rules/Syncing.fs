@@ -122,10 +122,10 @@ module internal Syncing =
                 else rest step
             | _ -> rest step
 
-    /// R16.4.
-    let join (step: StepContext<'Id>) (peer: 'Id) : unit =
+    /// R16.4. A member that returns was there before the events that it missed (R17.2).
+    let join (step: StepContext<'Id>) (peer: 'Id) (returns: bool) : unit =
         if step.Rules.Config.Syncs && step.State.Connection = ConnectionState.Active then
-            step.Change().Sync <- { step.State.Sync with IsJoining = true }
+            step.Change().Sync <- { step.State.Sync with IsJoining = not returns }
             start step peer PacketChannel.Stream
 
     /// R16.3: no stream leads to the member that we sync with.
