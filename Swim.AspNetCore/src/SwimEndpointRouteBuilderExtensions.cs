@@ -64,8 +64,9 @@ public static class SwimEndpointRouteBuilderExtensions
         options.Validate();
 
         var dashboard = new Dashboard(endpoints.ServiceProvider, resolve, options);
-        var group = endpoints.MapGroup(pattern);
-        dashboard.Map(group);
+        var group = endpoints.MapGroup("");
+        dashboard.Map(group.MapGroup(pattern));
+        Signpost.Map(group, pattern);
         return group;
     }
 }

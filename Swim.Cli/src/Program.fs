@@ -31,10 +31,18 @@ let private runAsync (request: Request) (signals: Signals) : Task<int> =
     | ShowHelp command ->
         Console.Out.Write(CommandLine.help command)
         Task.FromResult ExitCode.success
+    | ShowCommands ->
+        Console.Out.Write(CommandLine.help None)
+        Task.FromResult ExitCode.misused
     | ShowVersion ->
         Console.Out.WriteLine(version ())
         Task.FromResult ExitCode.success
-    | RunDemo arguments -> DemoCommand.runAsync arguments signals.Token
+    | RunDemo arguments ->
+        let size =
+            arguments.GetResult(DemoArgument.Nodes, DemoCommand.DefaultSize)
+            |> Values.number "--nodes" 3 64 5
+
+        DemoCommand.runAsync size (arguments.Contains DemoArgument.Json) signals.Token
     | RunAgent arguments -> AgentCommand.runAsync arguments signals.Token
     | RunMembers arguments -> MembersCommand.runAsync arguments signals.Token
     | RunTop arguments -> TopCommand.runAsync arguments signals.Token
@@ -52,7 +60,10 @@ let private runAsync (request: Request) (signals: Signals) : Task<int> =
 [<EntryPoint>]
 let main arguments =
     // Reading the command line makes .NET set up its signal handling, so this comes first.
-    if Array.tryHead arguments = Some "agent" then
+    if
+        Array.tryHead arguments
+        |> Option.exists (fun command -> command.ToLowerInvariant() = "agent")
+    then
         InheritedInterrupt.accept ()
 
     use signals = new Signals()

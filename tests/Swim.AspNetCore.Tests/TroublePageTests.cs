@@ -114,11 +114,7 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         await using var server = await DashboardServer.StartAsync(cluster);
         var page = await browser.OpenAsync(server.Page.ToString(), timeZone: "Asia/Tokyo");
 
-        // A kind without a name arrives as its number.
-        await page.EvaluateAsync(
-            """() => { const parse = JSON.parse; JSON.parse = text => parse(text.replace('"1000"', '"no-seeds"')); }"""
-        );
-        cluster.Hints = [Hint((SwimHintKind)1000, "It begins a cluster of its own.")];
+        cluster.Hints = [Hint(SwimHintKind.NoSeeds, "It begins a cluster of its own.")];
         await page.ReadsAsync("#remarks:visible", "It begins a cluster of its own.");
         await page.HasAsync("#hints:visible", 0);
         await page.ReadsAsync("#last-trouble", "none seen");
@@ -126,7 +122,10 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         cluster.Hints =
         [
             .. cluster.Hints,
-            Hint((SwimHintKind)1001, "10.1.0.2:7946 has used the address 10.1.0.1:7946 since 23:59:48Z."),
+            Hint(
+                SwimHintKind.AddressConflict,
+                "10.1.0.2:7946 has used the address 10.1.0.1:7946 since 23:59:48Z."
+            ),
         ];
         await page.ReadsAsync(
             "#hints:visible p",

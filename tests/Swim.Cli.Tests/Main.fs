@@ -28,6 +28,7 @@ let private tests =
                 RecordedCaseTests.tests
                 RotatedRecordingTests.tests
                 RuleChangeTests.tests
+                TypingTests.tests
             ]
     )
 

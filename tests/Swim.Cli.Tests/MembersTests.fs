@@ -11,21 +11,13 @@ open Swim.Cli.Tests.SwimProcess
 /// Command lines that are refused before any request is sent, and the error of each.
 let private refused =
     [
-        "members",
-        "members needs to know which agent; type --agent with the URL that swim agent printed, such as --agent http://127.0.0.1:8080/"
-        "leave",
-        "leave needs to know which agent; type --agent with the URL that swim agent printed, such as --agent http://127.0.0.1:8080/"
-        "members --agent 127.0.0.1:8123",
-        "'127.0.0.1:8123' is not the URL of a dashboard; type --agent http://127.0.0.1:8123/"
-        "leave --agent localhost:8123",
-        "'localhost:8123' is not the URL of a dashboard; type --agent http://localhost:8123/"
         "members --agent ftp://127.0.0.1/",
         "'ftp://127.0.0.1/' is not the URL of a dashboard; type --agent http://127.0.0.1:8080/"
-        "members --agent nonsense",
-        "'nonsense' is not the URL of a dashboard; type --agent http://127.0.0.1:8080/"
+        "members --agent host:port",
+        "'host:port' is not the URL of a dashboard; type --agent http://127.0.0.1:8080/"
         "members --agents x", "unknown option '--agents' of swim members; type --agent http://127.0.0.1:8080/"
-        "agent --bind 127.0.0.1:0 --dashboard 8080",
-        "'8080' is not ADDRESS:PORT; type --dashboard 127.0.0.1:7946"
+        "agent --bind 127.0.0.1:0 --dashboard here",
+        "'here' is not ADDRESS:PORT; type --dashboard 127.0.0.1:7946"
         "agent --bind 127.0.0.1:0 --dashboard 127.0.0.1:8080 --no-dashboard",
         "--dashboard and --no-dashboard cannot be combined; leave one of them out"
     ]
@@ -47,14 +39,15 @@ let private fails line (begins: string) (ends: string) =
     Expect.stringEnds printed.Error $"{ends}\n" line
     Expect.equal (printed.Error.TrimEnd('\n').Split('\n').Length) 1 "one line"
 
-/// Answers one request with a page of five letters that is not a swim dashboard.
-let private answerOnce (page: string) (listener: TcpListener) =
+/// Answers each request, until the listener is disposed, with a page of five letters that is not a swim dashboard.
+let private answerAll (page: string) (listener: TcpListener) =
     task {
-        use! client = listener.AcceptTcpClientAsync()
-        use stream = client.GetStream()
-        let! _ = stream.ReadAsync(Memory(Array.zeroCreate 4096))
-        let text = $"HTTP/1.1 200 OK\r\nContent-Length: 5\r\nConnection: close\r\n\r\n{page}"
-        do! stream.WriteAsync(ReadOnlyMemory(Encoding.ASCII.GetBytes text))
+        while true do
+            use! client = listener.AcceptTcpClientAsync()
+            use stream = client.GetStream()
+            let! _ = stream.ReadAsync(Memory(Array.zeroCreate 4096))
+            let text = $"HTTP/1.1 200 OK\r\nContent-Length: 5\r\nConnection: close\r\n\r\n{page}"
+            do! stream.WriteAsync(ReadOnlyMemory(Encoding.ASCII.GetBytes text))
     }
 
 let tests =
@@ -207,14 +200,12 @@ let tests =
                     use listener = new TcpListener(IPAddress.Loopback, 0)
                     listener.Start()
                     let url = $"http://{listener.LocalEndpoint}/"
-                    let answering = answerOnce page listener
+                    answerAll page listener |> ignore
 
                     fails
                         $"{command} --agent {url}"
                         $"the server at {url} is not a swim dashboard"
                         "type the URL that a running swim agent printed"
-
-                    answering.Wait()
 
             testCase "swim members does not wait for a server that sends headers and nothing more"
             <| fun () ->

@@ -9,7 +9,6 @@ open Swim.Cli.Tests.SwimProcess
 let private refused =
     [
         "event --agent http://127.0.0.1:1/", "event needs a name; type swim event deploy"
-        "event deploy", "event needs to know which agent"
         "event a b c --agent http://127.0.0.1:1/", "event takes a name and one payload; put quotes around"
         "query --agent http://127.0.0.1:1/", "query needs a name; type swim query ping"
         "query ping --seconds 61 --agent http://127.0.0.1:1/",

@@ -19,8 +19,6 @@ let private refused =
         "--config", "--config needs a value; type --config lan"
         "--config lam",
         "--config takes one of lan, wan, simple, local, foca-lan, foca-wan, not 'lam'; type --config lan"
-        "--config Lan",
-        "--config takes one of lan, wan, simple, local, foca-lan, foca-wan, not 'Lan'; type --config lan"
         "--config lan probe-period=fast",
         "--config lan: 'probe-period=fast' cannot be read; type probe-period=1s"
         "--config local probe-rtt=1s",

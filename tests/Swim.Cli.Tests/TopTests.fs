@@ -252,10 +252,6 @@ let tests =
             testCase "what cannot be shown is refused in one line"
             <| fun () ->
                 Tool.refuses
-                    "top"
-                    "top needs to know which agent; type --agent with the URL that swim agent printed, such as --agent http://127.0.0.1:8080/"
-
-                Tool.refuses
                     "top --agent http://127.0.0.1:1/ --sort adress"
                     "--sort takes one of status, name, endpoint, for, round-trip, suspected, not 'adress'; type --sort status"
 

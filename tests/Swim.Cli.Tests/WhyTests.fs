@@ -230,24 +230,14 @@ let tests =
             testCase "what is missing is named, with an example"
             <| fun () ->
                 Tool.refuses
-                    "why"
-                    "why needs the address or name of a member; type swim why 10.0.0.1:7946 --agent with the URL that swim agent printed"
-
-                Tool.refuses
-                    "why 10.0.0.1:3"
-                    "why needs members that noticed something; type swim why 10.0.0.1:3 --agent with the URL that swim agent printed, or --recording member.swimrec"
-
-                let needs = "why needs members that noticed something; type swim why"
-
-                Tool.refuses
-                    "why web-1"
-                    $"{needs} 'web-1' --agent with the URL that swim agent printed, or --recording member.swimrec"
+                    "why --recording member.swimrec"
+                    "--recording and --plot need a member; type swim why 10.0.0.1:7946 before them"
 
                 let quoted = String.replicate 100 "9"
 
                 Tool.refuses
-                    ("why " + String.replicate 100000 "9")
-                    $"{needs} '{quoted}...' --agent with the URL that swim agent printed, or --recording member.swimrec"
+                    ("why --recording member.swimrec " + String.replicate 100000 "9")
+                    $"'{quoted}...' is not ADDRESS:PORT; type swim why 127.0.0.1:7946"
 
             Tool.testInFolder "a member is found by its name, and one that is not known is refused"
             <| fun folder ->
@@ -265,7 +255,7 @@ let tests =
                     (Tool.succeed $"members --agent {first.Url}").Output.Split("web-2").Length = 3)
 
                 let why words = Tool.run $"why {words} --agent {first.Url}"
-                let healthy = $"Nothing is known that went wrong with {first.EndPoint}."
+                let healthy = $"Nothing is known that went wrong with web-1 ({first.EndPoint})."
                 Expect.stringStarts (why "web-1").Output healthy "by name"
                 Expect.stringStarts (why first.EndPoint).Output healthy "by address"
                 let lists = $"swim members --agent {first.Url} lists those that there are"

@@ -2,6 +2,7 @@ namespace Swim.Cli.Agent
 
 open System
 open System.IO
+open System.Net
 open System.Net.Sockets
 open System.Threading
 open System.Threading.Tasks
@@ -83,7 +84,7 @@ module AgentCommand =
                     ClusterName = options.ClusterName,
                     KeyProvider =
                         (keys |> Option.map (fun provider -> provider :> ISwimKeyProvider) |> Option.toObj),
-                    Encryption = options.Encryption,
+                    WantedEncryption = (keys |> Option.map (fun _ -> options.Encryption) |> Option.toNullable),
                     Signing = options.Signing,
                     WireProtocol = Option.toObj options.Wire,
                     Name = Option.toObj options.Name,
@@ -138,14 +139,22 @@ module AgentCommand =
         }
 
     /// Serves the dashboard, if it is asked for, and prints its URL.
-    let private serve (options: Options) (node: SwimNode) (output: IOutput) (loggers: ILoggerFactory) =
+    let rec private serve
+        (endPoints: IPEndPoint list)
+        (node: SwimNode)
+        (output: IOutput)
+        (loggers: ILoggerFactory)
+        : Task<IAsyncDisposable> =
         task {
-            match options.Dashboard with
-            | Some endPoint ->
-                let! dashboard = Dashboard.StartAsync(endPoint, node, loggers)
-                output.Dashboard(dashboard.Url, node.Snapshot)
-                return dashboard :> IAsyncDisposable
-            | None -> return noDashboard
+            match endPoints with
+            | endPoint :: others ->
+                try
+                    let! dashboard = Dashboard.StartAsync(endPoint, node, loggers)
+                    output.Dashboard(dashboard.Url, node.Snapshot)
+                    return dashboard :> IAsyncDisposable
+                with CommandFailure _ when not others.IsEmpty ->
+                    return! serve others node output loggers
+            | [] -> return noDashboard
         }
 
     /// Runs the agent until a signal or its dashboard makes it leave, and returns the exit code.
@@ -158,7 +167,7 @@ module AgentCommand =
             use _keys = Option.toObj keys
             use node = start options keys loggers
             output.Listening(node.LocalEndPoint, node.Snapshot)
-            use! _dashboard = serve options node output loggers
+            use! _dashboard = serve options.Dashboard node output loggers
             use stop = CancellationTokenSource.CreateLinkedTokenSource signal
 
             let following =

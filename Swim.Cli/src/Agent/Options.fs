@@ -31,8 +31,8 @@ type Options =
         Stats: TimeSpan option
         /// The file to record the member's inputs in, which does not exist yet.
         Record: string option
-        /// The endpoint that the dashboard is served on, if it is.
-        Dashboard: IPEndPoint option
+        /// The dashboard is served on the first of these that is free.
+        Dashboard: IPEndPoint list
         /// How many bytes of recordings to keep.
         RecordMaxBytes: int64 option
         Json: bool
@@ -50,7 +50,7 @@ module Options =
         let words = arguments.GetResult(AgentArgument.Config, [ "lan" ])
 
         match nodes, words with
-        | Some _, name :: _ when not (name.StartsWith("foca-", StringComparison.Ordinal)) ->
+        | Some _, name :: _ when not (name.StartsWith("foca-", StringComparison.OrdinalIgnoreCase)) ->
             Fail.usage
                 $"--nodes is for --config foca-lan and foca-wan, as {name} needs no size; leave --nodes out"
         | _ -> Values.config "--config" (Option.defaultValue 16 nodes) words
@@ -91,9 +91,12 @@ module Options =
         match arguments.TryGetResult AgentArgument.Dashboard with
         | Some _ when arguments.Contains AgentArgument.NoDashboard ->
             Fail.usage "--dashboard and --no-dashboard cannot be combined; leave one of them out"
-        | Some text -> Some(Values.endPoint "--dashboard" text)
-        | None when arguments.Contains AgentArgument.NoDashboard -> None
-        | None -> Some(IPEndPoint(IPAddress.Loopback, 0))
+        // A port alone does not show the cluster to other machines.
+        | Some port when Seq.forall Char.IsAsciiDigit port ->
+            [ Values.endPoint "--dashboard" $"127.0.0.1:{port}" ]
+        | Some text -> [ Values.own "--dashboard" AgentAddress.usual.Port text ]
+        | None when arguments.Contains AgentArgument.NoDashboard -> []
+        | None -> [ AgentAddress.usual; IPEndPoint(IPAddress.Loopback, 0) ]
 
     let private isKey (text: string) =
         try
@@ -130,12 +133,13 @@ module Options =
         | None -> SwimEncryption.Required
 
     let private wire (arguments: ParseResults<AgentArgument>) =
-        let protocol = arguments.GetResult(AgentArgument.Wire, "swim")
+        let protocol = arguments.GetResult(AgentArgument.Wire, "swim").ToLowerInvariant()
 
         // What the protocol of foca has no packets for.
         let refused =
             [
                 "--keys", arguments.Contains AgentArgument.Keys
+                "--cluster", arguments.GetResult(AgentArgument.Cluster, "swim") <> "swim"
                 "--signing", arguments.Contains AgentArgument.Signing
                 "--name", arguments.Contains AgentArgument.Name
                 "--tag", arguments.Contains AgentArgument.Tag
@@ -160,16 +164,20 @@ module Options =
 
     /// Reads the options; fails with exit code 2 if a value cannot be used.
     let read (arguments: ParseResults<AgentArgument>) : Options =
-        let bind = arguments.GetResult(AgentArgument.Bind, ":7946") |> Values.bind "--bind"
+        let bind =
+            arguments.GetResult(AgentArgument.Bind, ":7946")
+            |> Values.own "--bind" AddressText.DefaultPort
 
         let advertise =
             arguments.TryGetResult AgentArgument.Advertise
-            |> Option.map (Values.endPoint "--advertise")
+            |> Option.map (Values.own "--advertise" 0)
             |> advertised bind
 
         let seeds =
             [
                 for texts in arguments.GetResults AgentArgument.Join do
+                    let texts = texts |> List.collect (AddressText.Entries >> List.ofArray)
+
                     if List.isEmpty texts then
                         Fail.usage "--join needs a value; type --join 127.0.0.1:7946"
 

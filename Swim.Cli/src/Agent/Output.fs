@@ -64,6 +64,8 @@ module Output =
                 match event.Previous with
                 | Some previous ->
                     write $"{now ()} {EventText.name event.Kind} {event.Identity} previous {previous}"
+                | None when event.Kind = SwimEventKind.MemberDown && event.Cause = Some ChangeCause.Leave ->
+                    write $"{now ()} {EventText.name event.Kind} {event.Identity} (left the cluster)"
                 | None -> write $"{now ()} {EventText.name event.Kind} {event.Identity}"
 
             member _.Published(published, _) =

@@ -5,6 +5,14 @@ open Argu
 // A command is a union here, a case of CommandArgument, a guide in Guide.fs, and a room with the file that runs it.
 // The help shows the names of the fields. One with a | lists the words that can be typed, which shells complete.
 
+/// The help of options that several commands have.
+module private SharedUsage =
+
+    [<Literal>]
+    let Agent =
+        "the URL or HOST:PORT of an agent's dashboard, or of a service with one; if not given, that in SWIM_AGENT, or "
+        + "else the first agent of this machine"
+
 /// `swim demo`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type DemoArgument =
@@ -80,8 +88,8 @@ type AgentArgument =
                 "record every input of this member in a new file, so that it can be replayed; without "
                 + "--record-max-bytes the file grows without a bound"
             | Dashboard _ ->
-                "the address to serve the dashboard on, a page to open in a browser; 127.0.0.1:0, a free port that "
-                + "is printed, if not given. On loopback it can make this member leave, elsewhere it is read-only"
+                "the address to serve the dashboard on, a page to open in a browser; if not given 127.0.0.1:8946, or "
+                + "a free port if that is taken. On loopback it can make this member leave, elsewhere it is read-only"
             | NoDashboard -> "serve no dashboard"
             | RecordMaxBytes _ ->
                 "how many bytes of recordings to keep, at least 65536: at half of that, FILE is renamed to FILE.1, "
@@ -92,7 +100,7 @@ type AgentArgument =
 /// `swim members`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type MembersArgument =
-    | [<Mandatory; Unique>] Agent of URL: string
+    | [<Unique>] Agent of URL: string
     | Tag of ``KEY=VALUE``: string list
     | [<Unique>] Sort of ``endpoint|name|status|generation|incarnation|change``: string
     | [<Unique>] Watch
@@ -101,7 +109,7 @@ type MembersArgument =
     interface IArgParserTemplate with
         member this.Usage =
             match this with
-            | Agent _ -> "the URL of a member's dashboard, as swim agent printed it"
+            | Agent _ -> SharedUsage.Agent
             | Tag _ -> "only the members with all of these tags"
             | Sort _ -> "the column to sort by; endpoint, after the agent's own member, if not given"
             | Watch -> "then print one line for each event, until Ctrl+C"
@@ -110,7 +118,7 @@ type MembersArgument =
 /// `swim top`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type TopArgument =
-    | [<Mandatory; Unique>] Agent of URL: string
+    | [<Unique>] Agent of URL: string
     | [<Unique>] Sort of ``status|name|endpoint|for|round-trip|suspected``: string
     | [<Unique>] Filter of TEXT: string
     | [<Unique>] Once
@@ -119,7 +127,7 @@ type TopArgument =
     interface IArgParserTemplate with
         member this.Usage =
             match this with
-            | Agent _ -> "the URL of a member's dashboard, as swim agent printed it"
+            | Agent _ -> SharedUsage.Agent
             | Sort _ -> "the column to sort by; status, with trouble first, if not given"
             | Filter _ -> "only the members with this text in their name, address, status or tags"
             | Once -> "print the table once and exit, as without a terminal"
@@ -128,34 +136,34 @@ type TopArgument =
 /// `swim leave`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type LeaveArgument =
-    | [<Mandatory; Unique>] Agent of URL: string
+    | [<Unique>] Agent of URL: string
     | [<Unique>] Json
 
     interface IArgParserTemplate with
         member this.Usage =
             match this with
-            | Agent _ -> "the URL of the dashboard of the member that is to leave, as swim agent printed it"
+            | Agent _ -> SharedUsage.Agent
             | Json -> "print one JSON object instead of text"
 
 /// `swim event`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type EventArgument =
     | [<MainCommand; Unique>] Event of NAME: string list
-    | [<Mandatory; Unique>] Agent of URL: string
+    | [<Unique>] Agent of URL: string
     | [<Unique>] Json
 
     interface IArgParserTemplate with
         member this.Usage =
             match this with
             | Event _ -> "the name of the event, and its payload as text if there is one"
-            | Agent _ -> "the URL of a member's dashboard, as swim agent printed it"
+            | Agent _ -> SharedUsage.Agent
             | Json -> "print one JSON object instead of text"
 
 /// `swim query`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type QueryArgument =
     | [<MainCommand; Unique>] Query of NAME: string list
-    | [<Mandatory; Unique>] Agent of URL: string
+    | [<Unique>] Agent of URL: string
     | Member of NAME: string list
     | Tag of ``KEY=VALUE``: string list
     | [<Unique>] Seconds of N: int
@@ -166,7 +174,7 @@ type QueryArgument =
             match this with
             | Query _ ->
                 "the name of the query, and its payload as text if there is one; every member answers ping"
-            | Agent _ -> "the URL of a member's dashboard, as swim agent printed it"
+            | Agent _ -> SharedUsage.Agent
             | Member _ -> "ask only the members of these names"
             | Tag _ -> "ask only the members with all of these tags"
             | Seconds _ ->
@@ -187,7 +195,7 @@ type KeygenArgument =
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type KeysArgument =
     | [<MainCommand; Unique>] Step of ``list|rotate|install|use|remove``: string list
-    | [<Mandatory; Unique>] Agent of URL: string
+    | [<Unique>] Agent of URL: string
     | [<Unique>] Json
 
     interface IArgParserTemplate with
@@ -195,7 +203,7 @@ type KeysArgument =
             match this with
             | Step _ ->
                 "list, which is the default; rotate, which replaces all keys by a new one; or one step: install, use ID, remove ID"
-            | Agent _ -> "the URL of a member's dashboard, as swim agent printed it"
+            | Agent _ -> SharedUsage.Agent
             | Json -> "print JSON instead of text"
 
 /// `swim why`.
@@ -210,9 +218,11 @@ type WhyArgument =
     interface IArgParserTemplate with
         member this.Usage =
             match this with
-            | Member _ -> "the address or name of the member that went down, or was suspected"
+            | Member _ ->
+                "the address or name of the member that went down, or was suspected; if not given, all that went are listed"
             | Agent _ ->
-                "the URL of a member's dashboard, as swim agent printed it. Give the option again for each member to ask: "
+                SharedUsage.Agent
+                + ". Give the option again for each member to ask: "
                 + "more of them know more. One that cannot be reached is named and left out"
             | Recording _ -> "a recording to take the evidence from; may be given again, and with --agent"
             | Plot _ -> "draw who noticed what, and when, into a new SVG file"

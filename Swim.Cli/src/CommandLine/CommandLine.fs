@@ -7,6 +7,8 @@ open Argu
 type Request =
     /// Help about the command of that name, or about `swim` itself.
     | ShowHelp of command: string option
+    /// Nothing was typed.
+    | ShowCommands
     | ShowVersion
     | RunDemo of ParseResults<DemoArgument>
     | RunAgent of ParseResults<AgentArgument>
@@ -93,7 +95,7 @@ module CommandLine =
     let private split command (options: ArgumentCaseInfo list) (token: string) =
         match token.IndexOf '=' with
         | at when at > 0 && isOption token ->
-            let name = token[.. at - 1]
+            let name = token[.. at - 1].ToLowerInvariant()
 
             match options |> List.tryFind (fun case -> List.contains name (namesOf case)) with
             | Some case when case.UnionCaseInfo.GetFields().Length = 0 ->
@@ -103,6 +105,7 @@ module CommandLine =
                 Fail.usage $"{name} needs a value; type {usage}"
             | Some _ -> [ name; token[at + 1 ..] ]
             | None -> [ token ]
+        | _ when isOption token -> [ token.ToLowerInvariant() ]
         | _ -> [ token ]
 
     let private requireOption command (options: ArgumentCaseInfo list) token =
@@ -131,13 +134,20 @@ module CommandLine =
 
         Fail.usage $"{fault}; type {instead}"
 
+    /// Options that count whole seconds also take them as `10s` or `2m`.
+    let private inSeconds (option: string, value: string) : string =
+        match option, Option.ofNullable (Swim.DurationText.Read value) with
+        | ("--stats" | "--seconds"), Some time when Double.IsInteger time.TotalSeconds ->
+            string (int time.TotalSeconds)
+        | _ -> value
+
     let private readCommand (command: Command) arguments =
         let options = command.Parser.Value.GetArgumentCases()
         let tokens = arguments |> List.collect (split command.Name options)
         tokens |> List.iter (requireOption command.Name options)
 
         try
-            command.Read(Array.ofList tokens)
+            command.Read("" :: tokens |> List.pairwise |> List.map inSeconds |> Array.ofList)
         with :? ArguParseException as error ->
             explain command.Name error
 
@@ -156,14 +166,12 @@ module CommandLine =
     /// Reads what the arguments ask for; fails with exit code 2 if they are not valid.
     let read (arguments: string list) : Request =
         match arguments with
-        | [] ->
-            let names = String.concat " or " commandNames
-            Fail.usage $"type a command: {names}; swim --help describes them"
+        | [] -> ShowCommands
         | "--version" :: _ -> ShowVersion
         | first :: _ when isHelp first -> ShowHelp None
         | first :: rest ->
-            match commands |> List.tryFind (fun command -> command.Name = first) with
-            | Some _ when List.exists isHelp rest -> ShowHelp(Some first)
+            match commands |> List.tryFind (fun command -> command.Name = first.ToLowerInvariant()) with
+            | Some command when List.exists isHelp rest -> ShowHelp(Some command.Name)
             | Some command -> readCommand command rest
             | None -> unknown first
 

@@ -75,10 +75,10 @@ module Guide =
                  incarnation, the time of its last change, its name and its tags."
             Examples =
                 [
-                    "swim members --agent http://127.0.0.1:8080/"
-                    "swim members --agent http://127.0.0.1:8080/ --tag zone=eu-1 --sort name"
-                    "swim members --agent http://127.0.0.1:8080/ --watch"
-                    "swim members --agent http://127.0.0.1:8080/ --json | jq .alive"
+                    "swim members"
+                    "swim members --tag zone=eu-1 --sort name"
+                    "swim members --agent 10.0.0.1:5000 --watch"
+                    "swim members --json | jq .alive"
                 ]
             Usages =
                 [
@@ -99,9 +99,9 @@ module Guide =
                  q quits. Without a terminal it prints this once."
             Examples =
                 [
-                    "swim top --agent http://127.0.0.1:8080/"
-                    "swim top --agent http://127.0.0.1:8080/ --sort suspected --filter zone=eu-1"
-                    "swim top --agent http://127.0.0.1:8080/ --json | jq .alarms"
+                    "swim top"
+                    "swim top --sort suspected --filter zone=eu-1"
+                    "swim top --json | jq .alarms"
                 ]
             Usages =
                 [
@@ -118,7 +118,7 @@ module Guide =
             About =
                 "Makes an agent leave its cluster, so that the other members know at once, and\n\
                  exit. The agent's dashboard must be on loopback: elsewhere it is read-only."
-            Examples = [ "swim leave --agent http://127.0.0.1:8080/" ]
+            Examples = [ "swim leave" ]
             Usages = [ "--agent", "--agent http://127.0.0.1:8080/"; "--json", "--json" ]
         }
 
@@ -127,11 +127,7 @@ module Guide =
             About =
                 "Tells all members of an agent's cluster that something happened, each once. The\n\
                  agent's dashboard must be on loopback: elsewhere it is read-only."
-            Examples =
-                [
-                    "swim event deploy --agent http://127.0.0.1:8080/"
-                    "swim event deploy v2.1 --agent http://127.0.0.1:8080/"
-                ]
+            Examples = [ "swim event deploy"; "swim event deploy v2.1" ]
             Usages =
                 [
                     "NAME", "swim event deploy"
@@ -145,11 +141,7 @@ module Guide =
             About =
                 "Asks all members of an agent's cluster, or some, and prints their answers. The\n\
                  agent's dashboard must be on loopback: elsewhere it is read-only."
-            Examples =
-                [
-                    "swim query ping --agent http://127.0.0.1:8080/"
-                    "swim query ping --agent http://127.0.0.1:8080/ --tag zone=eu-1 --json"
-                ]
+            Examples = [ "swim query ping"; "swim query ping --tag zone=eu-1 --json" ]
             Usages =
                 [
                     "NAME", "swim query ping"
@@ -169,7 +161,8 @@ module Guide =
                  the other side of a split, and the member itself, know the rest."
             Examples =
                 [
-                    "swim why 10.0.0.3:7946 --agent http://127.0.0.1:8080/"
+                    "swim why"
+                    "swim why web-3"
                     "swim why 10.0.0.3:7946 --agent http://10.0.0.1:8080/ --agent http://10.0.0.2:8080/"
                     "swim why 10.0.0.3:7946 --recording member.swimrec --plot why.svg"
                 ]
@@ -197,12 +190,7 @@ module Guide =
                 "Shows the keys of an agent's cluster, and changes them while it runs. A step is\n\
                  refused while it would cut a member off. A key itself is never shown. The agent's\n\
                  dashboard must be on loopback: elsewhere it is read-only."
-            Examples =
-                [
-                    "swim keys --agent http://127.0.0.1:8080/"
-                    "swim keys rotate --agent http://127.0.0.1:8080/"
-                    "swim keys remove 1a2b3c4d --agent http://127.0.0.1:8080/"
-                ]
+            Examples = [ "swim keys"; "swim keys rotate"; "swim keys remove 1a2b3c4d" ]
             Usages =
                 [
                     "STEP", "swim keys rotate"

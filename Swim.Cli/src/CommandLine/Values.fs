@@ -54,9 +54,11 @@ module Values =
 
             Fail.usage $"'{text}' is not ADDRESS:PORT; type {option} {example}"
 
-    /// Reads the endpoint to listen on, ADDRESS:PORT or :PORT for all IPv4 addresses, the value of that option.
-    let bind (option: string) (text: string) : IPEndPoint =
-        endPoint option (SwimOptionsReading.WithAddress text)
+    /// Reads an endpoint of this machine as a service does, the value of that option; an address alone has `port`.
+    let own (option: string) (port: int) (text: string) : IPEndPoint =
+        match AddressText.Own(text, port) with
+        | null -> endPoint option text
+        | endPoint -> endPoint
 
     /// Reads a seed, HOST:PORT or the name of SRV records, the value of that option.
     let seed (option: string) (text: string) : SeedAddress =
@@ -100,7 +102,7 @@ module Values =
 
     /// Reads one of the names that an option takes.
     let named option (choices: (string * 'T) list) (text: string) =
-        match choices |> List.tryFind (fun (name, _) -> name = text) with
+        match choices |> List.tryFind (fun (name, _) -> Spelling.AreSame(name, text)) with
         | Some(_, value) -> value
         | None ->
             let names = List.map fst choices

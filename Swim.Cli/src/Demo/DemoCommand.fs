@@ -3,13 +3,16 @@ namespace Swim.Cli.Demo
 open System
 open System.Threading
 open System.Threading.Tasks
-open Argu
 open Spectre.Console
 open Swim.Cli
 
 /// `swim demo`: a cluster in one process that shows what SWIM does.
 [<RequireQualifiedAccess>]
 module DemoCommand =
+
+    /// The number of nodes if none is given.
+    [<Literal>]
+    let DefaultSize = 5
 
     /// How the demo is shown. It is passed the cluster, and the play, which takes the function for its lines.
     type private Display = Cluster -> ((StoryLine -> unit) -> Task<Outcome>) -> Task<Outcome>
@@ -45,13 +48,12 @@ module DemoCommand =
         }
 
     /// Plays the demo and returns the exit code.
-    let runAsync (arguments: ParseResults<DemoArgument>) (cancellation: CancellationToken) : Task<int> =
+    let runAsync (size: int) (isJson: bool) (cancellation: CancellationToken) : Task<int> =
         task {
-            let size = arguments.GetResult(DemoArgument.Nodes, 5) |> Values.number "--nodes" 3 64 5
             let console = AnsiConsole.Console
 
             let! outcome =
-                if arguments.Contains DemoArgument.Json then
+                if isJson then
                     task {
                         let! outcome = jsonAsync size cancellation
                         Console.Out.WriteLine(Report.json outcome)

@@ -8,11 +8,11 @@ open System.Threading.Tasks
 open Swim.Cli
 
 /// Sends requests to the dashboard of an agent. Every error is one line: a URL that cannot be used ends the command
-/// with exit code 2, an agent that does not answer or refuses with 1.
-type AgentClient(url: Uri) =
+/// with exit code 2, an agent that does not answer or refuses with 1. If none was named, and the usual one is not there, it is 2.
+type AgentClient(url: Uri, isNamed: bool) =
 
     let answerWithin = TimeSpan.FromSeconds 10.0
-    let client = new HttpClient(BaseAddress = url, Timeout = Timeout.InfiniteTimeSpan)
+    let client = new HttpClient(Timeout = Timeout.InfiniteTimeSpan)
 
     do
         ControlToken.read ()
@@ -31,6 +31,9 @@ type AgentClient(url: Uri) =
 
             Fail.runtime
                 $"there is no secure connection to {url} ({reason}); swim agent itself speaks http, so type --agent {plain}"
+        elif not isNamed && error.HttpRequestError = HttpRequestError.ConnectionError then
+            Fail.usage
+                $"no agent runs at {url}; type --agent with the address of an agent's dashboard or of a service, or set SWIM_AGENT"
         else
             unreachable error.Message
 
@@ -53,6 +56,26 @@ type AgentClient(url: Uri) =
             | :? System.Collections.Generic.KeyNotFoundException -> return foreign ()
         }
 
+    // The page of the dashboard, once it is known.
+    let mutable page: Uri option = if url.AbsolutePath = "/" then None else Some url
+
+    /// A service says at which path it has its dashboard; an agent has it at the root.
+    let findPage (stop: CancellationToken) : Task<Uri> =
+        task {
+            use! response = client.GetAsync(Uri(url, ".well-known/swim"), stop)
+            let! text = response.Content.ReadAsStringAsync stop
+
+            try
+                use json = JsonDocument.Parse text
+                let path = string (json.RootElement.GetProperty("path").GetString())
+                // Appended, so that no answer leads the token to another server.
+                return if response.IsSuccessStatusCode then Uri(url.AbsoluteUri + path) else url
+            with
+            | :? JsonException
+            | :? InvalidOperationException
+            | :? System.Collections.Generic.KeyNotFoundException -> return url
+        }
+
     let sendWithin
         (answerWithin: TimeSpan)
         (request: HttpRequestMessage)
@@ -63,6 +86,12 @@ type AgentClient(url: Uri) =
             limit.CancelAfter answerWithin
 
             try
+                if page.IsNone then
+                    let! found = findPage limit.Token
+                    page <- Some found
+
+                request.RequestUri <- Uri(page.Value, nonNull request.RequestUri)
+
                 let! response =
                     client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token)
 
@@ -102,29 +131,16 @@ type AgentClient(url: Uri) =
         $"the server at {url} is not a swim dashboard; type the URL that a running swim agent printed"
 
     /// Connects to the dashboard at that URL, the value of `--agent`.
-    static member Parse(command: string, text: string option) : AgentClient =
-        let text =
-            match text with
-            | Some text -> text
-            | None ->
-                Fail.usage
-                    $"{command} needs to know which agent; type --agent with the URL that swim agent printed, such as --agent http://127.0.0.1:8080/"
-
-        match Uri.TryCreate(text, UriKind.Absolute) with
-        | true, NonNull url when (url.Scheme = "http" || url.Scheme = "https") && url.Host <> "" ->
-            // Requests go below the page, whether or not the final slash was typed.
-            new AgentClient(Uri(url.GetLeftPart(UriPartial.Path).TrimEnd '/' + "/"))
-        | _ ->
-            let example =
-                match Uri.TryCreate("http://" + text, UriKind.Absolute) with
-                | true, NonNull url when not (text.Contains "://") && url.Port <> 80 -> string url
-                | _ -> "http://127.0.0.1:8080/"
-
-            Fail.usage $"'{text}' is not the URL of a dashboard; type --agent {example}"
+    static member Parse(text: string option) : AgentClient =
+        let named = text |> Option.orElse (AgentAddress.ofEnvironment ())
+        new AgentClient(AgentAddress.url (defaultArg named (string AgentAddress.usual)), named.IsSome)
 
     /// Ends a command that follows an agent which is there no more.
     static member Lost() : 'T =
         Fail.runtime "the agent ended, or the connection to it broke; the other members may still be running"
+
+    /// The URL that it was given.
+    member _.Url: string = string url
 
     /// The dashboard's answer to a GET request.
     member _.GetAsync(path: string, stop: CancellationToken) : Task<JsonElement> =

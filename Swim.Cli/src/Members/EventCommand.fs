@@ -26,7 +26,7 @@ module EventCommand =
             let name, payload =
                 arguments.TryGetResult EventArgument.Event |> nameAndPayload "event" "deploy"
 
-            use client = AgentClient.Parse("event", arguments.TryGetResult EventArgument.Agent)
+            use client = AgentClient.Parse(arguments.TryGetResult EventArgument.Agent)
             let! answer = client.PostAsync("publish", [ "name", name ], payload, TimeSpan.Zero, stop)
 
             if arguments.Contains EventArgument.Json then

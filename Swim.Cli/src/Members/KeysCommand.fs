@@ -66,7 +66,7 @@ module KeysCommand =
     /// Shows or changes the keys, and returns the exit code.
     let runAsync (arguments: ParseResults<KeysArgument>) (stop: CancellationToken) : Task<int> =
         task {
-            use client = AgentClient.Parse("keys", arguments.TryGetResult KeysArgument.Agent)
+            use client = AgentClient.Parse(arguments.TryGetResult KeysArgument.Agent)
 
             let print (json: string) (text: string) =
                 Console.Out.WriteLine(if arguments.Contains KeysArgument.Json then json else text)

@@ -13,7 +13,7 @@ module LeaveCommand =
     /// Makes the agent leave and returns the exit code.
     let runAsync (arguments: ParseResults<LeaveArgument>) (stop: CancellationToken) : Task<int> =
         task {
-            use client = AgentClient.Parse("leave", arguments.TryGetResult LeaveArgument.Agent)
+            use client = AgentClient.Parse(arguments.TryGetResult LeaveArgument.Agent)
             let! answer = client.PostAsync("leave", stop)
 
             if arguments.Contains LeaveArgument.Json then

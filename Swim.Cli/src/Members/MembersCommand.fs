@@ -55,7 +55,7 @@ module MembersCommand =
                 let chosen = Report.choose order tags members
                 Console.Out.WriteLine((if isJson then Report.json else Report.table) chosen)
 
-            use client = AgentClient.Parse("members", arguments.TryGetResult MembersArgument.Agent)
+            use client = AgentClient.Parse(arguments.TryGetResult MembersArgument.Agent)
 
             if arguments.Contains MembersArgument.Watch then
                 return! watchAsync client isJson print stop

@@ -33,7 +33,7 @@ module QueryCommand =
                         "tag", $"{key}={value}"
                 ]
 
-            use client = AgentClient.Parse("query", arguments.TryGetResult QueryArgument.Agent)
+            use client = AgentClient.Parse(arguments.TryGetResult QueryArgument.Agent)
             let longest = TimeSpan.FromSeconds(float seconds)
             let! answers = client.PostAsync("query", parameters, payload, longest, stop)
 

@@ -148,4 +148,6 @@ module Report =
         match element.TryGetProperty "previous" with
         | true, previous when previous.ValueKind = JsonValueKind.String ->
             $"{line} previous {previous.GetString()}"
+        | _ when text "kind" element = "member-down" && text "cause" element = "leave" ->
+            $"{line} (left the cluster)"
         | _ -> line

@@ -137,11 +137,37 @@ module TextReport =
         else
             $"{whole steps} steps, {whole inspected} of them checked"
 
+    /// What most readers came for, in a sentence.
+    let private verdict (summary: MeasureSummary) : string =
+        let seconds (times: Percentiles) : string =
+            times.Median.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)
+
+        let crashes = summary.Crashes.Count
+
+        let detection =
+            match summary.Crashes.FullDissemination with
+            | _ when crashes = 0 -> "No member crashes"
+            | ValueSome times when times.Count = crashes -> $"A crash is known to all after {seconds times} s"
+            | ValueSome times ->
+                $"Only {times.Count} of {crashes} crashes become known to all, after {seconds times} s"
+            | ValueNone -> "No crash becomes known to all"
+
+        let alarms =
+            match summary.FalsePositives.Total with
+            | 0L -> "no false alarm"
+            | 1L -> "1 false alarm"
+            | count -> $"{whole count} false alarms"
+
+        let runs = if summary.Runs = 1 then "1 run" else $"{summary.Runs} runs"
+        $"{detection}; {alarms} in {runs}."
+
     /// All measurements, in lines.
     let text (options: Options) (results: MeasureResult[]) : string =
         let summary = MeasureSummary.create results
 
         [
+            verdict summary
+            ""
             yield! about options
             ""
             untitled (durations summary)

@@ -94,11 +94,14 @@ module Overview =
 
         let rates = ClusterView.rates view
 
+        let others =
+            [ for row in (Map.remove endPoint view.Members).Values -> row.EndPoint, row.Name ]
+
         [
             $"""{Timestamp.text view.Time}  {name}{endPoint}  {text "connection" own}, local health {health} (0 is good){late}"""
-            $"members   {counts}"
             for hint in hints view do
-                $"hint      {hint}"
+                $"hint      {MemberNames.insert true others hint}"
+            $"members   {counts}"
             $"alarms    {raised}"
             traffic "sent     " _.PacketsSent _.BytesSent rates
             traffic "received " _.PacketsReceived _.BytesReceived rates

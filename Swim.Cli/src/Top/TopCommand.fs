@@ -163,7 +163,7 @@ module TopCommand =
                 }
 
             let isJson = arguments.Contains TopArgument.Json
-            use client = AgentClient.Parse("top", arguments.TryGetResult TopArgument.Agent)
+            use client = AgentClient.Parse(arguments.TryGetResult TopArgument.Agent)
 
             if isJson || arguments.Contains TopArgument.Once || not (Screen.CanUse AnsiConsole.Console) then
                 return! printOnceAsync client controls isJson stop

@@ -20,7 +20,7 @@ module AgentInquiry =
         (stop: CancellationToken)
         : Task<Result<'T, string>> =
         task {
-            use client = AgentClient.Parse("why", Some url)
+            use client = AgentClient.Parse(Some url)
 
             try
                 let! answer = client.GetAsync(path, stop)

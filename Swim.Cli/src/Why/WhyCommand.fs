@@ -11,6 +11,7 @@ open System.Threading.Tasks
 open Argu
 open Swim
 open Swim.Cli
+open Swim.Cli.Members
 open Swim.Cli.Replay
 open Swim.Host
 
@@ -29,28 +30,34 @@ module WhyCommand =
             (time - DateTimeOffset.UnixEpoch).TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture)
             + " s"
 
-    let private text (explanation: SwimExplanation) : string =
+    let private text (names: (string * string) list) (explanation: SwimExplanation) : string =
         [
-            Printable.text explanation.Summary
+            Printable.text (MemberNames.insert true names explanation.Summary)
 
             for hint in explanation.Hints do
                 if hint.Text <> explanation.Summary then
-                    Printable.text hint.Text
+                    Printable.text (MemberNames.insert true names hint.Text)
 
             if explanation.Steps.Count > 0 then
                 ""
 
             for step in explanation.Steps do
-                $"{time step.Time}  {Printable.text step.Text}"
+                $"{time step.Time}  {Printable.text (MemberNames.insert false names step.Text)}"
         ]
         |> String.concat Environment.NewLine
 
-    let private json (explanation: SwimExplanation) : string =
+    let private json (names: (string * string) list) (explanation: SwimExplanation) : string =
         use buffer = new MemoryStream()
 
         using (new Utf8JsonWriter(buffer)) (fun writer ->
             writer.WriteStartObject()
             writer.WriteString("member", string explanation.Member)
+
+            writer.WriteString(
+                "name",
+                Map names |> Map.tryFind (string explanation.Member) |> Option.defaultValue ""
+            )
+
             writer.WriteString("cause", hyphenated (string explanation.Cause))
             writer.WriteString("summary", explanation.Summary)
             writer.WriteStartArray "hints"
@@ -118,40 +125,65 @@ module WhyCommand =
                 List.concat hints
         }
 
-    /// Explains, and returns the exit code.
-    let runAsync (arguments: ParseResults<WhyArgument>) (stop: CancellationToken) : Task<int> =
+    let private explainAsync
+        (arguments: ParseResults<WhyArgument>)
+        (agents: string list)
+        (wanted: string)
+        (stop: CancellationToken)
+        : Task =
         task {
-            let wanted =
-                match arguments.TryGetResult WhyArgument.Member with
-                | Some wanted -> wanted
-                | None ->
-                    Fail.usage
-                        "why needs the address or name of a member; type swim why 10.0.0.1:7946 --agent with the URL that swim agent printed"
-
-            let agents = arguments.GetResults WhyArgument.Agent
             let recordings = arguments.GetResults WhyArgument.Recording
             let plot = arguments.TryGetResult WhyArgument.Plot |> Option.map (Values.newFile "--plot")
-
-            if agents.IsEmpty && recordings.IsEmpty then
-                // A name may have spaces.
-                let typed = if (Values.tryEndPoint wanted).IsSome then wanted else $"'{wanted}'"
-
-                Fail.usage
-                    $"why needs members that noticed something; type swim why {typed} --agent with the URL that swim agent printed, or --recording member.swimrec"
-
-            let! member' = KnownMember.findAsync agents wanted stop
+            // Beside the evidence, so that an agent that does not answer is waited for once.
+            let asking = KnownMember.allAsync agents stop
+            let! member' = KnownMember.findAsync agents asking wanted
             let! evidence, hints = evidenceAsync agents recordings member' stop
+            let! answered = asking
+            let known = Result.defaultValue [] answered
             let explanation = SwimExplanation.Of(member', evidence, hints)
 
             if explanation.Cause = SwimCause.None && explanation.Hints.Count = 0 && recordings.IsEmpty then
-                do! KnownMember.requireAsync agents member' stop
+                KnownMember.require agents known member'
 
-            Console.Out.WriteLine((if arguments.Contains WhyArgument.Json then json else text) explanation)
+            let names = known |> List.map (fun one -> string one.EndPoint, one.Name)
+
+            Console.Out.WriteLine(
+                (if arguments.Contains WhyArgument.Json then json else text) names explanation
+            )
 
             match plot with
             | Some path when explanation.Steps.Count > 0 -> TimelinePlot.write path explanation
             | Some path -> Console.Error.WriteLine $"swim: there is nothing to draw; {path} is not written"
             | None -> ()
+        }
+
+    /// The agents to ask. Without any source it is the one that other commands ask, which must be there.
+    let private agentsAsync
+        (arguments: ParseResults<WhyArgument>)
+        (stop: CancellationToken)
+        : Task<string list> =
+        task {
+            match arguments.GetResults WhyArgument.Agent with
+            | [] when not (arguments.Contains WhyArgument.Recording) ->
+                use client = AgentClient.Parse None
+                let! _ = client.GetAsync("status", stop)
+                return [ client.Url ]
+            | agents -> return agents
+        }
+
+    /// Explains a member, or lists those that went, and returns the exit code.
+    let runAsync (arguments: ParseResults<WhyArgument>) (stop: CancellationToken) : Task<int> =
+        task {
+            let! agents = agentsAsync arguments stop
+
+            match arguments.TryGetResult WhyArgument.Member with
+            | Some wanted -> do! explainAsync arguments agents wanted stop
+            | None when arguments.Contains WhyArgument.Recording || arguments.Contains WhyArgument.Plot ->
+                Fail.usage "--recording and --plot need a member; type swim why 10.0.0.1:7946 before them"
+            | None ->
+                let! known = KnownMember.allAsync agents stop
+                let print = if arguments.Contains WhyArgument.Json then Departures.json else Departures.text
+                Console.Out.WriteLine(print (Result.defaultWith Fail.runtime known))
 
             return ExitCode.success
         }

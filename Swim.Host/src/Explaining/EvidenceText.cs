@@ -19,6 +19,8 @@ internal static class EvidenceText
             EvidenceKind.ProbeFailed => $"got no answer from {member}{Helpers(piece)}",
             EvidenceKind.ProbedThroughHelpers => $"reached {member} only {Way(piece)}",
             EvidenceKind.Suspected => $"suspects {member}{AccusedBy(piece)}",
+            EvidenceKind.Confirmed when piece.Witnesses[^1].HasSameAddress(piece.Observer) =>
+                $"confirms the suspicion of {member} by a probe of its own",
             EvidenceKind.Confirmed => $"learns that {piece.Witnesses[^1].EndPoint} suspects {member} too",
             EvidenceKind.Refuted => $"hears {member} refute that",
             EvidenceKind.Expired when piece.Silent.Count > 0 =>
@@ -98,7 +100,7 @@ internal static class EvidenceText
             var (some, wanted) when some >= wanted => ", the shortest time, as enough others agreed",
             _ => string.Create(
                 CultureInfo.InvariantCulture,
-                $", as {agreed} of the {piece.Wanted} others agreed that make it shortest"
+                $", with {agreed} of the {piece.Wanted} confirmations that the shortest time needs"
             ),
         };
 

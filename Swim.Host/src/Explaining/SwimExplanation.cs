@@ -55,7 +55,7 @@ public sealed class SwimExplanation
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(evidence);
         var now = (hints ?? [])
-            .Where(hint => hint.Member.Equals(member))
+            .Where(hint => hint.Member.Equals(member) && hint.Kind != SwimHintKind.NoSeeds)
             .OrderBy(hint => hint.Since)
             .DistinctBy(hint => hint.Text)
             .ToList();

@@ -24,6 +24,46 @@ internal sealed class HintBoard(Func<NodeIdentity> self, TimeProvider clock, ILo
         .. Enum.GetValues<SwimHintKind>().Select(_ => new Dictionary<NodeIdentity, Entry>()),
     ];
 
+    // Those that hold until they are withdrawn. Any thread may write these.
+    private readonly Dictionary<(SwimHintKind Kind, string Subject), SwimHint> _standing = [];
+
+    /// <summary>Gives a hint about this member that holds until it is given again without a text.</summary>
+    public void Set(SwimHintKind kind, string subject, string? text)
+    {
+        lock (_lock)
+        {
+            _standing.Remove((kind, subject), out var before);
+
+            if (text is null)
+            {
+                return;
+            }
+
+            _standing[(kind, subject)] = new(
+                kind,
+                before?.Since ?? clock.GetUtcNow(),
+                self(),
+                self().EndPoint,
+                text
+            );
+
+            // A job has a log of its own.
+            if (before?.Text == text || kind == SwimHintKind.JobWaits)
+            {
+                return;
+            }
+        }
+
+        if (kind == SwimHintKind.NoSeeds)
+        {
+            Log.BeginsCluster(logger, text);
+        }
+        else
+        {
+            Log.Hint(logger, text, kind);
+        }
+    }
+
     /// <summary>The hints that hold now, the oldest first.</summary>
     public IReadOnlyList<SwimHint> Read()
     {
@@ -35,6 +75,7 @@ internal sealed class HintBoard(Func<NodeIdentity> self, TimeProvider clock, ILo
                     .SelectMany(entries => entries.Values)
                     .Where(entry => !entry.IsOver && !IsOld(entry))
                     .Select(entry => entry.Hint)
+                    .Concat(_standing.Values)
                     .OrderBy(hint => hint.Since),
             ];
         }

@@ -28,6 +28,25 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     private int _rounds;
     private int _refusedAt = -PatientRounds;
 
+    private bool _hasJoined;
+
+    /// <summary>Whether this member has seeds, and never reached one. Any thread may read it.</summary>
+    public bool IsUnanswered { get; private set; }
+
+    /// <summary>This member starts.</summary>
+    /// <param name="hasSeeds">Whether it has seeds; null if only a lookup or a provider can tell.</param>
+    public void Begin(bool? hasSeeds)
+    {
+        IsUnanswered = hasSeeds == true;
+        board.Set(
+            SwimHintKind.NoSeeds,
+            "",
+            hasSeeds == false
+                ? $"This member has no seeds to ask, so it begins a cluster of its own. Others can join it at {self().EndPoint}. To join a cluster, set Seeds to the address of one of its members."
+                : null
+        );
+    }
+
     /// <summary>This member knows no other, and asked these seeds.</summary>
     /// <param name="seeds">The seeds.</param>
     /// <param name="unresolved">The other seeds, whose names cannot be resolved.</param>
@@ -35,6 +54,12 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     {
         _seeds = seeds;
         _rounds++;
+
+        if (!_hasJoined && (seeds.Count + unresolved.Count > 0 || _rounds >= PatientRounds))
+        {
+            Begin(hasSeeds: seeds.Count + unresolved.Count > 0);
+        }
+
         var names = string.Join(", ", seeds.Take(5).Select(seed => seed.EndPoint));
 
         if (_rounds - _refusedAt < PatientRounds)
@@ -58,6 +83,17 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
         if (!seeds.Any(CanSendTo))
         {
             Explain(SwimHintKind.NoAnswer, OtherFamily(names));
+        }
+        else if (
+            IPAddress.IsLoopback(local.Address)
+            && _rounds > 1
+            && !seeds.Any(seed => IPAddress.IsLoopback(seed.EndPoint.Address))
+        )
+        {
+            Explain(
+                SwimHintKind.NoAnswer,
+                $"No seed answers ({names}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one."
+            );
         }
         else if (_rounds >= PatientRounds && _hearer.Port != 0)
         {
@@ -112,6 +148,8 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     /// <summary>This member knows another one, or takes no part any more.</summary>
     public void End()
     {
+        _hasJoined = true;
+        Begin(hasSeeds: null);
         _seeds = [];
         _hearer = default;
         _rounds = 0;

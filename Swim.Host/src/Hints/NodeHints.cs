@@ -6,7 +6,7 @@ namespace Swim.Host;
 
 /// <summary>
 /// Finds the troubles of a node in what its loop learns anyway, and gives hints of them. Packets that are accepted cost nothing.
-/// Only the loop of the node uses it, but for <see cref="Current"/>.
+/// Only the loop of the node uses it, but for its properties and <see cref="Set"/>.
 /// </summary>
 internal sealed class NodeHints
 {
@@ -44,11 +44,20 @@ internal sealed class NodeHints
         _board = new HintBoard(self, clock, logger);
         _joining = new JoinHints(_board, self, local);
         _lengths = new LengthHints(_board, () => telemetry.RecentProbes);
-        telemetry.Probed = Probed;
+        telemetry.Probed += Probed;
     }
 
     /// <summary>The hints that hold now, the oldest first.</summary>
     public IReadOnlyList<SwimHint> Current => _board.Read();
+
+    /// <inheritdoc cref="JoinHints.IsUnanswered"/>
+    public bool IsUnanswered => _joining.IsUnanswered;
+
+    /// <inheritdoc cref="JoinHints.Begin"/>
+    public void Begin(bool? hasSeeds) => _joining.Begin(hasSeeds);
+
+    /// <inheritdoc cref="HintBoard.Set"/>
+    public void Set(SwimHintKind kind, string subject, string? text) => _board.Set(kind, subject, text);
 
     /// <summary>This member knows no other, and asked these seeds.</summary>
     /// <param name="seeds">The seeds.</param>

@@ -35,4 +35,16 @@ public enum SwimHintKind
 
     /// <summary>No other member answers, and nothing tells whether this one is cut off or they are gone.</summary>
     Silence,
+
+    /// <summary>This member has no seeds, and no other has joined it yet. That is right for the first one of a cluster.</summary>
+    NoSeeds,
+
+    /// <summary>The file of seeds has a line that cannot be read.</summary>
+    BadSeeds,
+
+    /// <summary>A job runs nowhere, as too few members may run it.</summary>
+    JobWaits,
+
+    /// <summary>No member owns keys.</summary>
+    NoOwner,
 }

@@ -1,5 +1,7 @@
+using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
 
@@ -9,7 +11,7 @@ internal sealed record NamedQueryHandler(string Name, QueryHandler Handler);
 /// <summary>Options, seeds and handlers for the member of a service.</summary>
 public static class SwimBuilderExtensions
 {
-    /// <summary>Binds the options of the member to a section of the configuration.</summary>
+    /// <summary>Reads the settings of the member from this section, in place of the section <c>Swim</c>.</summary>
     /// <param name="builder">The builder of the member.</param>
     /// <param name="section">
     /// The section, such as <c>configuration.GetSection(SwimOptions.SectionName)</c>.
@@ -18,7 +20,20 @@ public static class SwimBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(section);
-        builder.Services.AddOptions<SwimOptions>(builder.Name).Bind(section);
+
+        if (section is IConfigurationSection chosen)
+        {
+            builder.Services.AddSingleton(new SettingsSource(builder.Name, chosen.Path, IsChosen: true));
+        }
+
+        builder.Services.AddSingleton<IOptionsChangeTokenSource<SwimOptions>>(
+            new ConfigurationChangeTokenSource<SwimOptions>(builder.Name, section)
+        );
+        builder
+            .Services.AddOptions<SwimOptions>(builder.Name)
+            .Configure<IEnumerable<SettingsSource>>(
+                (options, members) => SettingsBinder.Read(section, options, members)
+            );
         return builder;
     }
 
@@ -96,6 +111,23 @@ public static class SwimBuilderExtensions
             (services, _) => new NamedQueryHandler(name, create(services))
         );
         return builder;
+    }
+
+    /// <summary>Answers the queries of that name with a text, in UTF-8.</summary>
+    /// <param name="builder">The builder of the member.</param>
+    /// <param name="name">The name of the queries, of 1 to 80 characters. Each name has one handler: the last.</param>
+    /// <param name="answer">Makes the answer from the services of the host and the query.</param>
+    public static ISwimBuilder AddQueryHandler(
+        this ISwimBuilder builder,
+        string name,
+        Func<IServiceProvider, ClusterQuery, string> answer
+    )
+    {
+        ArgumentNullException.ThrowIfNull(answer);
+        return builder.AddQueryHandler(
+            name,
+            services => (query, _) => new(Encoding.UTF8.GetBytes(answer(services, query)))
+        );
     }
 
     /// <summary>Sets the handler of custom broadcasts. Without one, the member refuses them.</summary>

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Swim.Host;
 
 /// <summary>
-/// The health of a member, by its connection (R4.1) and the number of active members. Its hints are details: they do not change
+/// The health of a member, by its connection (R4.1), its seeds and the number of active members.
+/// Its hints are details: they do not change
 /// the status, as a restart, or other members in its place, would not help. Members that do not answer a roll call count as
 /// gone before all of them are declared Down, which takes long in a large cluster (R14.7).
 /// </summary>
@@ -54,7 +55,8 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
             return new HealthCheckResult(failure, "draining, because the host stops", null, data);
         }
 
-        var hint = (isolation ?? hints.FirstOrDefault(hint => hint.IsOwn)) is { } own ? $". {own}" : "";
+        var own = hints.Where(hint => hint.IsOwn).OrderBy(hint => hint != isolation).ToList();
+        var hint = own.Count > 0 ? $". {string.Join(' ', own)}" : "";
 
         return snapshot.ConnectionState switch
         {
@@ -62,6 +64,10 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
             ConnectionState.Defunct => new(failure, "declared down by the cluster", null, data),
             _ when count < minimumMembers => HealthCheckResult.Degraded(
                 Text($"{count} of at least {minimumMembers} members{hint}"),
+                data: data
+            ),
+            _ when node.IsUnanswered => HealthCheckResult.Degraded(
+                $"no seed has let this member in yet{hint}",
                 data: data
             ),
             _ => HealthCheckResult.Healthy(

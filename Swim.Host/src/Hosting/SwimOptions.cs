@@ -22,9 +22,12 @@ public sealed class SwimOptions
     /// <summary>The usual section of the configuration.</summary>
     public const string SectionName = "Swim";
 
+    private bool _wasEncryptionRead;
+
     /// <summary>
     /// The endpoint to listen at, such as <c>10.0.0.1:7946</c>, <c>0.0.0.0:7946</c> or <c>[::]:7946</c>; port 0 takes a free
-    /// port, and <c>:7946</c> is short for <c>0.0.0.0:7946</c>. With an "any" address, the member is known by the one private
+    /// port, and <c>:7946</c> is short for <c>0.0.0.0:7946</c>. An address alone, or <c>localhost</c>, has the port 7946.
+    /// With an "any" address, the member is known by the one private
     /// IPv4 address of this machine, unless <see cref="Advertise"/> says otherwise.
     /// </summary>
     public string Bind { get; set; } = "127.0.0.1:7946";
@@ -54,7 +57,20 @@ public sealed class SwimOptions
     public string? KeysFile { get; set; }
 
     /// <inheritdoc cref="SwimNodeOptions.Encryption"/>
-    public SwimEncryption Encryption { get; set; }
+    public SwimEncryption Encryption
+    {
+        get
+        {
+            _wasEncryptionRead = true;
+            return field;
+        }
+        set
+        {
+            // The binder of .NET sets each property to what it just read from it, which is no wish.
+            WantsEncryption |= value != field || !_wasEncryptionRead;
+            field = value;
+        }
+    }
 
     /// <inheritdoc cref="SwimNodeOptions.Signing"/>
     public SwimSigning Signing { get; set; }
@@ -124,4 +140,15 @@ public sealed class SwimOptions
     /// in code only.
     /// </summary>
     public Func<SwimNodeOptions, SwimNodeOptions>? ConfigureNode { get; set; }
+
+    /// <summary>
+    /// Names in the section that are not for the member, as your own code reads them. Any other unknown name stops the start.
+    /// </summary>
+    public IList<string> IgnoredSettings { get; } = [];
+
+    /// <summary>Whether <see cref="Encryption"/> was set, if only to its default.</summary>
+    internal bool WantsEncryption { get; set; }
+
+    /// <summary>The settings that could not be read.</summary>
+    internal List<(string? UnknownName, string Message)> Faults { get; } = [];
 }

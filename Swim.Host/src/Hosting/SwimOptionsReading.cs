@@ -24,7 +24,7 @@ internal static class SwimOptionsReading
         Require(
             options.KeysFile is null || File.Exists(options.KeysFile),
             nameof(options.KeysFile),
-            "must be a file that exists, or null for none; 'swim keygen' makes its content"
+            $"must be a file that exists, or null for none, but there is none at that path, from {Environment.CurrentDirectory}; 'swim keygen' makes its content"
         );
         Require(Enum.IsDefined(options.Preset), nameof(options.Preset), "must be Lan, Wan or Local");
         Require(
@@ -36,19 +36,24 @@ internal static class SwimOptionsReading
 
         var node = new SwimNodeOptions
         {
-            BindEndPoint = EndPoint(WithAddress(options.Bind), nameof(options.Bind)),
+            BindEndPoint = EndPoint(options.Bind, AddressText.DefaultPort, nameof(options.Bind)),
             AdvertiseEndPoint = options.Advertise is { } advertise
-                ? EndPoint(advertise, nameof(options.Advertise))
+                ? EndPoint(advertise, defaultPort: 0, nameof(options.Advertise))
                 : null,
             ClusterName = options.ClusterName,
-            AcceptedClusterNames = [.. options.AcceptedClusterNames],
-            Keys = [.. options.Keys.Select(Key)],
-            // With a provider it is set later, as it needs keys.
-            Encryption = options.Keys.Count > 0 ? options.Encryption : default,
+            AcceptedClusterNames = [.. options.AcceptedClusterNames.Distinct()],
+            // An empty entry is a key that is missing, and must not leave the packets plain.
+            Keys =
+            [
+                .. options
+                    .Keys.SelectMany(text => AddressText.Entries(text).DefaultIfEmpty(""))
+                    .Distinct()
+                    .Select(Key),
+            ],
             Signing = options.Signing,
             Name = options.Name,
             Tags = new Dictionary<string, string>(options.Tags, StringComparer.Ordinal),
-            Seeds = [.. options.Seeds.Select(Seed)],
+            Seeds = [.. options.Seeds.SelectMany(AddressText.Entries).Select(Seed)],
             MembersPath = options.MembersFile,
             Config = Config(options),
             JoinRetryMin = Shorter(TimeSpan.FromMilliseconds(500), options.JoinRetryMax),
@@ -60,6 +65,8 @@ internal static class SwimOptionsReading
             RecordingMaxBytes = options.RecordingMaxBytes,
         };
 
+        // With a provider it is set later, as it needs keys.
+        node = node.HasKeys && options.WantsEncryption ? node with { Encryption = options.Encryption } : node;
         node = options.ConfigureNode?.Invoke(node) ?? node;
         node.Validate();
         Require(
@@ -78,16 +85,14 @@ internal static class SwimOptionsReading
             _ => SwimConfig.Lan(),
         };
 
-    /// <summary>A port alone, as in <c>:7946</c>, is that port of all IPv4 addresses.</summary>
-    internal static string WithAddress(string text) =>
-        text is [':', >= '0' and <= '9', ..] ? $"{IPAddress.Any}{text}" : text;
-
-    private static IPEndPoint EndPoint(string text, string field)
+    private static IPEndPoint EndPoint(string? text, int defaultPort, string field)
     {
-        // "7946" alone would be read as the address 0.0.31.10.
-        var isEndPoint =
-            IPEndPoint.TryParse(text ?? "", out var endPoint) && text!.AsSpan().ContainsAny('.', ':');
-        Require(isEndPoint, field, $"must be ADDRESS:PORT, for example 10.0.0.1:7946, but is '{text}'");
+        var endPoint = AddressText.Own(text ?? "", defaultPort);
+        Require(
+            endPoint is not null,
+            field,
+            $"must be ADDRESS:PORT, for example 10.0.0.1:7946, but is '{text}'"
+        );
         return endPoint!;
     }
 

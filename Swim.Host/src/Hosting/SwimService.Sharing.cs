@@ -33,6 +33,12 @@ internal sealed partial class SwimService
         CancellationToken cancellationToken = default
     ) => AfterStartAsync(node => node.SubscribeAsync(name, CancellationToken.None), cancellationToken);
 
+    public IAsyncEnumerable<ClusterEvent> SubscribeWithGapsAsync(
+        string? name = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        AfterStartAsync(node => node.SubscribeWithGapsAsync(name, CancellationToken.None), cancellationToken);
+
     public async Task SetStateAsync(
         string key,
         ReadOnlyMemory<byte> value,

@@ -57,6 +57,9 @@ internal sealed partial class SwimService(IServiceProvider services, string name
                 "The member starts after all other services of the host. Wait for it with WaitUntilActiveAsync or WatchAsync."
             );
 
+    public void SetHint(SwimHintKind kind, string subject, string? text) =>
+        Running?.SetHint(kind, subject, text);
+
     public async Task WaitUntilActiveAsync(CancellationToken cancellationToken = default)
     {
         var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -10,7 +10,7 @@ public static class SwimServiceCollectionExtensions
 {
     /// <summary>
     /// Makes the service a member of a cluster: it joins when the host has started, and leaves before the host stops.
-    /// Inject <see cref="ISwimCluster"/> to see the other members.
+    /// Its settings are the section <c>Swim</c> of the configuration. Inject <see cref="ISwimCluster"/> to see the other members.
     /// </summary>
     /// <param name="services">The service collection to add the member to.</param>
     /// <returns>A builder for options, seeds and a broadcast handler.</returns>
@@ -28,7 +28,7 @@ public static class SwimServiceCollectionExtensions
         services.AddSwim().Configure(configure);
 
     /// <summary>
-    /// Makes the service a member of one more cluster. Inject it by its name:
+    /// Makes the service a member of one more cluster, with the settings in the section <c>Swim:NAME</c>. Inject it by its name:
     /// <c>[FromKeyedServices("name")] ISwimCluster</c>.
     /// </summary>
     /// <param name="services">The service collection to add the member to.</param>
@@ -45,7 +45,7 @@ public static class SwimServiceCollectionExtensions
 
     /// <summary>
     /// Adds a health check of a member: unhealthy before the start and while Defunct, degraded with fewer active
-    /// members than <see cref="SwimOptions.MinimumMembers"/>.
+    /// members than <see cref="SwimOptions.MinimumMembers"/>, and as long as it has seeds and never reached one.
     /// </summary>
     /// <param name="checks">The health checks to add this one to.</param>
     /// <param name="cluster">The name given to <c>AddSwim</c>; empty for the default one.</param>
@@ -88,8 +88,12 @@ public static class SwimServiceCollectionExtensions
             )
         )
         {
+            AddDefaultSettings(services, name);
             services.AddOptions<SwimOptions>(name).ValidateOnStart();
-            services.AddSingleton<IValidateOptions<SwimOptions>>(new SwimOptionsValidator(name));
+            services.AddSingleton<IValidateOptions<SwimOptions>>(provider => new SwimOptionsValidator(
+                name,
+                provider
+            ));
             services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, name));
             services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider, name));
             services.AddSingleton<IHostedService>(provider => Service(provider, name));
@@ -101,6 +105,22 @@ public static class SwimServiceCollectionExtensions
         }
 
         return new SwimBuilder(services, name);
+    }
+
+    /// <summary>Before all else that sets the options, so that code has the last word.</summary>
+    private static void AddDefaultSettings(IServiceCollection services, string name)
+    {
+        var source = SettingsSource.DefaultOf(name);
+        services.AddSingleton(source);
+        services.Insert(
+            0,
+            ServiceDescriptor.Singleton<IConfigureOptions<SwimOptions>>(
+                provider => new ConfigureNamedOptions<SwimOptions>(
+                    name,
+                    options => source.ReadUnlessChosen(provider, options)
+                )
+            )
+        );
     }
 
     private static SwimService Service(IServiceProvider services, string name) =>

@@ -46,6 +46,12 @@ public interface ISwimCluster
     /// </summary>
     IReadOnlyList<SwimHint> Hints { get; }
 
+    /// <summary>Gives a hint about this member, or withdraws it. For what builds on a member, such as jobs.</summary>
+    /// <param name="kind">The trouble.</param>
+    /// <param name="subject">Tells hints of one kind apart, as the name of a job does.</param>
+    /// <param name="text">What is wrong and what to do; null once it is over.</param>
+    void SetHint(SwimHintKind kind, string subject, string? text) { }
+
     /// <inheritdoc cref="SwimNode.WaitUntilActiveAsync"/>
     Task WaitUntilActiveAsync(CancellationToken cancellationToken = default);
 
@@ -76,6 +82,12 @@ public interface ISwimCluster
         string? name = null,
         CancellationToken cancellationToken = default
     );
+
+    /// <inheritdoc cref="SwimNode.SubscribeWithGapsAsync"/>
+    IAsyncEnumerable<ClusterEvent> SubscribeWithGapsAsync(
+        string? name = null,
+        CancellationToken cancellationToken = default
+    ) => SubscribeAsync(name, cancellationToken);
 
     /// <inheritdoc cref="SwimNode.SetStateAsync"/>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default);

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Swim.Host;
 
 /// <summary>What any member of a cluster can do beside what <see cref="ISwimCluster"/> has.</summary>
@@ -37,4 +39,39 @@ public static class SwimClusterExtensions
             .Select(answer => BeliefsFormat.Decode(answer.Member, answer.Payload.Span))
             .OfType<SwimBeliefs>();
     }
+
+    /// <summary>Publishes an event with a text, in UTF-8; <see cref="ClusterEvent.Text"/> reads it.</summary>
+    /// <inheritdoc cref="SwimNode.PublishAsync"/>
+    public static Task PublishAsync(
+        this ISwimCluster cluster,
+        string name,
+        string payload,
+        CancellationToken cancellationToken = default
+    ) => cluster.PublishAsync(name, Encoding.UTF8.GetBytes(payload), cancellationToken);
+
+    /// <summary>Sets a key to a text, in UTF-8, at all members; <see cref="GetStateText"/> reads it.</summary>
+    /// <inheritdoc cref="SwimNode.SetStateAsync"/>
+    public static Task SetStateAsync(
+        this ISwimCluster cluster,
+        string key,
+        string value,
+        CancellationToken cancellationToken = default
+    ) => cluster.SetStateAsync(key, Encoding.UTF8.GetBytes(value), cancellationToken);
+
+    /// <summary>The value of a key as text, in UTF-8; null if no member has set it.</summary>
+    /// <param name="cluster">The member that runs here.</param>
+    /// <param name="key">The key.</param>
+    public static string? GetStateText(this ISwimCluster cluster, string key) =>
+        cluster.TryGetState(key, out var value) ? Encoding.UTF8.GetString(value.Span) : null;
+
+    /// <summary>Asks members with a text, in UTF-8; <see cref="ClusterQuery.Text"/> reads it.</summary>
+    /// <inheritdoc cref="SwimNode.QueryAsync"/>
+    public static IAsyncEnumerable<QueryAnswer> QueryAsync(
+        this ISwimCluster cluster,
+        string name,
+        string payload,
+        TimeSpan? timeout = null,
+        MemberFilter? filter = null,
+        CancellationToken cancellationToken = default
+    ) => cluster.QueryAsync(name, Encoding.UTF8.GetBytes(payload), timeout, filter, cancellationToken);
 }

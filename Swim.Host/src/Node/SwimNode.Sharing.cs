@@ -68,7 +68,7 @@ public sealed partial class SwimNode
     /// </summary>
     /// <remarks>
     /// A reader that falls behind by more than <see cref="SwimNodeOptions.EventQueueCapacity"/> misses the oldest, and
-    /// learns how many from <see cref="ClusterEvent.Missed"/>. A sequence is read once.
+    /// learns how many from <see cref="ClusterEvent.Missed"/> of the next event. So it learns of an outage. A sequence is read once.
     /// </remarks>
     /// <param name="name">The name of the events; null for all.</param>
     /// <param name="cancellationToken">Ends the sequence.</param>
@@ -79,7 +79,21 @@ public sealed partial class SwimNode
     )
     {
         ObjectDisposedException.ThrowIf(_disposed != 0, this);
-        return _published.ReadAsync(name, cancellationToken);
+        return _published.ReadAsync(name, withGaps: false, cancellationToken);
+    }
+
+    /// <summary>
+    /// The same as <see cref="SubscribeAsync"/>, for a reader that cannot wait for the next event to learn that it missed some. At
+    /// the end of an outage of half a minute or more, of this member or another, it gets a mark: <see cref="ClusterEvent.IsGap"/>.
+    /// </summary>
+    /// <inheritdoc cref="SubscribeAsync"/>
+    public IAsyncEnumerable<ClusterEvent> SubscribeWithGapsAsync(
+        string? name = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ObjectDisposedException.ThrowIf(_disposed != 0, this);
+        return _published.ReadAsync(name, withGaps: true, cancellationToken);
     }
 
     /// <summary>
@@ -156,6 +170,24 @@ public sealed partial class SwimNode
         return _asking.AskAsync(query.Encode(), query, cancellationToken);
     }
 
+    private EventGaps WatchForGaps()
+    {
+        var gaps = new EventGaps(
+            _options.Config.ProbePeriod,
+            _options.TimeProvider,
+            () => _published.MarkGap(Identity)
+        );
+
+        _telemetry.Probed += probe =>
+        {
+            if (probe.RoundTrip is not null)
+            {
+                gaps.Heard();
+            }
+        };
+        return gaps;
+    }
+
     private void OnDelivered(SharedItem<NodeIdentity> item)
     {
         switch (item.Kind)
@@ -168,6 +200,11 @@ public sealed partial class SwimNode
                 _answering.Asked(item);
                 break;
             case SharedItemKind.Event:
+                if (item.Owner != Identity)
+                {
+                    _gaps.Heard();
+                }
+
                 _published.Publish(item);
                 break;
             case SharedItemKind.Answer:

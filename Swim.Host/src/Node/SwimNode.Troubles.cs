@@ -11,6 +11,25 @@ public sealed partial class SwimNode
     /// <inheritdoc/>
     public IReadOnlyList<SwimHint> Hints => _loop.Hints.Current;
 
+    /// <inheritdoc cref="JoinHints.IsUnanswered"/>
+    internal bool IsUnanswered => _loop.Hints.IsUnanswered;
+
+    /// <inheritdoc/>
+    public void SetHint(SwimHintKind kind, string subject, string? text) =>
+        _loop.Hints.Set(kind, subject, text);
+
+    private void ReportStart()
+    {
+        var form = _guard.Credentials.Sending is null ? "plain" : "encrypted";
+        Log.Started(_logger, Identity, _options.ClusterName, _transport.LocalEndPoint, form);
+        _seeds.Checked += fault => SetHint(SwimHintKind.BadSeeds, "", fault);
+        _loop.Hints.Begin(
+            _seeds.AreNone ? false
+            : _options.Seeds.Any(seed => seed.Literal is not null) ? true
+            : null
+        );
+    }
+
     /// <summary>A member that speaks while it is Down was paused, or does not get the answers.</summary>
     private void Diagnose(NodeIdentity member)
     {

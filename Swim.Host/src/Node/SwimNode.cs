@@ -26,6 +26,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     private readonly OwnMetadata _metadata;
     private readonly ClusterKeys _keys;
     private readonly EventSubscriptions _published;
+    private readonly EventGaps _gaps;
     private readonly QueryAsking _asking;
     private readonly QueryAnswering _answering;
     private readonly SeedSources _seeds;
@@ -91,6 +92,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         _seeds.Changed += _joiner.Reconsider;
         _loop.Occurred += OnOccurred;
         _published = new EventSubscriptions(options.EventQueueCapacity);
+        _gaps = WatchForGaps();
         _asking = new QueryAsking(_loop, options.TimeProvider);
         _answering = new QueryAnswering(_loop, options, () => Snapshot, _logger);
         _loop.Delivered += OnDelivered;
@@ -99,7 +101,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         // Before the loop runs, so that the first packets have it.
         _metadata.Begin(instance, _loop);
 
-        LogStart();
+        ReportStart();
         _running = Task.Run(RunAsync);
         _receiving = Task.Run(() => transport.ReceiveAsync(_loop.Wake, _stop.Token));
         _streaming = streams is null
@@ -346,17 +348,9 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             IsOff = options.WireProtocol?.IsFoca == true,
         };
 
-    private void LogStart() =>
-        Log.Started(
-            _logger,
-            Identity,
-            _options.ClusterName,
-            _transport.LocalEndPoint,
-            _guard.Credentials.Sending is null ? "plain" : "encrypted"
-        );
-
     private void OnOccurred(SwimEvent<NodeIdentity> occurred)
     {
+        _gaps.Occurred(occurred);
         _keys.Occurred(occurred);
         _signatures?.Occurred(occurred, Snapshot);
 

@@ -65,8 +65,12 @@ public sealed record SwimNodeOptions
     /// </summary>
     public TimeSpan KeyRetention { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Which packets are encrypted, where there are keys.</summary>
-    public SwimEncryption Encryption { get; init; }
+    /// <summary>Which packets are encrypted, where there are keys. To set it without keys is an error.</summary>
+    public SwimEncryption Encryption
+    {
+        get => WantedEncryption ?? default;
+        init => WantedEncryption = value;
+    }
 
     /// <summary>
     /// Whether members sign their incarnations (R18.5), so that a member with the keys of the cluster cannot refute or leave in
@@ -219,6 +223,10 @@ public sealed record SwimNodeOptions
     /// <summary>The addresses of this machine. Tests replace it.</summary>
     internal Func<IReadOnlyList<OwnAddress>> ListAddresses { get; init; } = OwnAddress.List;
 
+    internal SwimEncryption? WantedEncryption { get; init; }
+
+    internal bool HasKeys => Keys.Count > 0 || KeyProvider is not null;
+
     /// <summary>The keys to start with.</summary>
     internal IReadOnlyList<SwimKey> AllKeys => KeyProvider?.GetKeys() ?? Keys;
 
@@ -322,10 +330,9 @@ public sealed record SwimNodeOptions
             "must be null where there are Keys"
         );
         Require(
-            Enum.IsDefined(Encryption)
-                && (Keys.Count > 0 || KeyProvider is not null || Encryption == SwimEncryption.Required),
+            Enum.IsDefined(Encryption) && (HasKeys || WantedEncryption is null),
             nameof(Encryption),
-            "must be Required, Preferred or Accepted, and needs keys"
+            "must be Required, Preferred or Accepted, and needs keys. Set Keys, or leave it out"
         );
         RequireDuration(KeyRetention, nameof(KeyRetention));
         Require(
@@ -350,15 +357,16 @@ public sealed record SwimNodeOptions
         Require(
             WireProtocol?.IsFoca != true
                 || (
-                    Keys.Count == 0
-                    && KeyProvider is null
+                    !HasKeys
+                    && ClusterName == "swim"
+                    && AcceptedClusterNames.Count == 0
                     && Signing == SwimSigning.None
                     && Name is null
                     && Tags.Count == 0
                     && QueryHandlers.Count == 0
                 ),
             nameof(WireProtocol),
-            "has no packets for keys, signatures, names, tags and queries; leave them out"
+            "has no packets for keys, signatures, names, tags and queries; leave them out, and ClusterName too"
         );
 
     private void RequireHandlers()

@@ -2,7 +2,8 @@ namespace Swim.Host;
 
 /// <summary>
 /// Provides the seeds in a file, one <c>HOST:PORT</c> per line. Empty lines and comments after <c>#</c> are
-/// ignored. The provider watches the file: the node asks its seeds as soon as it changes. The file need not exist.
+/// ignored, and so is an invalid line, which the node names in a hint.
+/// The provider watches the file: the node asks its seeds as soon as it changes. The file need not exist.
 /// </summary>
 public sealed class FileSeedProvider : ISeedProvider, IDisposable
 {
@@ -35,16 +36,20 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     /// <inheritdoc/>
     public event EventHandler? SeedsChanged;
 
+    /// <summary>What was wrong with the first invalid line when the file was read last; null if it had none.</summary>
+    internal string? Fault { get; private set; }
+
     /// <summary>The seeds in the file; none if it does not exist.</summary>
     /// <param name="cancellationToken">Cancels reading the file.</param>
     /// <exception cref="FormatException">
-    /// A line is not <c>HOST:PORT</c>, or the file has more than 1,000 seeds; the message says which.
+    /// The file has invalid lines only, or more than 1,000 seeds; the message says which.
     /// </exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public async ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken)
     {
         if (!File.Exists(_path))
         {
+            Fault = null;
             return [];
         }
 
@@ -56,16 +61,11 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
         }
 
         var lines = await File.ReadAllLinesAsync(_path, cancellationToken).ConfigureAwait(false);
-        var seeds = new List<SeedAddress>();
+        var seeds = Parse(lines);
 
-        for (var number = 1; number <= lines.Length; number++)
+        if (seeds.Count == 0 && Fault is { } fault)
         {
-            var text = lines[number - 1].Split('#')[0].Trim();
-
-            if (text.Length > 0)
-            {
-                seeds.Add(Parse(text, number));
-            }
+            throw new FormatException(fault);
         }
 
         return seeds.Count <= MaxSeeds
@@ -78,15 +78,29 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     /// <summary>Stops watching the file.</summary>
     public void Dispose() => _watched.Dispose();
 
-    private SeedAddress Parse(string text, int number)
+    private List<SeedAddress> Parse(string[] lines)
     {
-        try
+        var seeds = new List<SeedAddress>();
+        var faults = new List<string>();
+
+        for (var number = 1; number <= lines.Length && faults.Count < MaxSeeds; number++)
         {
-            return SeedAddress.Parse(text);
+            // Not at blanks: each word of a title would be the name of a host.
+            var entries = lines[number - 1]
+                .Split('#')[0]
+                .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+            try
+            {
+                seeds.AddRange(Array.ConvertAll(entries, SeedAddress.Parse));
+            }
+            catch (FormatException exception)
+            {
+                faults.Add($"Line {number} of {_path} is invalid. {exception.Message}");
+            }
         }
-        catch (FormatException exception)
-        {
-            throw new FormatException($"Line {number} of {_path} is invalid. {exception.Message}", exception);
-        }
+
+        Fault = faults.FirstOrDefault();
+        return seeds;
     }
 }

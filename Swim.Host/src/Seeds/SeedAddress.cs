@@ -31,32 +31,35 @@ public sealed record SeedAddress
 
     /// <summary>
     /// Reads a seed, such as <c>10.0.0.1:7946</c>, <c>[fd00::1]:7946</c> or <c>seed.example.org:7946</c>. A name of the form
-    /// <c>_swim._udp.example.org</c> stands for all its SRV records.
+    /// <c>_swim._udp.example.org</c> stands for all its SRV records. A host alone has the port 7946.
     /// </summary>
     /// <param name="text">The text, <c>HOST:PORT</c> or the name of SRV records.</param>
     /// <exception cref="FormatException">The text is not a seed; the message says why.</exception>
     public static SeedAddress Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
+        text = text.Trim();
 
         if (SrvRecords.IsName(text))
         {
             return ParseService(text);
         }
 
-        var colon = text.LastIndexOf(':');
-        var host = colon > 0 ? text[..colon] : "";
+        var (host, given) = AddressText.Split(text, AddressText.DefaultPort);
+
+        // The end of fd00::1:7946 may be a part of the address, or the port.
+        var isAmbiguous =
+            !text.StartsWith('[')
+            && text.Split(':') is [_, _, .., { Length: >= 4 } last]
+            && last.All(char.IsAsciiDigit);
 
         if (
             host.Length == 0
-            || (host.Contains(':') && !(host.StartsWith('[') && host.EndsWith(']')))
-            || !ushort.TryParse(
-                text.AsSpan(colon + 1),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var port
-            )
-            || port == 0
+            || isAmbiguous
+            || text.Contains('/')
+            || host.StartsWith('_')
+            || host.StartsWith('[') != host.EndsWith(']')
+            || given is not ({ } port and not 0)
         )
         {
             throw new FormatException(
@@ -67,14 +70,10 @@ public sealed record SeedAddress
 
         if (IPAddress.TryParse(host.Trim('[', ']'), out var address))
         {
-            // Short forms such as 10.1 do not mean what they seem to.
-            var isShort =
-                address.AddressFamily == AddressFamily.InterNetwork && host.Count(c => c == '.') != 3;
-
-            if (isShort || SwimNodeOptions.IsAny(address))
+            if (AddressText.Address(host) is null || SwimNodeOptions.IsAny(address))
             {
                 throw new FormatException(
-                    $"The address '{host}' of the seed '{text}' must be the full address of one machine."
+                    $"The address '{host}' of the seed '{text}' must be the full address of one machine, without leading zeros, as in 10.0.0.1:7946."
                 );
             }
 
@@ -139,5 +138,7 @@ public sealed record SeedAddress
     }
 
     private static bool IsHostName(string host) =>
-        Uri.CheckHostName(host) == UriHostNameType.Dns && host.Length <= LongestName;
+        Uri.CheckHostName(host) == UriHostNameType.Dns
+        && host.Length <= LongestName
+        && host.Any(char.IsLetter);
 }

@@ -24,6 +24,9 @@ internal sealed class SeedSources : IDisposable
     /// <summary>Raised when the seeds may have changed.</summary>
     public event Action? Changed;
 
+    /// <summary>Raised each time that the seeds were read, with what is wrong in a file of them, or null.</summary>
+    public event Action<string?>? Checked;
+
     /// <summary>Whether the node has no seeds and no providers.</summary>
     public bool AreNone => _fixed.Count == 0 && _sources.Length == 0;
 
@@ -31,12 +34,18 @@ internal sealed class SeedSources : IDisposable
     public async Task<SeedAddress[]> GetAsync(CancellationToken cancellationToken)
     {
         IEnumerable<SeedAddress> seeds = _fixed;
+        string? fault = null;
 
         foreach (var source in _sources)
         {
             try
             {
                 source.Last = await source.Provider.GetSeedsAsync(cancellationToken).ConfigureAwait(false);
+                fault ??= (source.Provider as FileSeedProvider)?.Fault;
+            }
+            catch (FormatException exception) when (source.Provider is FileSeedProvider)
+            {
+                fault ??= exception.Message;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
@@ -52,6 +61,7 @@ internal sealed class SeedSources : IDisposable
             seeds = seeds.Concat(source.Last);
         }
 
+        Checked?.Invoke(fault);
         return [.. seeds.DistinctBy(seed => seed.ToString())];
     }
 

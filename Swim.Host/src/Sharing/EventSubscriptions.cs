@@ -30,10 +30,23 @@ internal sealed class EventSubscriptions(int capacity)
         }
     }
 
-    /// <summary>All events from now on. The reader is registered by this call, not by its first read.</summary>
-    public IAsyncEnumerable<ClusterEvent> ReadAsync(string? name, CancellationToken cancellationToken)
+    /// <summary>Tells all readers that events may be missing here.</summary>
+    public void MarkGap(NodeIdentity self)
     {
-        var reader = new Reader(name, capacity);
+        foreach (var reader in Volatile.Read(ref _readers))
+        {
+            reader.Add(new ClusterEvent("", default, self, 0));
+        }
+    }
+
+    /// <summary>All events from now on. The reader is registered by this call, not by its first read.</summary>
+    public IAsyncEnumerable<ClusterEvent> ReadAsync(
+        string? name,
+        bool withGaps,
+        CancellationToken cancellationToken
+    )
+    {
+        var reader = new Reader(name, withGaps, capacity);
 
         lock (_lock)
         {
@@ -89,12 +102,14 @@ internal sealed class EventSubscriptions(int capacity)
     private sealed class Reader
     {
         private readonly string? _name;
+        private readonly bool _withGaps;
         private readonly Channel<ClusterEvent> _queue;
         private int _missed;
 
-        public Reader(string? name, int capacity)
+        public Reader(string? name, bool withGaps, int capacity)
         {
             _name = name;
+            _withGaps = withGaps;
             _queue = Channel.CreateBounded<ClusterEvent>(
                 new BoundedChannelOptions(capacity) { FullMode = BoundedChannelFullMode.DropOldest },
                 _ => Interlocked.Increment(ref _missed)
@@ -103,7 +118,7 @@ internal sealed class EventSubscriptions(int capacity)
 
         public void Add(ClusterEvent published)
         {
-            if (_name is null || _name == published.Name)
+            if (_name is null || _name == published.Name || published.IsGap)
             {
                 _queue.Writer.TryWrite(published);
             }
@@ -117,6 +132,16 @@ internal sealed class EventSubscriptions(int capacity)
         {
             await foreach (var next in _queue.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
             {
+                if (next.IsGap)
+                {
+                    Interlocked.Increment(ref _missed);
+
+                    if (!_withGaps)
+                    {
+                        continue;
+                    }
+                }
+
                 var missed = Interlocked.Exchange(ref _missed, 0);
                 yield return missed == 0 ? next : next with { Missed = missed };
             }

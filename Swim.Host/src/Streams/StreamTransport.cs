@@ -329,6 +329,8 @@ internal sealed class StreamTransport : IDisposable
             if (exception.SocketErrorCode == SocketError.ConnectionRefused)
             {
                 _telemetry.ConnectionRefused?.Invoke(destination);
+                Remember(connection, exception.Message, "Most likely its process has ended.");
+                return null;
             }
 
             Remember(connection, exception.Message);
@@ -345,7 +347,7 @@ internal sealed class StreamTransport : IDisposable
         return null;
     }
 
-    private void Remember(StreamConnection failed, string reason)
+    private void Remember(StreamConnection failed, string reason, string? advice = null)
     {
         NodeIdentity unreachable;
 
@@ -360,7 +362,8 @@ internal sealed class StreamTransport : IDisposable
         }
 
         // It is remembered for a minute, so this is logged at most once a minute.
-        Log.Unreachable(_logger, unreachable, reason);
+        advice ??= "If it is up, do firewalls let TCP through to its port?";
+        Log.Unreachable(_logger, unreachable, reason, advice);
     }
 
     // Under the lock.

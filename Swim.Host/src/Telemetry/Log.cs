@@ -29,6 +29,9 @@ internal static partial class Log
     [LoggerMessage(4, LogLevel.Information, "Member {Identity} drains for {Time} before it leaves")]
     public static partial void Draining(ILogger logger, NodeIdentity identity, TimeSpan time);
 
+    [LoggerMessage(5, LogLevel.Information, "{Text}")]
+    public static partial void BeginsCluster(ILogger logger, string text);
+
     [LoggerMessage(10, LogLevel.Information, "Member up: {Identity}")]
     public static partial void MemberUp(ILogger logger, NodeIdentity identity);
 
@@ -156,12 +159,13 @@ internal static partial class Log
     )]
     public static partial void KeysStuck(ILogger logger, Exception exception);
 
-    [LoggerMessage(
-        50,
-        LogLevel.Warning,
-        "{Identity} cannot be reached over TCP: {Reason}. If it is up, do firewalls let TCP through to its port?"
-    )]
-    public static partial void Unreachable(ILogger logger, NodeIdentity identity, string reason);
+    [LoggerMessage(50, LogLevel.Warning, "{Identity} cannot be reached over TCP: {Reason}. {Advice}")]
+    public static partial void Unreachable(
+        ILogger logger,
+        NodeIdentity identity,
+        string reason,
+        string advice
+    );
 
     [LoggerMessage(18, LogLevel.Information, "Member suspected: {Identity} ({Cause})")]
     public static partial void Suspected(ILogger logger, NodeIdentity identity, ChangeCause cause);

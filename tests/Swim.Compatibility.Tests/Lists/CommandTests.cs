@@ -49,7 +49,6 @@ public sealed class CommandTests(SmallCluster cluster)
         "query ping --member unknown --seconds 1 --agent AGENT",
         "",
         "nonsense",
-        "members",
         "members --nonsense",
         "SWIM_CONTROL_TOKEN=short members --agent AGENT",
         "agent --bind TAKEN",

@@ -76,7 +76,7 @@ public sealed partial class SettingListTests
     [GeneratedRegex("^SWIM_[A-Z_]+$")]
     private static partial Regex Variable();
 
-    /// <summary>A configuration that notes what is asked for. Each section, list and table in it has one entry, without a value.</summary>
+    /// <summary>A configuration that notes what is asked for. It has each option, with one entry, and no values.</summary>
     private sealed class AskedKeys : ConfigurationProvider
     {
         public HashSet<string> Keys { get; } = [];
@@ -91,6 +91,15 @@ public sealed partial class SettingListTests
         public override IEnumerable<string> GetChildKeys(
             IEnumerable<string> earlierKeys,
             string? parentPath
-        ) => parentPath?.Split(':').Length <= 2 ? [.. earlierKeys, "ENTRY"] : earlierKeys;
+        ) =>
+            parentPath?.Split(':').Length switch
+            {
+                1 => typeof(SwimOptions)
+                    .GetProperties()
+                    .Where(property => !property.PropertyType.IsSubclassOf(typeof(Delegate)))
+                    .Select(property => property.Name),
+                2 => ["ENTRY"],
+                _ => earlierKeys,
+            };
     }
 }

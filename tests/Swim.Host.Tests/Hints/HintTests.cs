@@ -64,14 +64,15 @@ public sealed class HintTests : IDisposable
     }
 
     [Fact]
-    public void A_member_that_is_the_only_seed_gives_no_hint()
+    public void A_member_that_is_the_only_seed_says_no_more_than_that()
     {
         for (var round = 0; round < 10; round++)
         {
             _hints.Asked([], []);
         }
 
-        Assert.Empty(_hints.Current);
+        Assert.Equal(SwimHintKind.NoSeeds, Assert.Single(_hints.Current).Kind);
+        Assert.False(_hints.IsUnanswered);
     }
 
     [Fact]

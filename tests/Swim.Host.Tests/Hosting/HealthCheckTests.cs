@@ -47,7 +47,10 @@ public sealed class HealthCheckTests
             services.AddHealthChecks().AddSwim("blue", tags: ["ready"]);
         });
         await host.StartAsync(Deadline.Token);
-        await IsAsync(host, HealthStatus.Healthy, "1 member", "swim-blue");
+        var hint = await host
+            .Services.GetRequiredKeyedService<ISwimCluster>("blue")
+            .HintAsync(SwimHintKind.NoSeeds);
+        await IsAsync(host, HealthStatus.Healthy, $"1 member. {hint}", "swim-blue");
         await host.StopAsync(Deadline.Token);
     }
 
@@ -65,7 +68,11 @@ public sealed class HealthCheckTests
         await host.StartAsync(Deadline.Token);
 
         var text = (await host.Cluster().HintAsync(SwimHintKind.NoAnswer)).Text;
-        var report = await IsAsync(host, HealthStatus.Healthy, $"1 member. {text}");
+        var report = await IsAsync(
+            host,
+            HealthStatus.Degraded,
+            $"no seed has let this member in yet. {text}"
+        );
         Assert.Equal([text], Assert.IsType<string[]>(report.Data["hints"]));
         await host.StopAsync(Deadline.Token);
     }

@@ -65,10 +65,10 @@ public sealed class HostingTests
     }
 
     [Theory]
-    [InlineData("Bind", "7946")]
+    [InlineData("Bind", "10.1")]
     [InlineData("Bind", "nonsense")]
     [InlineData("Advertise", "0.0.0.0:1")]
-    [InlineData("Seeds:0", "nonsense")]
+    [InlineData("Seeds:0", "host:port")]
     [InlineData("SeedsFile", "/no/such/folder/seeds")]
     [InlineData("MembersFile", "/no/such/folder/members")]
     [InlineData("MinimumMembers", "0")]
@@ -76,7 +76,6 @@ public sealed class HostingTests
     [InlineData("JoinRetryMax", "00:00:00")]
     [InlineData("SeedRefreshPeriod", "00:00:00")]
     [InlineData("LeaveTimeout", "2.00:00:00")]
-    [InlineData("DrainTime", "-00:00:01")]
     [InlineData("DrainTime", "2.00:00:00")]
     [InlineData("RecordingMaxBytes", "1")]
     public async Task What_cannot_be_used_fails_the_start_and_is_named(string field, string value)

@@ -34,16 +34,16 @@ public sealed class SeedProviderTests
     }
 
     [Fact]
-    public async Task A_line_that_is_no_seed_is_named()
+    public async Task A_file_with_invalid_lines_only_is_refused_by_the_first()
     {
         using var folder = new Folder();
         using var seeds = new FileSeedProvider(folder["seeds"]);
-        await File.WriteAllTextAsync(folder["seeds"], "10.0.0.1:7946\nnonsense\n", Deadline.Token);
+        await File.WriteAllTextAsync(folder["seeds"], "# seeds\nnot a seed\n", Deadline.Token);
         var refused = await Assert.ThrowsAsync<FormatException>(async () =>
             await seeds.GetSeedsAsync(Deadline.Token)
         );
         Assert.StartsWith(
-            $"Line 2 of {folder["seeds"]} is invalid. The seed 'nonsense'",
+            $"Line 2 of {folder["seeds"]} is invalid. The host 'not a seed'",
             refused.Message,
             StringComparison.Ordinal
         );

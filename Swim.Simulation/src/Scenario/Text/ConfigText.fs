@@ -19,12 +19,19 @@ module ConfigText =
             TryChange: string -> (SwimConfig -> SwimConfig) option
         }
 
+    // A bare number is seconds, but not where people think in milliseconds.
+    let private tryDuration (example: string) (text: string) : TimeSpan option =
+        if example.EndsWith("ms", StringComparison.Ordinal) && Seq.forall Char.IsAsciiDigit text then
+            None
+        else
+            ValueText.tryDuration text |> Option.orElse (Option.ofNullable (DurationText.Read text))
+
     let private duration name example (get: SwimConfig -> TimeSpan) set =
         {
             Name = name
             Example = example
             Print = get >> ValueText.duration
-            TryChange = ValueText.tryDuration >> Option.map set
+            TryChange = tryDuration example >> Option.map set
         }
 
     let private number name example (get: SwimConfig -> int) set =
@@ -74,7 +81,9 @@ module ConfigText =
     let private settings: Setting list =
         [
             duration "probe-period" "500ms" _.ProbePeriod (fun value config ->
-                { config with ProbePeriod = value })
+                // The presets wait for half a period, or about that.
+                let rtt = if config.ProbeRtt < value then config.ProbeRtt else value / 2.0
+                { config with ProbePeriod = value; ProbeRtt = rtt })
             duration "probe-rtt" "200ms" _.ProbeRtt (fun value config -> { config with ProbeRtt = value })
             number "indirect-probes" "3" _.IndirectProbes (fun value config ->
                 { config with IndirectProbes = value })
@@ -145,7 +154,8 @@ module ConfigText =
             | "yes" -> "on"
             | "false"
             | "no" -> "off"
-            | number when Seq.forall Char.IsAsciiDigit number -> number + "s"
+            | number when Seq.forall Char.IsAsciiDigit number ->
+                number + (if number.Length > 2 then "ms" else "s")
             | other -> other
 
         match setting.TryChange value, setting.TryChange likely with
@@ -158,10 +168,13 @@ module ConfigText =
         let key = if at < 0 then text else text.Substring(0, at)
         let value = if at < 0 then "" else text.Substring(at + 1)
 
-        match settings |> List.tryFind (fun setting -> setting.Name = key) with
+        match settings |> List.tryFind (fun setting -> Spelling.AreSame(setting.Name, key)) with
         | None ->
-            let names = settings |> List.map _.Name |> String.concat ", "
-            Error $"unknown parameter '{key}'; type one of {names}, as in {name} probe-period=500ms"
+            match Spelling.Nearest(key, List.map _.Name settings) with
+            | null ->
+                let names = settings |> List.map _.Name |> String.concat ", "
+                Error $"unknown parameter '{key}'; type one of {names}, as in {name} probe-period=500ms"
+            | nearest -> Error $"unknown parameter '{key}'; type {nearest}={value}"
         | Some setting ->
             apply setting value config
             |> Result.mapError (fun meant -> $"'{text}' cannot be read; type {setting.Name}={meant}")
@@ -183,10 +196,12 @@ module ConfigText =
         match words with
         | [] -> Error $"the name of a preset is missing; type one of {all}"
         | name :: overrides ->
-            match presets |> List.tryFind (fun (preset, _) -> preset = name) with
+            match presets |> List.tryFind (fun (preset, _) -> Spelling.AreSame(preset, name)) with
             | None -> Error $"unknown preset '{name}'; type one of {all}"
             | Some(_, make) ->
+                // The period first, which must not change a round trip that was given.
                 overrides
+                |> List.sortBy (fun text -> not (Spelling.AreSame(text.Split('=')[0], "probe-period")))
                 |> List.fold
                     (fun config text -> Result.bind (fun config -> change name config text) config)
                     (Ok(make nodes))

@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Swim.Host;
+
+/// <summary>Addresses as people type them.</summary>
+internal static class AddressText
+{
+    /// <summary>The port of a member that is given none.</summary>
+    public const int DefaultPort = 7946;
+
+    /// <summary>The entries of a list in one text, between commas, semicolons or blanks, or as an array of JSON.</summary>
+    public static string[] Entries(string text) =>
+        (text.Trim() is ['[', .. var inner, ']'] && inner.Contains('"') ? inner : text).Split(
+            [',', ';', '"', '\'', ' ', '\t', '\r', '\n'],
+            StringSplitOptions.RemoveEmptyEntries
+        );
+
+    /// <summary>The host, with IPv6 in brackets, and the port; none if what follows the host is no port.</summary>
+    public static (string Host, int? Port) Split(string text, int defaultPort)
+    {
+        var colon = text.LastIndexOf(':');
+
+        if (colon < 0 || text.EndsWith(']'))
+        {
+            return (text, defaultPort);
+        }
+
+        return text.IndexOf(':') < colon && !text.StartsWith('[')
+            ? ($"[{text}]", defaultPort)
+            : (text[..colon], Port(text[(colon + 1)..]));
+    }
+
+    /// <summary>An IP address. To .NET, 10.1 is 10.0.0.1 and 010.0.0.5 is 8.0.0.5; here they are none.</summary>
+    public static IPAddress? Address(string host)
+    {
+        var bare = host is ['[', .. var inner, ']'] ? inner : host;
+
+        return
+            IPAddress.TryParse(bare, out var address)
+            && (address.AddressFamily == AddressFamily.InterNetworkV6 || address.ToString() == bare)
+            ? address
+            : null;
+    }
+
+    /// <summary>An endpoint of this machine: an address or <c>localhost</c>, a port for all addresses, or both. Else null.</summary>
+    public static IPEndPoint? Own(string text, int defaultPort)
+    {
+        text = text.Trim();
+        var (host, port) = Port(text) is { } alone ? ("", alone) : Split(text, defaultPort);
+        var address = host.ToUpperInvariant() switch
+        {
+            "" or "*" or "+" => IPAddress.Any,
+            "LOCALHOST" => IPAddress.Loopback,
+            _ => Address(host),
+        };
+
+        return text.Length > 0 && address is not null && port is not null ? new(address, port.Value) : null;
+    }
+
+    private static int? Port(string text) =>
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : null;
+}

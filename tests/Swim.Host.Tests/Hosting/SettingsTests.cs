@@ -1,0 +1,162 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Swim.Host.Tests.Hosting;
+
+/// <summary>Settings as people type them are understood, or stop the start with what to write.</summary>
+public sealed class SettingsTests
+{
+    private const string Key = "Gx6yw8pgqsjtl7UrJA7h6EabiIDzxwng3GwoBGfeeno=";
+
+    [Theory]
+    [InlineData("5", 5)]
+    [InlineData("1.5", 1.5)]
+    [InlineData("500ms", 0.5)]
+    [InlineData("1m30s", 90)]
+    [InlineData(" 2 Minutes", 120)]
+    [InlineData("00:00:00.2", 0.2)]
+    [InlineData("24:00:00", 86_400)]
+    [InlineData("1.00:00:01", 86_401)]
+    public void A_duration_is_read_as_it_is_meant(string text, double seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), Read($"JoinTimeout={text}").JoinTimeout);
+
+    [Theory]
+    [InlineData("Seeds=a:1,b")]
+    [InlineData("seeds= a:1; b:7946 ,")]
+    [InlineData("SEEDS=[\"a:1\", \"b\"]")]
+    [InlineData("Seeds:0=a:1 b")]
+    [InlineData("Seeds=a:1|Seeds:0=b")]
+    public void One_text_is_a_list(string settings) =>
+        Assert.Equal("a:1 b:7946", string.Join(' ', Read(settings).ToNodeOptions().Seeds));
+
+    [Fact]
+    public void One_key_as_a_text_encrypts() => Assert.Single(Read($"Keys={Key}").ToNodeOptions().Keys);
+
+    [Theory]
+    [InlineData("Tags=role=web, zone=eu")]
+    [InlineData("Tags:0=role=web|Tags:1=zone=eu")]
+    [InlineData("Tags:role=web|Tags:zone=eu")]
+    public void Tags_are_a_text_a_list_or_a_section(string settings) =>
+        Assert.Equal("[role, web] [zone, eu]", string.Join(' ', Read(settings).Tags));
+
+    [Theory]
+    [InlineData("127.0.0.2", "127.0.0.2:7946")]
+    [InlineData("LocalHost:7000", "127.0.0.1:7000")]
+    [InlineData("7000", "0.0.0.0:7000")]
+    [InlineData("*:7000", "0.0.0.0:7000")]
+    [InlineData("::1", "[::1]:7946")]
+    public void An_address_may_lack_its_port(string text, string endPoint) =>
+        Assert.Equal(endPoint, $"{Read($"Bind={text}|Advertise=127.0.0.1").ToNodeOptions().BindEndPoint}");
+
+    [Theory]
+    [InlineData("KeyFile=cluster.keys", "Swim:KeyFile is not a setting. Did you mean KeysFile?")]
+    [InlineData("Seed:0=a", "Did you mean Seeds?")]
+    [InlineData("Join=a", "Did you mean Seeds?")]
+    [InlineData("Key=" + Key, "Did you mean Keys?")]
+    [InlineData("KeysFile=" + Key, "KeysFile must be a file that exists")]
+    [InlineData("Keys:0=", "Entry 1 of Keys is invalid")]
+    [InlineData("Encryption=required", "Encryption is Required, but there are no keys")]
+    [InlineData("Encryption=Preferred", "Encryption is Preferred, but there are no keys")]
+    [InlineData("Preset=Lna", "Swim:Preset is 'Lna'. Write one of Lan, Wan, Local; the nearest is Lan.")]
+    [InlineData("DrainTime=00:30", "Swim:DrainTime is '00:30'. Write 30s for seconds, or 30m for minutes.")]
+    [InlineData("JoinTimeout=5000", "Write 5000ms for milliseconds, or 5000s for seconds.")]
+    [InlineData("LeaveTimeout=1m30", "Write a duration such as")]
+    [InlineData("DrainTime=-00:00:01", "Write a duration such as")]
+    [InlineData("Tags:0=web", "Swim:Tags:0 is 'web'. Write KEY=VALUE")]
+    [InlineData("Name:0=web", "Swim:Name is a list or a section")]
+    [InlineData("Bind=010.0.0.5", "but is '010.0.0.5'")]
+    [InlineData("Seeds=fd00::1:7946", "[fd00::1]:7946")]
+    public void What_is_not_understood_stops_the_start_and_shows_no_key(string settings, string message)
+    {
+        var refused = Assert.Throws<OptionsValidationException>(() => Read(settings));
+        Assert.Contains(message, refused.Message);
+        Assert.DoesNotContain(Key, refused.Message);
+    }
+
+    [Fact]
+    public void Every_option_is_a_setting_in_any_case()
+    {
+        foreach (
+            var name in typeof(SwimOptions)
+                .GetProperties()
+                .Select(each => each.Name)
+                .Except(["ConfigureNode"])
+        )
+        {
+            var typed = System.Text.Json.JsonNamingPolicy.SnakeCaseUpper.ConvertName(name);
+            var refused = Assert.Throws<OptionsValidationException>(() => Read($"{typed}:too:deep=1"));
+            Assert.Contains("is a list or a section", refused.Message);
+        }
+    }
+
+    [Fact]
+    public void A_wish_for_encryption_in_code_needs_keys_too()
+    {
+        Assert.Throws<OptionsValidationException>(() =>
+            Read(
+                "Name=a",
+                services => services.AddSwim(options => options.Encryption = SwimEncryption.Required)
+            )
+        );
+        Assert.Throws<ArgumentException>(
+            (TestCluster.Options with { Encryption = SwimEncryption.Required }).Validate
+        );
+    }
+
+    [Fact]
+    public void A_program_that_uses_the_binder_of_dotnet_still_starts_and_has_the_last_word() =>
+        Assert.Equal(
+            "own",
+            Read(
+                "Name=a",
+                services => services.Configure<SwimOptions>(TestHost.Configuration(("Name", "own")))
+            ).Name
+        );
+
+    [Fact]
+    public void A_section_that_the_program_chose_takes_the_place_of_the_usual_one() =>
+        Assert.Equal(
+            "own",
+            Read(
+                "Lanes=8",
+                services =>
+                    services.AddSwim().Bind(TestHost.Configuration(("Other:Name", "own")).GetSection("Other"))
+            ).Name
+        );
+
+    [Theory]
+    [InlineData("", "a")]
+    [InlineData("blue", "b")]
+    public void The_section_may_hold_other_members_comments_and_what_is_listed_as_ignored(
+        string member,
+        string name
+    ) =>
+        Assert.Equal(
+            name,
+            Read(
+                "Name=a|blue:Name=b|//=why|Enabled=1|IgnoredSettings=enabled",
+                services => services.AddSwim("blue"),
+                member
+            ).Name
+        );
+
+    private static SwimOptions Read(
+        string settings,
+        Action<IServiceCollection>? before = null,
+        string member = ""
+    )
+    {
+        var values = settings
+            .Split('|')
+            .Select(each => each.Split('=', 2))
+            .Select(pair => ($"Swim:{pair[0]}", pair[1]));
+        var services = new ServiceCollection().AddSingleton<IConfiguration>(
+            TestHost.Configuration([.. values])
+        );
+        before?.Invoke(services);
+        services.AddSwim();
+        using var provider = services.BuildServiceProvider();
+        return provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(member);
+    }
+}
