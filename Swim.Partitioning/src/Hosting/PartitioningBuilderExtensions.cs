@@ -78,12 +78,27 @@ public static class PartitioningBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ClusterJobOptions();
         configure?.Invoke(options);
+        options.Name ??= typeof(TJob).Name;
         var own = options.Checked();
+
+        if (own.Schedule is not null)
+        {
+            var key = (builder.Name, options.Name);
+            OptionChecks.Require(
+                !builder.Services.Any(service =>
+                    service.ServiceType == typeof(JobSchedule) && key.Equals(service.ServiceKey)
+                ),
+                nameof(options.Name),
+                $"is '{options.Name}' for two jobs with a Schedule, which would take each other's runs for their own. Set it for one"
+            );
+            builder.Services.AddKeyedSingleton(key, own.Schedule);
+        }
+
         builder.Services.TryAddScoped<TJob>();
         builder.Services.AddSingleton<IHostedService>(provider => new ClusterJobService(
             provider.GetRequiredKeyedService<ISwimCluster>(builder.Name),
             new JobRunner(
-                typeof(TJob).Name,
+                own.Name!,
                 stop => RunAsync<TJob>(provider, stop),
                 own,
                 provider.GetService<TimeProvider>() ?? TimeProvider.System,

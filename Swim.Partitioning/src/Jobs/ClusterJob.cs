@@ -29,7 +29,7 @@ public static class ClusterJob
         ArgumentNullException.ThrowIfNull(job);
         var own = (options ?? new ClusterJobOptions()).Checked();
         var runner = new JobRunner(
-            job.Method.Name,
+            own.Name ?? job.Method.Name,
             job,
             own,
             TimeProvider.System,
@@ -37,4 +37,10 @@ public static class ClusterJob
         );
         return runner.RunAsync(cluster, cancellationToken);
     }
+
+    /// <summary>When the last run of a job with a schedule began that came to its end, at any member; null if none is known.</summary>
+    /// <param name="cluster">The member that runs here.</param>
+    /// <param name="name">The <see cref="ClusterJobOptions.Name"/> of the job.</param>
+    public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name) =>
+        RunMark.Parse(cluster.GetStateText(RunMark.KeyOf(name))) is { HasRun: true } mark ? mark.Time : null;
 }

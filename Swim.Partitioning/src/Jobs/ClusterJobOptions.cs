@@ -6,6 +6,29 @@ namespace Swim.Partitioning;
 /// <summary>Which member runs a job, and when. It must be the same at all members.</summary>
 public sealed class ClusterJobOptions
 {
+    // With its prefix it is the key of a state.
+    private const int MaxNameLength = 76;
+
+    /// <summary>
+    /// When the job is due, such as <c>"0 3 * * *"</c>, <c>"5m"</c> or a <see cref="TimeSpan"/>. If times went by without a run, one
+    /// run makes up for all of them. Null runs the job once in each turn of a member.
+    /// </summary>
+    public JobSchedule? Schedule { get; set; }
+
+    /// <summary>The time zone of <see cref="Schedule"/>; UTC unless set, as machines may have different ones.</summary>
+    public TimeZoneInfo TimeZone { get; set; } = TimeZoneInfo.Utc;
+
+    /// <summary>
+    /// The name in the log, and under which all members know the last run, of 1 to 76 characters; null for that of the job's class.
+    /// </summary>
+    public string? Name { get; set; }
+
+    /// <summary>
+    /// A file in which this member keeps the last run, so that one is made up for that was due while no member ran; null for none.
+    /// It needs a <see cref="Schedule"/>, and each job a file of its own.
+    /// </summary>
+    public string? LastRunFile { get; set; }
+
     /// <summary>The members that may run the job, by their names and tags; all of them unless set.</summary>
     public MemberFilter Filter { get; set; } = MemberFilter.All;
 
@@ -32,6 +55,17 @@ public sealed class ClusterJobOptions
             "must be more than zero and at most one day"
         );
         Require(MinimumMembers >= 1, nameof(MinimumMembers), "must be at least 1");
+        Require(TimeZone is not null, nameof(TimeZone), "must be set");
+        Require(
+            Schedule is null || Name is { Length: >= 1 and <= MaxNameLength },
+            nameof(Name),
+            $"must have from 1 to {MaxNameLength} characters for a job with a Schedule"
+        );
+        Require(
+            LastRunFile is null || (Schedule is not null && !string.IsNullOrWhiteSpace(LastRunFile)),
+            nameof(LastRunFile),
+            "must be the path of a file, and needs a Schedule"
+        );
         return (ClusterJobOptions)MemberwiseClone();
     }
 }

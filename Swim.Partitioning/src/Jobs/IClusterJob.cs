@@ -16,8 +16,8 @@ public interface IClusterJob
     /// Cancelled when another member is to do it, or this one stops. End soon then: the next member does not wait for it.
     /// </param>
     /// <returns>
-    /// A task that ends with the work. A job that returns has done it, and runs again when this member loses its turn and gets
-    /// another. One that throws runs again after <see cref="ClusterJobOptions.SettleTime"/>.
+    /// A task that ends with the work. A job that returns has done it, and runs again when it is due, or without a schedule when
+    /// this member loses its turn and gets another. One that throws runs again after <see cref="ClusterJobOptions.SettleTime"/>.
     /// </returns>
     Task RunAsync(CancellationToken cancellationToken);
 }

@@ -11,9 +11,40 @@ internal static partial class JobLog
     [LoggerMessage(2, LogLevel.Information, "The job {Job} is done")]
     public static partial void Done(ILogger logger, string job);
 
-    [LoggerMessage(3, LogLevel.Information, "The job {Job} was cancelled: its turn at this member is over")]
-    public static partial void Cancelled(ILogger logger, string job);
+    [LoggerMessage(3, LogLevel.Information, "The job {Job} was cancelled: {Reason}")]
+    public static partial void Cancelled(ILogger logger, string job, string reason);
 
     [LoggerMessage(4, LogLevel.Error, "The job {Job} failed, and runs again after the settle time")]
     public static partial void Failed(ILogger logger, Exception exception, string job);
+
+    [LoggerMessage(5, LogLevel.Information, "The job {Job} waits: {Reason}")]
+    public static partial void Waits(ILogger logger, string job, string reason);
+
+    [LoggerMessage(6, LogLevel.Warning, "The job {Job} waits: {Reason}")]
+    public static partial void LacksMembers(ILogger logger, string job, string reason);
+
+    [LoggerMessage(7, LogLevel.Information, "The job {Job} is due at {Time:yyyy-MM-dd HH:mm:ss zzz}")]
+    public static partial void Due(ILogger logger, string job, DateTimeOffset time);
+
+    [LoggerMessage(
+        8,
+        LogLevel.Error,
+        "The job {Job} failed, and runs again at {Time:yyyy-MM-dd HH:mm:ss zzz}"
+    )]
+    public static partial void RunFailed(
+        ILogger logger,
+        Exception exception,
+        string job,
+        DateTimeOffset time
+    );
+
+    [LoggerMessage(
+        9,
+        LogLevel.Warning,
+        "The others were not told that the job {Job} ran, and may repeat it. {Reason}"
+    )]
+    public static partial void NotShared(ILogger logger, string job, string reason);
+
+    [LoggerMessage(10, LogLevel.Warning, "The job {Job} runs without its LastRunFile {Path}. {Reason}")]
+    public static partial void FileFailed(ILogger logger, string job, string path, string reason);
 }

@@ -6,6 +6,9 @@ namespace Swim.Partitioning;
 /// <summary>Keeps a map of who owns each key while the members of a cluster change.</summary>
 public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 {
+    private const string NoOwner =
+        "No member owns keys, so OwnerOf gives null. Give a member the name or the tags that the Filter of the ownership asks for, and a weight above 0.";
+
     private readonly ISwimCluster _cluster;
     private readonly MemberChoice _choice;
     private readonly MapMaker _maker;
@@ -86,6 +89,9 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
     private async Task FollowAsync(CancellationToken stop)
     {
+        // A member may have several maps.
+        var subject = Guid.NewGuid().ToString();
+
         try
         {
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
@@ -97,10 +103,15 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
                 {
                     _map.Replace(next);
                 }
+
+                var hasNoOwner =
+                    Current.Members.Count == 0 && snapshot.ConnectionState != ConnectionState.Defunct;
+                _cluster.SetHint(SwimHintKind.NoOwner, subject, hasNoOwner ? NoOwner : null);
             }
         }
         finally
         {
+            _cluster.SetHint(SwimHintKind.NoOwner, subject, null);
             _ended.TrySetResult();
         }
     }

@@ -10,9 +10,9 @@ public sealed class HostingTests
     [Fact]
     public async Task Members_agree_by_their_tags_and_one_without_them_owns_nothing()
     {
-        using var first = await TestHost.StartAsync(Guide.Registration.AddTo, "role=cache weight=1");
-        using var heavy = await TestHost.StartAsync(Guide.Registration.AddTo, "role=cache weight=3", first);
-        using var other = await TestHost.StartAsync(Guide.Registration.AddTo, "role=web", first);
+        using var first = await TestHost.StartAsync(AddCaches, "role=cache weight=1");
+        using var heavy = await TestHost.StartAsync(AddCaches, "role=cache weight=3", first);
+        using var other = await TestHost.StartAsync(AddCaches, "role=web", first);
         IHost[] all = [first, heavy, other];
 
         foreach (var host in all)
@@ -150,4 +150,14 @@ public sealed class HostingTests
             log.End();
         }
     }
+
+    private static void AddCaches(Microsoft.Extensions.Hosting.HostApplicationBuilder builder) =>
+        builder
+            .Services.AddSwim()
+            .AddOwnership(options =>
+            {
+                options.Filter = new() { Tags = new Dictionary<string, string> { ["role"] = "cache" } };
+                options.WeightTag = "weight";
+                options.ZoneTag = "zone";
+            });
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
@@ -55,6 +56,16 @@ internal sealed class FakeCluster : ISwimCluster
         }
     }
 
+    public ConcurrentDictionary<string, ReadOnlyMemory<byte>> States { get; } = new();
+
+    public Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        CancellationToken cancellationToken = default
+    ) => Task.FromResult(States[key] = value);
+
+    public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => States.TryGetValue(key, out value);
+
     private void Apply(NodeIdentity[] members, MemberStatus status)
     {
         var records = members.Select(member => new MemberRecord<NodeIdentity>(member, 0, status, null));
@@ -110,14 +121,6 @@ internal sealed class FakeCluster : ISwimCluster
         string? name = null,
         CancellationToken cancellationToken = default
     ) => throw new NotSupportedException();
-
-    public Task SetStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        CancellationToken cancellationToken = default
-    ) => throw new NotSupportedException();
-
-    public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => throw new NotSupportedException();
 
     public IAsyncEnumerable<QueryAnswer> QueryAsync(
         string name,

@@ -91,6 +91,6 @@ internal sealed class TestJob : IAsyncDisposable
             TState state,
             Exception? exception,
             Func<TState, Exception?, string> formatter
-        ) => HasFailure |= logLevel >= LogLevel.Warning;
+        ) => HasFailure |= logLevel >= LogLevel.Error;
     }
 }

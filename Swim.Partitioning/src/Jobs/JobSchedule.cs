@@ -1,0 +1,94 @@
+using System.Diagnostics.CodeAnalysis;
+using Cronos;
+
+namespace Swim.Partitioning;
+
+/// <summary>When a job is due: a period, or a cron expression. A text and a <see cref="TimeSpan"/> convert to it.</summary>
+public sealed class JobSchedule
+{
+    private readonly CronExpression? _cron;
+    private readonly TimeSpan _period;
+
+    private JobSchedule(CronExpression cron) => _cron = cron;
+
+    private JobSchedule(TimeSpan period) => _period = period;
+
+    /// <inheritdoc cref="Parse"/>
+    [return: NotNullIfNotNull(nameof(text))]
+    public static implicit operator JobSchedule?(string? text) => text is null ? null : Parse(text);
+
+    /// <inheritdoc cref="Every"/>
+    public static implicit operator JobSchedule(TimeSpan period) => Every(period);
+
+    /// <summary>At each whole multiple of a period since 1970: five minutes are due at 12:00, 12:05 and so on.</summary>
+    /// <param name="period">From a second to 1,000 days.</param>
+    /// <exception cref="ArgumentException">The period is out of bounds.</exception>
+    public static JobSchedule Every(TimeSpan period)
+    {
+        OptionChecks.Require(
+            period >= TimeSpan.FromSeconds(1) && period <= TimeSpan.FromDays(1000),
+            nameof(ClusterJobOptions.Schedule),
+            $"must be a period from a second to 1,000 days, but is {period}"
+        );
+        return new JobSchedule(period);
+    }
+
+    /// <summary>Reads a period, such as <c>5m</c>, or a cron expression, such as <c>0 3 * * *</c> or <c>@daily</c>.</summary>
+    /// <param name="text">The text. A cron expression has five fields, or six with the second first.</param>
+    /// <exception cref="FormatException">The text is neither, or is never due; the message says what to write.</exception>
+    /// <exception cref="ArgumentException">The period is out of bounds.</exception>
+    public static JobSchedule Parse(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+
+        // 03:00:00 may be every three hours, or at three.
+        if (!text.Contains(':') && DurationText.Read(text) is { } period)
+        {
+            return Every(period);
+        }
+
+        var fields = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        var advice =
+            $"Schedule is '{text}'. Write a period such as 5m or 3h, or a cron expression such as '0 3 * * *' for 03:00 each day.";
+
+        if (fields is not ({ Length: 5 or 6 } or [['@', ..]]))
+        {
+            throw new FormatException(advice);
+        }
+
+        try
+        {
+            var cron = CronExpression.Parse(
+                text.Trim(),
+                fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard
+            );
+
+            return cron.GetNextOccurrence(DateTime.UnixEpoch) is null
+                ? throw new FormatException($"{advice} There is no such day.")
+                : new JobSchedule(cron);
+        }
+        catch (Exception exception) when (exception is CronFormatException or MissingSeedException)
+        {
+            throw new FormatException($"{advice} {exception.Message}", exception);
+        }
+    }
+
+    /// <summary>The first time at which the job is due after another.</summary>
+    /// <param name="time">The other time.</param>
+    /// <param name="zone">The time zone. A period counts from midnight of its standard time.</param>
+    public DateTimeOffset NextAfter(DateTimeOffset time, TimeZoneInfo zone)
+    {
+        ArgumentNullException.ThrowIfNull(zone);
+
+        if (_cron is not null)
+        {
+            return _cron.GetNextOccurrence(time, zone) ?? DateTimeOffset.MaxValue;
+        }
+
+        var elapsed = time - DateTimeOffset.UnixEpoch + zone.BaseUtcOffset;
+        return TimeZoneInfo.ConvertTime(time.AddTicks(_period.Ticks - (elapsed.Ticks % _period.Ticks)), zone);
+    }
+
+    /// <summary>The cron expression, or the period.</summary>
+    public override string ToString() => _cron?.ToString() ?? $"every {_period}";
+}

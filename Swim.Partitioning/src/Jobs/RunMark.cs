@@ -1,0 +1,26 @@
+using System.Globalization;
+
+namespace Swim.Partitioning;
+
+/// <summary>All that was due up to this time is done. It is shared and stored as <c>ran TIME</c> or <c>since TIME</c>.</summary>
+/// <param name="Time">When the last run began that came to its end, or else when the schedule began.</param>
+/// <param name="HasRun">Which of the two.</param>
+internal sealed record RunMark(DateTimeOffset Time, bool HasRun)
+{
+    /// <summary>The key of the state that has the mark of a job.</summary>
+    public static string KeyOf(string job) => $"job/{job}";
+
+    public static RunMark? Parse(string? text) =>
+        text?.Trim().Split(' ') is [("ran" or "since") and var word, var time]
+        && DateTimeOffset.TryParse(
+            time,
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var at
+        )
+        && at > DateTimeOffset.UnixEpoch
+            ? new RunMark(at, word == "ran")
+            : null;
+
+    public override string ToString() => $"{(HasRun ? "ran" : "since")} {Time.UtcDateTime:O}";
+}
