@@ -4,7 +4,7 @@ using Swim.ServiceDiscovery;
 var builder = WebApplication.CreateSlimBuilder(args);
 
 // This service is a member of the cluster, and has the name "catalog" there.
-builder.Services.AddSwim().Bind(builder.Configuration.GetSection("Swim")).AnnounceService("catalog");
+builder.Services.AddSwim().AnnounceService("catalog");
 
 // Every HttpClient finds the members that have a name.
 builder.Services.AddServiceDiscovery().AddSwimServiceEndpointProvider();

@@ -4,7 +4,7 @@ using Swim.ServiceDiscovery;
 var builder = WebApplication.CreateSlimBuilder(args);
 
 // The proxy is a member of the cluster, so it knows at any moment who has a service.
-builder.Services.AddSwim().Bind(builder.Configuration.GetSection("Swim"));
+builder.Services.AddSwim();
 builder.Services.AddServiceDiscovery().AddSwimServiceEndpointProvider();
 
 // The destinations of the configuration are names, such as http://catalog.

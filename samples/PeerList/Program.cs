@@ -4,7 +4,7 @@ using Swim.Host;
 var builder = WebApplication.CreateSlimBuilder(args);
 
 // The member of the cluster: joins when the service has started, leaves before it stops.
-builder.Services.AddSwim().Bind(builder.Configuration.GetSection(SwimOptions.SectionName));
+builder.Services.AddSwim();
 builder.Services.AddHealthChecks().AddSwim();
 
 var app = builder.Build();

@@ -14,6 +14,7 @@ public sealed class ArchitectureTests
         ["Swim.AspNetCore"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Aspire"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Aspire.Hosting"] = [],
+        ["Swim.Caching"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Partitioning"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.ServiceDiscovery"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Simulation"] = ["Swim.CSharp", "Swim.Core"],

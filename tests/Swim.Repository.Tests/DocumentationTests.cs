@@ -15,6 +15,7 @@ public sealed partial class DocumentationTests
         "Swim.Aspire",
         "Swim.Aspire.Hosting",
         "Swim.CSharp",
+        "Swim.Caching",
         "Swim.Cli",
         "Swim.Core",
         "Swim.Foca",
@@ -33,7 +34,22 @@ public sealed partial class DocumentationTests
         Offenders.AssertNone(pages.SelectMany(BrokenLinks));
     }
 
+    /// <summary>The page of a package has no repository around it.</summary>
+    [Fact]
+    public void The_readme_of_a_package_has_no_relative_link() =>
+        Offenders.AssertNone(
+            from room in Rooms
+            where room.StartsWith("Swim.", StringComparison.Ordinal)
+            from link in Link().Matches(RepositoryFiles.Read(room, "README.md"))
+            where !link.Groups["target"].Value.StartsWith('#')
+            select $"{room}: {link}"
+        );
+
     [Theory]
+    [InlineData("caching.md", "Prices")]
+    [InlineData("jobs.md", "NightlyJob")]
+    [InlineData("aspire.md", "AspireService")]
+    [InlineData("../Swim.Aspire.Hosting/README.md", "AspireCluster")]
     [InlineData("getting-started.md", "PeerList")]
     [InlineData("discovery.md", "CallByName")]
     [InlineData("discovery.md", "Gateway")]

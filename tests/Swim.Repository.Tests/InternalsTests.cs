@@ -10,6 +10,7 @@ public sealed class InternalsTests
     private static readonly string[] Production =
     [
         "Swim.CSharp -> Swim.Host",
+        "Swim.CSharp -> Swim.Partitioning",
         "Swim.CSharp -> Swim.Simulation",
         "Swim.CSharp -> swim",
         "Swim.Core -> Swim.CSharp",

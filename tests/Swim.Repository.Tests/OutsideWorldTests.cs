@@ -33,6 +33,7 @@ public sealed class OutsideWorldTests
             "Swim.Host/Recording",
             "Swim.Host/Security",
             "Swim.Host/Seeds",
+            "Swim.Partitioning/Jobs",
             "Swim.Simulation/Experiments",
         ],
         ["System.IO.FileSystemWatcher"] = ["Swim.Host/Node"],
@@ -47,12 +48,14 @@ public sealed class OutsideWorldTests
             "Swim.AspNetCore/.",
             "Swim.Aspire.Hosting/.",
             "Swim.Aspire/.",
+            "Swim.Caching/.",
             "Swim.Cli/Agent",
             "Swim.Host/Hosting",
             "Swim.Partitioning/Hosting",
         ],
         ["Microsoft.Extensions.Options"] =
         [
+            "Swim.Caching/.",
             "Swim.Host/Hosting",
             "Swim.Partitioning/Hosting",
             "Swim.ServiceDiscovery/.",

@@ -17,6 +17,7 @@ public sealed class RoomTests
     private static readonly Dictionary<string, string[]> CSharp = new()
     {
         ["Identity"] = [],
+        ["Text"] = [],
         ["Codec"] = ["Identity"],
         ["Broadcasts"] = [],
         ["Instance"] = ["Broadcasts", "Codec"],
@@ -101,7 +102,7 @@ public sealed class RoomTests
         ["Members"] = [],
         ["Ownership"] = ["Members", "Placement"],
         ["Jobs"] = ["Members"],
-        ["Hosting"] = ["Jobs", "Ownership"],
+        ["Hosting"] = ["Jobs", "Members.OptionChecks", "Ownership"],
     };
 
     private static readonly Dictionary<string, string[]> Simulation = new()
@@ -151,6 +152,7 @@ public sealed class RoomTests
         ["Swim.Aspire"] = new() { ["."] = [] },
         ["Swim.Aspire.Hosting"] = new() { ["."] = [] },
         ["Swim.CSharp"] = CSharp,
+        ["Swim.Caching"] = new() { ["."] = [] },
         ["Swim.Cli"] = Cli,
         ["Swim.Core"] = Core,
         ["Swim.Foca"] = new() { ["."] = [] },
@@ -165,6 +167,7 @@ public sealed class RoomTests
     {
         ["Swim.AspNetCore"] = ["Explaining", "Model"],
         ["Swim.CSharp"] = ["Collections", "Driving", "Model", "Rules"],
+        ["Swim.Caching"] = ["Model"],
         ["Swim.Cli"] = ["Checks", "Collections", "Driving", "Explaining", "Model"],
         ["Swim.Foca"] = ["Model"],
         ["Swim.Host"] = ["Driving", "Explaining", "Model"],

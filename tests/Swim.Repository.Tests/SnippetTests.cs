@@ -1,0 +1,126 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Swim.Repository.Tests;
+
+/// <summary>
+/// Each block of C# on a page is a whole <c>Program.cs</c> of a new project. It compiles without a warning, and runs: it prints the
+/// block of text that follows it, or else it starts its host, or prints something.
+/// </summary>
+public sealed partial class SnippetTests
+{
+    private const string ConsoleUsings =
+        "System System.Collections.Generic System.IO System.Linq System.Net.Http System.Threading System.Threading.Tasks";
+
+    private const string WebUsings =
+        "Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Http Microsoft.Extensions.Configuration "
+        + "Microsoft.Extensions.DependencyInjection Microsoft.Extensions.Hosting Microsoft.Extensions.Logging";
+
+    private static readonly string Own = typeof(SnippetTests).Assembly.Location;
+
+    private static readonly MetadataReference[] References =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+            .Split(Path.PathSeparator)
+            .Where(file => file != Own)
+            .Select(file => MetadataReference.CreateFromFile(file)),
+    ];
+
+    // An AppHost needs its SDK. Those of the pages are a sample, which Swim.Aspire.Tests starts.
+    public static TheoryData<string, int> Snippets =>
+        [
+            .. from page in RepositoryFiles.Files(".", ".md")
+            from block in Block().Matches(RepositoryFiles.Read(page)).Index()
+            where
+                block.Item.Groups["code"].Value
+                != RepositoryFiles.Read("samples", "AspireCluster", "Program.cs")
+            select (page, block.Index + 1),
+        ];
+
+    [Theory]
+    [MemberData(nameof(Snippets))]
+    public async Task A_snippet_runs_as_it_is_pasted(string page, int number)
+    {
+        var block = Block().Matches(RepositoryFiles.Read(page))[number - 1];
+        var code = block.Groups["code"].Value;
+        var isService = code.Contains("WebApplication.", StringComparison.Ordinal);
+
+        // Beside the libraries, where the runtime looks for them.
+        var program = Path.Combine(AppContext.BaseDirectory, "Snippet.dll");
+        Compile(code, isService ? $"{ConsoleUsings} {WebUsings}" : ConsoleUsings, program);
+        await RunAsync(
+            program,
+            block.Groups["output"] is { Success: true } output ? output.Value
+                : isService ? "Application started"
+                : "\n"
+        );
+    }
+
+    private static void Compile(string code, string usings, string program)
+    {
+        string[] sources = [code, string.Concat(usings.Split(' ').Select(name => $"global using {name};"))];
+        var options = new CSharpCompilationOptions(
+            OutputKind.ConsoleApplication,
+            nullableContextOptions: NullableContextOptions.Enable
+        );
+        var result = CSharpCompilation
+            .Create(
+                "Snippet",
+                sources.Select(source => CSharpSyntaxTree.ParseText(source)),
+                References,
+                options
+            )
+            .Emit(program);
+
+        // The SDK too passes over libraries that were compiled for an earlier runtime.
+        Offenders.AssertNone(
+            result
+                .Diagnostics.Where(found =>
+                    found.Severity >= DiagnosticSeverity.Warning && found.Id is not ("CS1701" or "CS1702")
+                )
+                .Select(found => found.ToString())
+        );
+    }
+
+    private static async Task RunAsync(string program, string expected)
+    {
+        using var folder = new Folder();
+        var start = new ProcessStartInfo(
+            "dotnet",
+            ["exec", "--runtimeconfig", Path.ChangeExtension(Own, "runtimeconfig.json"), program]
+        )
+        {
+            WorkingDirectory = folder["."],
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["Urls"] = "http://127.0.0.1:0", ["Swim__Bind"] = "127.0.0.1:0" },
+        };
+        using var process = Process.Start(start)!;
+
+        try
+        {
+            for (var printed = ""; !printed.Contains(expected, StringComparison.Ordinal); )
+            {
+                var line = await process
+                    .StandardOutput.ReadLineAsync(Deadline.Token)
+                    .AsTask()
+                    .Within($"{expected} after {printed}");
+                Assert.True(
+                    line is not null,
+                    line ?? printed + await process.StandardError.ReadToEndAsync(Deadline.Token)
+                );
+                printed += $"{line}\n";
+            }
+        }
+        finally
+        {
+            process.Kill();
+            await process.WaitForExitAsync(Deadline.Token);
+        }
+    }
+
+    [GeneratedRegex(@"```csharp\n(?<code>.*?)```(\s*```text\n(?<output>.*?)```)?", RegexOptions.Singleline)]
+    private static partial Regex Block();
+}
