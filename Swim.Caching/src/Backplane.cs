@@ -44,9 +44,15 @@ internal sealed class Backplane(TimeSpan maxStaleTime, TimeProvider clock)
         Volatile.Write(ref _heardAt, time.UtcTicks);
     }
 
-    /// <summary>Removals may be lost around now. Answers do not count until the memory was cleared some time later.</summary>
-    public void Doubt() =>
-        Volatile.Write(ref _doubtedUntil, (clock.GetUtcNow() + (maxStaleTime / 2)).UtcTicks);
+    /// <summary>Removals may be lost around now, and for so long. Answers do not count until the memory was cleared after that.</summary>
+    public void Doubt(TimeSpan lasting = default)
+    {
+        lock (_lock)
+        {
+            var until = clock.GetUtcNow() + lasting + (maxStaleTime / 2);
+            Volatile.Write(ref _doubtedUntil, Math.Max(_doubtedUntil, until.UtcTicks));
+        }
+    }
 
     /// <summary>To be called before each use of the memory.</summary>
     public void ClearIfStale(ILocalCache cache)

@@ -21,6 +21,9 @@ internal sealed partial class BackplaneService(
     // The first removal goes at once, and those that follow within this time go together.
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(100);
 
+    // How long a host finishes its requests, unless it is told otherwise.
+    private static readonly TimeSpan ShutdownTime = TimeSpan.FromSeconds(30);
+
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _hasLastLeft;
 
@@ -121,7 +124,7 @@ internal sealed partial class BackplaneService(
 
                     if (watched.Snapshot.GetMetadata(down.Identity).Tags.ContainsKey(topic))
                     {
-                        backplane.Doubt();
+                        backplane.Doubt(_hasLastLeft ? ShutdownTime : TimeSpan.Zero);
                     }
 
                     break;

@@ -16,7 +16,7 @@ internal sealed class CacheLevels : IServiceProvider
 {
     private readonly IServiceProvider _services;
 
-    public CacheLevels(IServiceProvider services, ServiceDescriptor registration)
+    public CacheLevels(IServiceProvider services, ServiceDescriptor registration, RemovalClock removals)
     {
         _services = services;
         Memory = new MemoryCache(services.GetRequiredService<IOptions<MemoryCacheOptions>>());
@@ -25,7 +25,7 @@ internal sealed class CacheLevels : IServiceProvider
         Shared =
             services.GetService<IDistributedCache>() is { } shared
             && shared.GetType() != typeof(MemoryDistributedCache)
-                ? new SecondLevel(shared)
+                ? new SecondLevel(shared, removals)
                 : null;
         Cache = (HybridCache)(
             registration.ImplementationFactory?.Invoke(this)

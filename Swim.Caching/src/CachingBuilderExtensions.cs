@@ -34,18 +34,24 @@ public static class CachingBuilderExtensions
             builder,
             "cache",
             configure,
-            (services, backplane) => new ClusterHybridCache(backplane, () => new CacheLevels(services, inner))
+            (services, backplane) =>
+                new ClusterHybridCache(backplane, () => new CacheLevels(services, inner, backplane.Removals))
         );
     }
 
     /// <summary>Adds <see cref="IMemoryCache"/>, whose <c>Remove</c> of a key that is a string then reaches all instances.</summary>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <param name="keyPrefix">Only keys that begin so are removed elsewhere, or cleared here; empty for all.</param>
     /// <inheritdoc cref="AddClusterCache"/>
     public static ISwimBuilder AddClusterMemoryCache(
         this ISwimBuilder builder,
-        Action<ClusterCacheOptions>? configure = null
+        Action<ClusterCacheOptions>? configure = null,
+        string keyPrefix = ""
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(keyPrefix);
         builder.Services.AddMemoryCache();
         TakeOver<IMemoryCache>(builder.Services, typeof(MemoryCache));
 
@@ -56,7 +62,8 @@ public static class CachingBuilderExtensions
             (services, backplane) =>
                 new ClusterMemoryCache(
                     backplane,
-                    new MemoryCache(services.GetRequiredService<IOptions<MemoryCacheOptions>>())
+                    new MemoryCache(services.GetRequiredService<IOptions<MemoryCacheOptions>>()),
+                    keyPrefix
                 )
         );
     }

@@ -89,7 +89,12 @@ internal sealed class ClusterHybridCache(Backplane backplane, Func<CacheLevels> 
         }
     }
 
-    public void Clear() => _levels = create();
+    public void Clear()
+    {
+        // Loads that run now would still write to the second level.
+        backplane.Removals.Note(Removal.All);
+        _levels = create();
+    }
 
     /// <summary>The others are told afterwards, or they would read the old value from the second level again.</summary>
     private async ValueTask ChangeAsync(Removal removal, Func<HybridCache, ValueTask> change)
@@ -141,9 +146,10 @@ internal sealed class ClusterHybridCache(Backplane backplane, Func<CacheLevels> 
 
                 // Callers that joined this load after the removal must know too.
                 Removals.Note(new Removal(Key, IsTag: false));
-                Levels.Shared?.RefuseNext(Key);
             }
 
+            var load = this;
+            Levels.Shared?.ExpectWrite(Key, () => load.IsOutdated);
             return value;
         }
     }

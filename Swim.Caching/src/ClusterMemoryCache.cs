@@ -3,8 +3,10 @@ using Microsoft.Extensions.Primitives;
 
 namespace Swim.Caching;
 
-/// <summary>Microsoft's cache, with its removals told to the other instances. Keys that are no strings are left alone.</summary>
-internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory) : IMemoryCache, ILocalCache
+/// <summary>Microsoft's cache, with its removals told to the other instances. Keys without the prefix are left alone.</summary>
+internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory, string keyPrefix)
+    : IMemoryCache,
+        ILocalCache
 {
     public bool TryGetValue(object key, out object? value)
     {
@@ -22,7 +24,11 @@ internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory
             stored: () =>
             {
                 // GetOrCreate loads the value between the two.
-                if (key is string name && backplane.Removals.WasRemovedSince(began, name, tags: null))
+                if (
+                    key is string name
+                    && IsShared(name)
+                    && backplane.Removals.WasRemovedSince(began, name, tags: null)
+                )
                 {
                     memory.Remove(key);
                 }
@@ -32,7 +38,7 @@ internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory
 
     public void Remove(object key)
     {
-        if (key is string name)
+        if (key is string name && IsShared(name))
         {
             backplane.Removals.Note(new Removal(name, IsTag: false));
             backplane.Outbox.Add(new Removal(name, IsTag: false));
@@ -54,13 +60,15 @@ internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory
     {
         backplane.Removals.Note(Removal.All);
 
-        foreach (var key in memory.Keys.OfType<string>())
+        foreach (var key in memory.Keys.OfType<string>().Where(IsShared))
         {
             memory.Remove(key);
         }
     }
 
     public void Dispose() => memory.Dispose();
+
+    private bool IsShared(string key) => key.StartsWith(keyPrefix, StringComparison.Ordinal);
 
     private sealed class Entry(ICacheEntry inner, Action stored) : ICacheEntry
     {

@@ -1,19 +1,19 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Swim.Caching;
 
 /// <summary>The level that all instances share, without the writes that must not reach it.</summary>
-internal sealed class SecondLevel(IDistributedCache shared) : IDistributedCache
+internal sealed class SecondLevel(IDistributedCache shared, RemovalClock removals) : IDistributedCache
 {
-    private readonly ConcurrentDictionary<string, bool> _outdated = new();
+    // Slots, as not every load is followed by a write.
+    private readonly Expected?[] _expected = new Expected?[1024];
     private Task? _firstRead;
 
     /// <summary>Set while a removal of another instance is applied, which has written it here already.</summary>
     public static AsyncLocal<bool> IsReadOnly { get; } = new();
 
-    /// <summary>The value that is written next for this key was removed while it was loaded.</summary>
-    public void RefuseNext(string key) => _outdated[key] = true;
+    /// <summary>The value that is written next for this key was loaded, and may be removed before it is there.</summary>
+    public void ExpectWrite(string key, Func<bool> isOutdated) => SlotOf(key) = new Expected(key, isOutdated);
 
     public byte[]? Get(string key) => shared.Get(key);
 
@@ -52,20 +52,41 @@ internal sealed class SecondLevel(IDistributedCache shared) : IDistributedCache
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
         shared.Set(key, value, options);
 
-    public Task SetAsync(
+    public async Task SetAsync(
         string key,
         byte[] value,
         DistributedCacheEntryOptions options,
         CancellationToken token = default
-    ) =>
-        IsReadOnly.Value ? Task.CompletedTask
-        // To remove is right also if this is another write than the one that was meant.
-        : _outdated.TryRemove(key, out _) ? shared.RemoveAsync(key, token)
-        : shared.SetAsync(key, value, options, token);
+    )
+    {
+        var load = SlotOf(key) is { } expected && expected.Key == key ? expected : null;
+        Interlocked.CompareExchange(ref SlotOf(key), null, load);
+
+        if (!IsReadOnly.Value && load?.IsOutdated() != true)
+        {
+            await shared.SetAsync(key, value, options, token).ConfigureAwait(false);
+        }
+
+        // The removal may have overtaken the write.
+        if (load?.IsOutdated() == true)
+        {
+            await shared.RemoveAsync(key, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
 
     private async Task<byte[]?> GetAfterAsync(Task first, string key, CancellationToken token)
     {
         await first.WaitAsync(token).ConfigureAwait(false);
-        return await shared.GetAsync(key, token).ConfigureAwait(false);
+        var began = removals.Now;
+        var value = await shared.GetAsync(key, token).ConfigureAwait(false);
+
+        // Callers that joined this read after a removal do not know of it.
+        return removals.WasRemovedSince(began, key, tags: null)
+            ? await shared.GetAsync(key, token).ConfigureAwait(false)
+            : value;
     }
+
+    private ref Expected? SlotOf(string key) => ref _expected[(uint)key.GetHashCode() % _expected.Length];
+
+    private sealed record Expected(string Key, Func<bool> IsOutdated);
 }

@@ -101,6 +101,52 @@ public sealed class RemovalTests
         Assert.Equal("new", await only.GetAsync("a1", "new"));
     }
 
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 2)]
+    public async Task A_write_to_the_second_level_that_a_removal_or_a_clearing_overtook_is_undone(
+        bool clears,
+        int changes
+    )
+    {
+        var slow = new TaskCompletionSource();
+        var shared = new SharedLevel { Writing = slow.Task };
+        await using var only = await Instance.StartAsync(shared: shared);
+        await only.Cache.GetOrCreateAsync(
+            "a1",
+            _ => ValueTask.FromResult("old"),
+            cancellationToken: CancellationToken.None
+        );
+        await (
+            clears
+                ? Task.Run(((ILocalCache)only.Cache).Clear, Deadline.Token)
+                : RemoveAsync(only, "key").AsTask()
+        );
+
+        slow.SetResult();
+        await shared.HasChangesAsync(changes);
+        Assert.Equal("new", await only.GetAsync("a1", "new"));
+    }
+
+    [Fact]
+    public async Task A_read_of_the_second_level_that_a_removal_overtook_is_made_again()
+    {
+        var (shared, slow) = (new SharedLevel(), new TaskCompletionSource());
+        await using var only = await Instance.StartAsync(shared: shared);
+        await only.Cache.SetAsync("a1", "old", cancellationToken: Deadline.Token);
+        ((ILocalCache)only.Cache).Clear();
+        shared.Reading = _ => slow.Task;
+
+        var reading = only.Cache.GetOrCreateAsync(
+            "a1",
+            _ => ValueTask.FromResult("new"),
+            cancellationToken: CancellationToken.None
+        );
+        await RemoveAsync(only, "key");
+        slow.SetResult();
+        Assert.Equal("new", await reading);
+    }
+
     [Fact]
     public async Task A_key_of_the_memory_cache_goes_everywhere_and_an_unknown_payload_clears_all()
     {

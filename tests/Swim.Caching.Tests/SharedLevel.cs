@@ -13,25 +13,28 @@ internal sealed class SharedLevel : IDistributedCache
     /// <summary>What the read of a key waits for.</summary>
     public Func<string, Task> Reading { get; set; } = _ => Task.CompletedTask;
 
+    public Task Writing { get; init; } = Task.CompletedTask;
+
     public Task HasChangesAsync(int count) =>
         Deadline.UntilAsync(() => Changed.Count == count, () => string.Join(' ', Changed));
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
+        var value = _values.GetValueOrDefault(key);
         await Reading(key);
-        return _values.GetValueOrDefault(key);
+        return value;
     }
 
-    public Task SetAsync(
+    public async Task SetAsync(
         string key,
         byte[] value,
         DistributedCacheEntryOptions options,
         CancellationToken token = default
     )
     {
+        await Writing;
         _values[key] = [.. value];
         Changed.Enqueue(key);
-        return Task.CompletedTask;
     }
 
     public Task RemoveAsync(string key, CancellationToken token = default)

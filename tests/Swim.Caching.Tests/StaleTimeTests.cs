@@ -6,7 +6,7 @@ namespace Swim.Caching.Tests;
 /// <summary>The memory is trusted for as long as other members are heard.</summary>
 public sealed class StaleTimeTests
 {
-    /// <summary>Each letter is a second with a read: heard, silent, or in doubt. During a dot the process is paused.</summary>
+    /// <summary>Each letter is a second with a read: heard, silent, in doubt, or another leaves. During a dot the process is paused.</summary>
     [Theory]
     [InlineData("hhhhhhhhhhhh", "")]
     [InlineData("hhsshhh..hhh", "")]
@@ -15,11 +15,13 @@ public sealed class StaleTimeTests
     [InlineData("hh.....hhhhhhhhhhh", "8 12")]
     [InlineData("hhhhhdhhhhhhhhhh", "6 10")]
     [InlineData("dhhhhhhhhhhh", "4")]
+    [InlineData("ldhhhhhhhhhhhhhhhhhhhh", "4 8 12 16")]
     public void The_memory_is_cleared_at_these_seconds(string story, string expected)
     {
         var clock = new FakeTimeProvider();
         var backplane = new Backplane(TimeSpan.FromSeconds(4), clock);
-        using var cache = new ClusterMemoryCache(backplane, new MemoryCache(new MemoryCacheOptions()));
+        using var cache = new ClusterMemoryCache(backplane, new MemoryCache(new MemoryCacheOptions()), "k");
+        cache.Set("other", "kept");
         var loaded = new SortedSet<int> { cache.Set("key", 0) };
 
         foreach (var (index, letter) in story.Index())
@@ -30,14 +32,15 @@ public sealed class StaleTimeTests
             {
                 backplane.Heard(clock.GetUtcNow());
             }
-            else if (letter == 'd')
+            else if (letter is 'd' or 'l')
             {
-                backplane.Doubt();
+                backplane.Doubt(TimeSpan.FromSeconds(letter == 'l' ? 10 : 0));
             }
 
             loaded.Add(letter == '.' ? 0 : cache.GetOrCreate("key", _ => index + 1));
         }
 
+        Assert.Equal("kept", cache.Get("other"));
         Assert.Equal(expected, string.Join(' ', loaded.Skip(1)));
     }
 }
