@@ -83,15 +83,22 @@ public static class PartitioningBuilderExtensions
 
         if (own.Schedule is not null)
         {
-            var key = (builder.Name, options.Name);
-            OptionChecks.Require(
-                !builder.Services.Any(service =>
-                    service.ServiceType == typeof(JobSchedule) && key.Equals(service.ServiceKey)
-                ),
-                nameof(options.Name),
-                $"is '{options.Name}' for two jobs with a Schedule, which would take each other's runs for their own. Set it for one"
+            Claim(builder, nameof(own.Name), own.Name);
+            Claim(
+                builder,
+                nameof(own.LastRunFile),
+                own.LastRunFile is { } file ? Path.GetFullPath(file) : null
             );
-            builder.Services.AddKeyedSingleton(key, own.Schedule);
+
+            // An agent or another service may be the oldest member. Jobs without a schedule share their turn with members of
+            // earlier releases, which have no such tag.
+            var tag = $"job.{own.Name}";
+            builder.AddTags(_ => new Dictionary<string, string> { [tag] = "on" });
+            own.Filter = new MemberFilter
+            {
+                Names = own.Filter.Names,
+                Tags = new Dictionary<string, string>(own.Filter.Tags) { [tag] = "on" },
+            };
         }
 
         builder.Services.TryAddScoped<TJob>();
@@ -106,6 +113,18 @@ public static class PartitioningBuilderExtensions
             )
         ));
         return builder;
+    }
+
+    /// <summary>Refuses the value of an option that another job with a schedule has.</summary>
+    private static void Claim(ISwimBuilder builder, string option, string? value)
+    {
+        var key = (builder.Name, option, value);
+        OptionChecks.Require(
+            value is null || !builder.Services.Any(service => key.Equals(service.ServiceKey)),
+            option,
+            $"is '{value}' for two jobs with a Schedule, which would take each other's runs for their own. Give each its own"
+        );
+        builder.Services.AddKeyedSingleton<object>(key, option);
     }
 
     private static ClusterOwnership Ownership(IServiceProvider services, string name) =>

@@ -23,7 +23,11 @@ internal static partial class JobLog
     [LoggerMessage(6, LogLevel.Warning, "The job {Job} waits: {Reason}")]
     public static partial void LacksMembers(ILogger logger, string job, string reason);
 
-    [LoggerMessage(7, LogLevel.Information, "The job {Job} is due at {Time:yyyy-MM-dd HH:mm:ss zzz}")]
+    [LoggerMessage(
+        7,
+        LogLevel.Information,
+        "The job {Job} runs at this member at {Time:yyyy-MM-dd HH:mm:ss zzz}"
+    )]
     public static partial void Due(ILogger logger, string job, DateTimeOffset time);
 
     [LoggerMessage(

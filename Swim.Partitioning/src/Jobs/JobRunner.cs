@@ -128,7 +128,11 @@ internal sealed class JobRunner(
                 }
                 else if (await HaveSettledAsync(replaced, stop).ConfigureAwait(false))
                 {
-                    JobLog.Begins(logger, name, candidates.Members.Length);
+                    if (_scheduled is null)
+                    {
+                        JobLog.Begins(logger, name, candidates.Members.Length);
+                    }
+
                     await TakeTurnAsync(stop).ConfigureAwait(false);
                 }
             }
@@ -187,6 +191,12 @@ internal sealed class JobRunner(
         {
             await turn.CancelAsync().ConfigureAwait(false);
             await over.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // It says itself when a run was cancelled: mostly it only waits.
+        if (_scheduled is not null)
+        {
+            return;
         }
 
         if (isOver)

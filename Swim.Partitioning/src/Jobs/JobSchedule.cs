@@ -41,8 +41,8 @@ public sealed class JobSchedule
     {
         ArgumentNullException.ThrowIfNull(text);
 
-        // 03:00:00 may be every three hours, or at three.
-        if (!text.Contains(':') && DurationText.Read(text) is { } period)
+        // Without a unit, 03:00:00 and 0300 may mean three o'clock; and 1M a month.
+        if (text.TrimEnd() is [.., not 'M' and >= 'A'] && DurationText.Read(text) is { } period)
         {
             return Every(period);
         }

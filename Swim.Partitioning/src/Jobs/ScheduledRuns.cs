@@ -45,6 +45,11 @@ internal sealed class ScheduledRuns(
             {
                 await job(turn).ConfigureAwait(false);
             }
+            catch (OperationCanceledException) when (turn.IsCancellationRequested)
+            {
+                JobLog.Cancelled(logger, name, "the member that takes it over runs it again");
+                throw;
+            }
             catch (Exception exception) when (!turn.IsCancellationRequested)
             {
                 var now = clock.GetUtcNow();

@@ -31,6 +31,8 @@ public sealed class ScheduleTests
     [InlineData("03:00:00")]
     [InlineData("0 25 * * *")]
     [InlineData("0 0 30 2 *")]
+    [InlineData("0300")]
+    [InlineData("1M")]
     [InlineData("")]
     public void What_is_no_schedule_is_refused_with_examples(string text) =>
         Assert.StartsWith(
@@ -110,21 +112,25 @@ public sealed class ScheduleTests
         Assert.Equal([60], _runs);
     }
 
-    [Fact]
-    public void Two_schedules_need_two_names()
+    [Theory]
+    [InlineData("a", "other")]
+    [InlineData("other", "./file")]
+    public void Two_schedules_need_two_names_and_two_files(string name, string file)
     {
-        var swim = new ServiceCollection()
-            .AddSwim()
-            .AddClusterJob<Report>(options => options.Schedule = "1m");
-        Assert.Throws<ArgumentException>(() =>
-            swim.AddClusterJob<Report>(options => options.Schedule = "1h")
-        );
+        var swim = new ServiceCollection().AddSwim();
+        Add("a", "file");
+        Add("b", "second");
+        Assert.Throws<ArgumentException>(() => Add(name, file));
+
+        void Add(string name, string file) =>
+            swim.AddClusterJob<Report>(job => (job.Schedule, job.Name, job.LastRunFile) = ("1m", name, file));
     }
 
     [Fact]
     public async Task Services_say_what_they_wait_for_and_then_all_know_the_last_run()
     {
-        using var first = await TestHost.StartAsync(builder => Add(builder.Services));
+        using var withoutJob = await TestHost.StartAsync(builder => builder.Services.AddSwim());
+        using var first = await TestHost.StartAsync(builder => Add(builder.Services), "", withoutJob);
         await HintsAsync("it needs 2 members, and this one sees 1", holds: true);
         await HintsAsync("No member owns keys", holds: true);
 
@@ -137,6 +143,7 @@ public sealed class ScheduleTests
         );
         await second.StopAsync(Deadline.Token);
         await first.StopAsync(Deadline.Token);
+        await withoutJob.StopAsync(Deadline.Token);
 
         Task HintsAsync(string text, bool holds) =>
             Deadline.UntilAsync(
