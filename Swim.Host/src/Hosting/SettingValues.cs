@@ -9,9 +9,6 @@ namespace Swim.Host;
 /// </summary>
 internal static class SettingValues
 {
-    // A timeout of so many seconds was most likely meant in milliseconds.
-    private const int DoubtfulSeconds = 1000;
-
     /// <summary>The value as it is written, even if it is empty.</summary>
     public static string? Raw(this IConfigurationSection setting) =>
         setting.GetChildren().Any(HasValue)
@@ -25,15 +22,10 @@ internal static class SettingValues
         string.IsNullOrWhiteSpace(setting.Raw()) ? null : setting.Value;
 
     public static TimeSpan? Period(this IConfigurationSection setting) =>
-        setting.Text() is { } text
-            ? DurationText.Read(text) ?? throw Wrong(setting, DurationText.Advice(text))
-            : null;
+        Duration(setting, doubtfulSeconds: 10_000);
 
     public static TimeSpan? Timeout(this IConfigurationSection setting) =>
-        long.TryParse(setting.Text(), CultureInfo.InvariantCulture, out var number)
-        && number >= DoubtfulSeconds
-            ? throw Wrong(setting, $"{number}ms for milliseconds, or {number}s for seconds")
-            : setting.Period();
+        Duration(setting, doubtfulSeconds: 1000);
 
     public static T? Number<T>(this IConfigurationSection setting)
         where T : struct, IParsable<T> =>
@@ -89,7 +81,7 @@ internal static class SettingValues
     }
 
     public static string[] AtCommas(string text) =>
-        text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        text.Split([',', ';'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>Adds the tags of a section, of a list of <c>KEY=VALUE</c>, or of one text with commas between these.</summary>
     public static void AddTo(this IConfigurationSection setting, IDictionary<string, string> tags)
@@ -123,6 +115,13 @@ internal static class SettingValues
             tags[key] = value;
         }
     }
+
+    /// <summary>A bare number from the doubtful one on was most likely meant in milliseconds.</summary>
+    private static TimeSpan? Duration(IConfigurationSection setting, int doubtfulSeconds) =>
+        setting.Text() is not { } text ? null
+        : long.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= doubtfulSeconds
+            ? throw Wrong(setting, $"{number}ms for milliseconds, or {number}s for seconds")
+        : DurationText.Read(text) ?? throw Wrong(setting, DurationText.Advice(text));
 
     private static FormatException Wrong(IConfigurationSection setting, string advice) =>
         new($"{setting.Path} is '{setting.Value}'. Write {advice}.");

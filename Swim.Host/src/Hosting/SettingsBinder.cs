@@ -52,17 +52,39 @@ internal static class SettingsBinder
     /// <param name="members">All members of the service, as the section of one may be within that of another.</param>
     public static void Read(IConfiguration section, SwimOptions options, IEnumerable<SettingsSource> members)
     {
-        foreach (var setting in section.GetChildren())
+        var ignored = section
+            .GetChildren()
+            .Where(setting => Spelling.AreSame(setting.Key, nameof(options.IgnoredSettings)))
+            .SelectMany(setting => setting.AsEnumerable())
+            .SelectMany(entry => SettingValues.AtCommas(entry.Value ?? ""));
+        var spellings = new Dictionary<string, string>();
+
+        foreach (
+            var setting in section
+                .GetChildren()
+                .ExceptBy(ignored, setting => setting.Key, StringComparer.OrdinalIgnoreCase)
+        )
         {
             if (Readers.Keys.FirstOrDefault(name => Spelling.AreSame(name, setting.Key)) is { } known)
             {
+                // Only the configuration knows which source comes last, and to it these are two settings.
+                if (!spellings.TryAdd(known, setting.Path))
+                {
+                    options.Faults.Add(
+                        (
+                            setting.Key,
+                            $"{spellings[known]} and {setting.Path} are one setting. Write {known} in both places."
+                        )
+                    );
+                }
+
                 try
                 {
                     Readers[known](setting, options);
                 }
                 catch (FormatException exception)
                 {
-                    options.Faults.Add((null, exception.Message));
+                    options.Faults.Add((setting.Key, exception.Message));
                 }
             }
             // The root of a configuration has all settings of the service, and its environment.

@@ -150,5 +150,5 @@ public sealed class SwimOptions
     internal bool WantsEncryption { get; set; }
 
     /// <summary>The settings that could not be read.</summary>
-    internal List<(string? UnknownName, string Message)> Faults { get; } = [];
+    internal List<(string Name, string Message)> Faults { get; } = [];
 }

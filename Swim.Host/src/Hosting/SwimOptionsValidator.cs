@@ -7,16 +7,19 @@ namespace Swim.Host;
 internal sealed class SwimOptionsValidator(string cluster, IServiceProvider services)
     : IValidateOptions<SwimOptions>
 {
+    private bool _hasPassed;
+
     public ValidateOptionsResult Validate(string? name, SwimOptions options)
     {
-        if (name != cluster)
+        // A running member keeps its settings, so a mistake in a file that is read again must not reach it.
+        if (name != cluster || _hasPassed)
         {
             return ValidateOptionsResult.Skip;
         }
 
         var faults = options
             .Faults.Where(fault =>
-                !options.IgnoredSettings.Contains(fault.UnknownName, StringComparer.OrdinalIgnoreCase)
+                !options.IgnoredSettings.Contains(fault.Name, StringComparer.OrdinalIgnoreCase)
             )
             .Select(fault => fault.Message)
             .Distinct()
@@ -29,23 +32,42 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
 
         try
         {
-            var node = options.ToNodeOptions();
-            Bounds.Require(
-                !options.WantsEncryption
-                    || options.KeysFile is not null
-                    || node.HasKeys
-                    || services
-                        .GetService<IServiceProviderIsKeyedService>()
-                        ?.IsKeyedService(typeof(ISwimKeyProvider), cluster) != false,
-                nameof(options.Encryption),
-                $"is {options.Encryption}, but there are no keys. Set KeysFile or Keys ('swim keygen' makes one), or leave Encryption out to send plain packets"
-            );
+            RequireKeysIfWanted(options, options.ToNodeOptions());
+            _hasPassed = true;
             return ValidateOptionsResult.Success;
         }
         catch (ArgumentException exception)
         {
             var whose = cluster.Length == 0 ? "Swim" : $"Swim '{cluster}'";
             return ValidateOptionsResult.Fail($"{whose}: {InTheseOptions(exception.Message)}");
+        }
+    }
+
+    private void RequireKeysIfWanted(SwimOptions options, SwimNodeOptions node)
+    {
+        var keyed = services.GetService<IServiceProviderIsKeyedService>();
+
+        if (
+            options.KeysFile is not null
+            || node.HasKeys
+            || keyed?.IsKeyedService(typeof(ISwimKeyProvider), cluster) != false
+        )
+        {
+            return;
+        }
+
+        Bounds.Require(
+            !options.WantsEncryption,
+            nameof(options.Encryption),
+            $"is {options.Encryption}, but there are no keys. Set KeysFile or Keys ('swim keygen' makes one), or leave Encryption out to send plain packets"
+        );
+
+        if (SettingsSource.UnreadEncryption(services) is { } unread)
+        {
+            var own = services.GetServices<SettingsSource>().Last(source => source.Member == cluster);
+            throw new ArgumentException(
+                $"No member reads {unread}, and this one has no keys. Its settings belong into {own.Path}."
+            );
         }
     }
 

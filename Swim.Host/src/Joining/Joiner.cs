@@ -116,7 +116,12 @@ internal sealed class Joiner
 
                 _loop.ExpectAnswers(seeds);
 
-                if (snapshot.ConnectionState == ConnectionState.Idle)
+                // Seeds that left said why they do not answer.
+                var haveLeft =
+                    seeds.Count > 0
+                    && seeds.All(seed => snapshot.TryGetMember(seed, out var known) && known.HasLeft);
+
+                if (snapshot.ConnectionState == ConnectionState.Idle && !haveLeft)
                 {
                     _loop.Hints.Asked(seeds, _resolver.Unresolved);
                 }

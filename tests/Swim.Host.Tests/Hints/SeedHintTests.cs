@@ -30,4 +30,24 @@ public sealed class SeedHintTests
         Assert.StartsWith("Line 1 of ", (await second.HintAsync(SwimHintKind.BadSeeds)).Text);
         Assert.Single(cluster.Log.Hints(SwimHintKind.BadSeeds));
     }
+
+    [Fact]
+    public async Task A_seed_that_left_is_no_reason_for_a_hint()
+    {
+        await using var cluster = new TestCluster();
+        var nodes = await cluster.FormAsync(
+            2,
+            TestCluster.Options with
+            {
+                JoinRetryMax = TestCluster.Options.JoinRetryMin,
+            }
+        );
+        await nodes[0].LeaveAsync(Deadline.Token);
+        await cluster.Log.UntilAsync(
+            TestLog.AskingSeed,
+            cluster.Log.Entries(TestLog.AskingSeed).Count + 8,
+            "it is asked"
+        );
+        Assert.DoesNotContain(nodes[1].Hints, hint => hint.Kind == SwimHintKind.NoAnswer);
+    }
 }

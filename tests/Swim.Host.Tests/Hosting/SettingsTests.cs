@@ -63,6 +63,7 @@ public sealed class SettingsTests
     [InlineData("JoinTimeout=5000", "Write 5000ms for milliseconds, or 5000s for seconds.")]
     [InlineData("LeaveTimeout=1m30", "Write a duration such as")]
     [InlineData("DrainTime=-00:00:01", "Write a duration such as")]
+    [InlineData("CLUSTER_NAME=a|ClusterName=b", "Write ClusterName in both places")]
     [InlineData("Tags:0=web", "Swim:Tags:0 is 'web'. Write KEY=VALUE")]
     [InlineData("Name:0=web", "Swim:Name is a list or a section")]
     [InlineData("Bind=010.0.0.5", "but is '010.0.0.5'")]
@@ -88,6 +89,36 @@ public sealed class SettingsTests
             var refused = Assert.Throws<OptionsValidationException>(() => Read($"{typed}:too:deep=1"));
             Assert.Contains("is a list or a section", refused.Message);
         }
+    }
+
+    [Theory]
+    [InlineData("Keys")]
+    [InlineData("bleu:Keys")]
+    public void Keys_that_no_member_reads_stop_the_start(string name)
+    {
+        var refused = Assert.Throws<OptionsValidationException>(() =>
+            Read(
+                $"{name}={Key}",
+                services => services.AddSwim().Bind(TestHost.Configuration().GetSection("Swimm"))
+            )
+        );
+        Assert.Contains($"No member reads Swim:{name}", refused.Message);
+    }
+
+    [Fact]
+    public void A_mistake_in_settings_that_are_read_again_throws_at_no_caller()
+    {
+        var settings = (IConfigurationRoot)TestHost.Configuration(("Swim:Name", "a"));
+        using var provider = new ServiceCollection()
+            .AddSwim()
+            .Bind(settings.GetSection("Swim"))
+            .Services.BuildServiceProvider();
+        var options = provider.GetRequiredService<IOptionsMonitor<SwimOptions>>();
+        Assert.Equal("a", options.CurrentValue.Name);
+
+        (settings["Swim:Name"], settings["Swim:Nmae"]) = ("b", "c");
+        settings.Reload();
+        Assert.Equal("b", options.CurrentValue.Name);
     }
 
     [Fact]
@@ -135,7 +166,7 @@ public sealed class SettingsTests
         Assert.Equal(
             name,
             Read(
-                "Name=a|blue:Name=b|//=why|Enabled=1|IgnoredSettings=enabled",
+                "Name=a|blue:Name=b|//=why|Enabled=1|Bind=own|IgnoredSettings=enabled,bind",
                 services => services.AddSwim("blue"),
                 member
             ).Name
