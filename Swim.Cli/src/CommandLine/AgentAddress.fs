@@ -19,9 +19,12 @@ module AgentAddress =
     /// The URL of a dashboard, from a URL, HOST:PORT, a host or a port. Fails with exit code 2 if it is none of them.
     let url (text: string) : Uri =
         let whole =
-            match text.Trim().TrimStart ':' with
+            match text.Trim() with
             | url when url.Contains "://" -> url
             | port when port <> "" && Seq.forall Char.IsAsciiDigit port -> $"http://{usual.Address}:{port}"
+            | host when Uri.CheckHostName host = UriHostNameType.IPv6 && host[0] <> '[' ->
+                $"http://[{host}]:{usual.Port}"
+            | port when port.StartsWith ':' -> $"http://{usual.Address}{port}"
             | host when Uri.CheckHostName host <> UriHostNameType.Unknown -> $"http://{host}:{usual.Port}"
             | address -> $"http://{address}"
 

@@ -130,6 +130,7 @@ module CommandLine =
         let instead =
             match usageOf command option with
             | Some usage -> usage
+            | None when option.Contains ':' && (usageOf command "--agent").IsSome -> $"--agent {option}"
             | None -> $"swim {command} --help to see what it takes"
 
         Fail.usage $"{fault}; type {instead}"

@@ -34,6 +34,9 @@ type AgentClient(url: Uri, isNamed: bool) =
         elif not isNamed && error.HttpRequestError = HttpRequestError.ConnectionError then
             Fail.usage
                 $"no agent runs at {url}; type --agent with the address of an agent's dashboard or of a service, or set SWIM_AGENT"
+        elif url.Port = Swim.Host.AddressText.DefaultPort then
+            unreachable
+                $"that is the usual port of a member; that of its dashboard is {AgentAddress.usual.Port}"
         else
             unreachable error.Message
 
@@ -128,7 +131,7 @@ type AgentClient(url: Uri, isNamed: bool) =
 
     /// Says that another server answers at that URL.
     static member NoDashboard(url: string) : string =
-        $"the server at {url} is not a swim dashboard; type the URL that a running swim agent printed"
+        $"the server at {url} is not a swim dashboard, for which a service needs MapSwim; type the URL that a running swim agent printed"
 
     /// Connects to the dashboard at that URL, the value of `--agent`.
     static member Parse(text: string option) : AgentClient =
