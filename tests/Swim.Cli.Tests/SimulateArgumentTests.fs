@@ -56,8 +56,8 @@ let private refused =
         "--fraction 0.5", "--fraction needs --experiment; type --experiment swim-paper as well"
         "--results kept.jsonl", "--results needs --experiment; type --experiment swim-paper as well"
         "--markdown", "--markdown needs --experiment; type --experiment swim-paper as well"
-        "--experiment swimpaper",
-        "--experiment takes one of swim-paper, lifeguard, completeness, not 'swimpaper'; type --experiment swim-paper"
+        "--experiment swim-papr",
+        "--experiment takes one of swim-paper, lifeguard, completeness, not 'swim-papr'; type --experiment swim-paper"
         "--experiment lifeguard --nodes 5",
         "--nodes and --experiment cannot be combined, because an experiment has its own scenarios; leave --nodes out"
         "--experiment lifeguard --fraction 2",

@@ -57,7 +57,7 @@ let private agents =
     [
         testCase "the agent of the environment says who went, and why, by name"
         <| fun () ->
-            use first = new Agent("--name web-1 --dashboard 0")
+            use first = new Agent("--name web-1")
 
             use second =
                 new Run(

@@ -262,7 +262,8 @@ let tests =
 
                 for words, reason in
                     [
-                        "web-9", $"'web-9' is neither ADDRESS:PORT nor the name of a member; {lists}"
+                        "web-9",
+                        $"'web-9' is neither ADDRESS:PORT nor the name of a member; the nearest is web-1, and {lists}"
                         "127.0.0.1:1", $"127.0.0.1:1 is no member that is known; {lists}"
                         "web-2", "several members are named web-2: "
                     ] do

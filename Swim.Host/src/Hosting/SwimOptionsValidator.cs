@@ -66,7 +66,7 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
         {
             var own = services.GetServices<SettingsSource>().Last(source => source.Member == cluster);
             throw new ArgumentException(
-                $"No member reads {unread}, and this one has no keys. Its settings belong into {own.Path}."
+                $"No member reads {unread}, and this one has no keys. Its settings belong in {own.Path}."
             );
         }
     }

@@ -46,8 +46,9 @@ public sealed class LoadedRotationTests
             var next = SwimKey.Create();
             await nodes[0].Keys.RotateAsync(next, Deadline.Token);
             var options = Options with { Keys = [configured] };
-            nodes.Add(cluster.Start(options, nodes[0]));
+            // First, or the newcomer may be given its port.
             nodes.Add(cluster.Start(options with { BindEndPoint = absent }, nodes[0]));
+            nodes.Add(cluster.Start(options, nodes[0]));
             absent = await KillAsync(nodes);
 
             await Deadline.UntilAsync(
