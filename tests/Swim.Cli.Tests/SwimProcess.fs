@@ -100,7 +100,7 @@ type Run(words: string, ?token: string) =
 /// A running `swim agent` with its dashboard.
 type Agent(words: string, ?token: string) =
     // Not the usual port, at which another agent may answer once this one has ended.
-    let words = if words.Contains "--dashboard" then words else $"--dashboard 0 {words}"
+    let words = if words.Contains "--dashboard" then words else $"{words} --dashboard 0"
     let run = new Run($"agent --bind 127.0.0.1:0 --config local {words}", ?token = token)
     let word index (line: string) = line.Split(' ')[index]
     let identity = run.Until("that it listens", (fun line -> word 1 line = "listening")) |> word 2
