@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Host;
@@ -58,7 +59,6 @@ public sealed class HostingTests
         var log = new RunLog();
         using var first = await TestHost.StartAsync(builder => AddJob(builder, log));
         using var second = await TestHost.StartAsync(builder => AddJob(builder, log), "", first);
-        await Deadline.UntilAsync(() => log.Running is not null, () => "the job begins");
         await Deadline.UntilAsync(
             () => second.Cluster().Members.Count == 1 && log.Running == first.Cluster().Identity,
             () => $"the oldest runs it, and not {log.Running}"
@@ -123,21 +123,20 @@ public sealed class HostingTests
     /// <summary>Where the job runs, and how often it began while it ran elsewhere.</summary>
     internal sealed class RunLog
     {
-        private object? _running;
+        private readonly ConcurrentDictionary<NodeIdentity, bool> _running = new();
 
-        public NodeIdentity? Running => (NodeIdentity?)Volatile.Read(ref _running);
+        /// <summary>The member that runs it; null if none does, or several do.</summary>
+        public NodeIdentity? Running => _running.ToArray() is [var only] ? only.Key : null;
 
         public int Overlaps { get; set; }
 
         public void Begin(NodeIdentity member)
         {
-            if (Interlocked.Exchange(ref _running, member) is not null)
-            {
-                Overlaps++;
-            }
+            Overlaps += _running.Count;
+            _running[member] = true;
         }
 
-        public void End() => Volatile.Write(ref _running, null);
+        public void End(NodeIdentity member) => _running.TryRemove(member, out _);
     }
 
     internal sealed class LoggedJob(ISwimCluster cluster, RunLog log) : IClusterJob
@@ -147,7 +146,7 @@ public sealed class HostingTests
             log.Begin(cluster.Identity);
             await Task.Delay(Timeout.Infinite, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            log.End();
+            log.End(cluster.Identity);
         }
     }
 
