@@ -9,7 +9,7 @@ internal sealed class Signing : Workload, IDisposable
     private static readonly NodeIdentity Member = new(new IPEndPoint(IPAddress.Loopback, 1), 1);
     private static readonly NodeIdentity Other = new(new IPEndPoint(IPAddress.Loopback, 2), 1);
 
-    private readonly byte[] _signature = new byte[IncarnationSignatures.SignatureSize];
+    private readonly byte[] _signature = new byte[ISignatures.SignatureSize];
     private readonly IncarnationSignatures _signer = New(Member);
     private IncarnationSignatures _other = New(Other);
     private ushort _incarnation;

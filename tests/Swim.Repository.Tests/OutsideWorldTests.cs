@@ -6,41 +6,20 @@ public sealed class OutsideWorldTests
     // A type, or a namespace and all below it, and exactly the rooms that use it.
     private static readonly Dictionary<string, string[]> UsedBy = new()
     {
-        ["System.Net.Sockets.Socket"] = ["Swim.Host/Loop", "Swim.Host/Streams"],
+        ["System.Net.Sockets.Socket"] = ["Swim.Host/Sockets"],
         // The others only name families of addresses, and causes of failures.
         ["System.Net.Sockets"] =
-        [
-            "Swim.Aspire.Hosting/.",
-            "Swim.CSharp/Identity",
-            "Swim.Cli/Agent",
-            "Swim.Host/Joining",
-            "Swim.Host/Loop",
-            "Swim.Host/Node",
-            "Swim.Host/Seeds",
-            "Swim.Host/Streams",
-        ],
-        ["DnsClient"] = ["Swim.Host/Seeds"],
-        ["System.Net.Dns"] = ["Swim.Host/Seeds"],
+        ["Swim.Aspire.Hosting/.", "Swim.CSharp/Identity", "Swim.Cli/Agent", "Swim.Host/Options", "Swim.Host/Sockets"],
+        ["DnsClient"] = ["Swim.Host/Sockets"],
+        ["System.Net.Dns"] = ["Swim.Host/Sockets"],
         ["System.Net.Http"] = ["Swim.Cli/Members"],
         ["System.IO.File"] =
-        [
-            "Swim.Aspire.Hosting/.",
-            "Swim.Cli/Agent",
-            "Swim.Cli/Replay",
-            "Swim.Cli/Simulate",
-            "Swim.Cli/Why",
-            "Swim.Host/Hosting",
-            "Swim.Host/Recording",
-            "Swim.Host/Security",
-            "Swim.Host/Seeds",
-            "Swim.Partitioning/Jobs",
-            "Swim.Simulation/Experiments",
-        ],
-        ["System.IO.FileSystemWatcher"] = ["Swim.Host/Node"],
+        ["Swim.Aspire.Hosting/.", "Swim.Cli/Agent", "Swim.Cli/Replay", "Swim.Cli/Simulate", "Swim.Cli/Why", "Swim.Host/Hosting", "Swim.Host/Sockets", "Swim.Partitioning/Jobs", "Swim.Simulation/Experiments"],
+        ["System.IO.FileSystemWatcher"] = ["Swim.Host/Sockets"],
         ["System.Diagnostics.ActivitySource"] = ["Swim.Host/Telemetry"],
         ["System.Diagnostics.Metrics.Meter"] = ["Swim.Host/Telemetry"],
         ["System.Diagnostics.Metrics.Counter"] = ["Swim.Host/Telemetry"],
-        ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal", "Swim.Host/Node"],
+        ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
         ["Microsoft.Extensions.Configuration"] = ["Swim.Aspire/.", "Swim.Host/Hosting"],
         ["Microsoft.Extensions.Diagnostics"] = ["Swim.Host/Hosting"],
         ["Microsoft.Extensions.Hosting"] =
@@ -71,6 +50,15 @@ public sealed class OutsideWorldTests
     [MemberData(nameof(Outside))]
     public void The_rooms_of_the_table_use_this_and_no_others(string outside) =>
         Assert.Equal(UsedBy[outside], UsersOf(outside).Order(StringComparer.Ordinal));
+
+    [Theory]
+    [InlineData("System.Threading.Thread")]
+    [InlineData("System.Threading.ITimer")]
+    [InlineData("System.Threading.CancellationTokenSource")]
+    [InlineData("System.Threading.Channels")]
+    [InlineData("System.Runtime.CompilerServices.IAsyncStateMachine")]
+    public void The_hosted_member_and_its_features_wait_for_nothing(string outside) =>
+        Offenders.AssertNone(UsersOf(outside).Where(room => room.Split('/') is ["Swim.Host", not ("Sockets" or "Node" or "Hosting")]));
 
     private static IEnumerable<string> UsersOf(string outside) =>
         (

@@ -24,75 +24,23 @@ public sealed class RoomTests
         ["Recording"] = ["Codec"],
     };
 
-    // Node has what the others are given, options and exceptions, and puts them together. Telemetry has one door for
-    // what happens, NodeTelemetry, and the signs that it counts; the entries of the log, the spans and the figures for users
-    // are others.
+    // Layers, from the bottom. A feature uses the member and no other feature; Sockets carries out their errands.
     private static readonly Dictionary<string, string[]> Host = new()
     {
-        ["Explaining"] = ["Hints.SwimHint"],
-        ["Hints"] = ["Security.PacketNotice", "Telemetry"],
-        ["Hosting"] =
-        [
-            "Explaining",
-            "Hints",
-            "Node",
-            "Security",
-            "Seeds",
-            "Sharing",
-            "Telemetry.Log",
-            "Telemetry.SwimNodeStatistics",
-            "Telemetry.SwimProbe",
-        ],
-        ["Security"] = ["Loop.NodeLoop", "Node", "Sharing", "Streams.StreamConnection", "Telemetry.Log"],
-        ["Joining"] = ["Hints.NodeHints", "Loop.NodeLoop", "Node.SwimNodeOptions", "Seeds", "Telemetry.Log"],
-        ["Loop"] =
-        [
-            "Hints.NodeHints",
-            "Node.SwimNodeOptions",
-            "Node.SwimStartException",
-            "Node.WatchedEvent",
-            "Security",
-            "Streams.StreamConnection",
-            "Streams.StreamFrame",
-            "Streams.StreamTransport",
-            "Telemetry.HostSign",
-            "Telemetry.Log",
-            "Telemetry.NodeTelemetry",
-        ],
-        ["Node"] =
-        [
-            "Explaining",
-            "Hints",
-            "Joining.Joiner",
-            "Loop",
-            "Recording.NodeRecorder",
-            "Security",
-            "Seeds",
-            "Sharing",
-            "Streams.StreamSettings",
-            "Streams.StreamTransport",
-            "Telemetry",
-        ],
-        ["Recording"] = ["Node.SwimNodeOptions", "Node.SwimStartException", "Telemetry.Log"],
-        ["Seeds"] = ["Node.Bounds", "Node.SwimNodeOptions", "Node.WatchedFile", "Telemetry.Log"],
-        ["Sharing"] =
-        [
-            "Loop.NodeLoop",
-            "Node.Bounds",
-            "Node.SwimNodeOptions",
-            "Security.KeyClaim",
-            "Telemetry.Log",
-        ],
-        ["Streams"] =
-        [
-            "Node.Bounds",
-            "Node.SwimNodeOptions",
-            "Node.SwimStartException",
-            "Telemetry.Log",
-            "Telemetry.NodeTelemetry",
-            "Telemetry.StreamRefusal",
-        ],
-        ["Telemetry"] = ["Hints.SwimHintKind", "Seeds.SeedAddress"],
+        ["Options"] = [],
+        ["Telemetry"] = ["Options.SeedAddress"],
+        ["Wire"] = ["Options", "Telemetry.StreamRefusal"],
+        ["Member"] = ["Options", "Telemetry", "Wire"],
+        ["Diagnosis"] = ["Member", "Telemetry", "Wire"],
+        ["Joining"] = ["Member", "Options", "Telemetry"],
+        ["Keys"] = ["Member", "Options", "Telemetry", "Wire"],
+        ["Recording"] = ["Member", "Options", "Telemetry"],
+        ["Remembering"] = ["Member", "Options", "Telemetry"],
+        ["Sharing"] = ["Member", "Options", "Telemetry", "Wire"],
+        ["Signing"] = ["Member", "Options", "Wire"],
+        ["Sockets"] = ["Joining", "Keys", "Member", "Options", "Remembering", "Sharing", "Telemetry", "Wire"],
+        ["Node"] = ["Diagnosis", "Joining", "Keys", "Member", "Options", "Recording", "Remembering", "Sharing", "Signing", "Sockets", "Telemetry", "Wire"],
+        ["Hosting"] = ["Diagnosis", "Joining", "Keys", "Node", "Options", "Sharing", "Sockets", "Telemetry", "Wire"],
     };
 
     // Who owns a key is computed without any cluster.
@@ -183,6 +131,11 @@ public sealed class RoomTests
     [Fact]
     public void Every_project_of_production_has_a_table() =>
         Assert.Equal(Project.Production.Select(project => project.Name), Tables.Keys);
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void A_room_uses_only_rooms_before_it_in_the_table_so_there_is_no_circle(string name) =>
+        Offenders.AssertNone(Tables[name].SelectMany((room, at) => room.Value.Select(used => used.Split('.')[0]).Except(Tables[name].Keys.Take(at))));
 
     [Theory]
     [MemberData(nameof(Projects))]

@@ -9,6 +9,7 @@ namespace Swim.Repository.Tests;
 /// Each block of C# on a page is a whole <c>Program.cs</c> of a new project. It compiles without a warning, and runs: it prints the
 /// block of text that follows it, or else it starts its host, or prints something.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed partial class SnippetTests
 {
     private const string ConsoleUsings =

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Swim.ServiceDiscovery.Tests;
 
 /// <summary>Processes that answer under load while one of them is stopped or killed.</summary>
+[Trait("Tier", "Long")]
 public sealed class RotationTests
 {
     [Fact]

@@ -66,7 +66,7 @@ module Values =
             SeedAddress.Parse text
         with :? FormatException ->
             match text.Split ':' with
-            | [| name; _ |] when SrvRecords.IsName name ->
+            | [| name; _ |] when SeedAddress.IsServiceName name ->
                 Fail.usage $"the SRV records of {name} have the ports; type {option} {name}"
             | _ ->
                 Fail.usage

@@ -55,7 +55,7 @@ module RecordedWire =
             match
                 List.tryFind
                     (fun (known: WireProtocol<NodeIdentity>) -> known.Name = header.Wire)
-                    (SigningCodec.Recorded :: foca)
+                    (IncarnationSignatures.Recorded :: foca)
             with
             | Some known -> known
             | None ->

@@ -1,5 +1,3 @@
-using Swim.Host.Telemetry;
-
 namespace Swim.Host;
 
 /// <content>The operations of a running node.</content>
@@ -10,7 +8,7 @@ public sealed partial class SwimNode
     /// <exception cref="OperationCanceledException">The wait was cancelled; the node continues to join.</exception>
     /// <exception cref="ObjectDisposedException">The node was disposed before.</exception>
     public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) =>
-        _firstActive.Task.WaitAsync(cancellationToken);
+        _readers.FirstActive.WaitAsync(cancellationToken);
 
     /// <summary>
     /// All events from now on (R3.3), after one resynchronization with the snapshot of this moment. The sequence ends
@@ -23,11 +21,8 @@ public sealed partial class SwimNode
     /// </remarks>
     /// <param name="cancellationToken">Ends the sequence.</param>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
-    public IAsyncEnumerable<WatchedEvent> WatchAsync(CancellationToken cancellationToken = default)
-    {
-        ObjectDisposedException.ThrowIf(_disposed != 0, this);
-        return _events.ReadAsync(cancellationToken);
-    }
+    public IAsyncEnumerable<WatchedEvent> WatchAsync(CancellationToken cancellationToken = default) =>
+        Readers.WatchAsync(Instance, cancellationToken);
 
     /// <summary>
     /// Offers an item to the broadcast handler, and disseminates it if the handler finds it fresh (R8.7).
@@ -43,7 +38,7 @@ public sealed partial class SwimNode
     public Task<bool> BroadcastAsync(
         ReadOnlyMemory<byte> data,
         CancellationToken cancellationToken = default
-    ) => _loop.InvokeAsync((instance, _) => instance.AddBroadcast(data.Span), cancellationToken);
+    ) => _loop.InvokeAsync(() => Instance.AddBroadcast(data.Span), cancellationToken);
 
     /// <summary>
     /// Leaves the cluster (R6.1). The node keeps running, and only answers pings and announces, with its own Down
@@ -58,14 +53,7 @@ public sealed partial class SwimNode
         try
         {
             await _loop
-                .InvokeAsync(
-                    (instance, runtime) =>
-                    {
-                        instance.LeaveCluster(runtime);
-                        return true;
-                    },
-                    cancellationToken
-                )
+                .InvokeAsync(() => Instance.LeaveCluster(Member.Runtime), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception exception)
@@ -81,21 +69,8 @@ public sealed partial class SwimNode
     /// <param name="cancellationToken">Cancels the operation if the loop has not begun it.</param>
     /// <exception cref="SwimException"><see cref="SwimError.NotUndead"/>: the node is not Defunct.</exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
-    public async Task RejoinAsync(CancellationToken cancellationToken = default)
-    {
-        await _loop
-            .InvokeAsync(
-                (instance, runtime) =>
-                {
-                    instance.ReuseDownIdentity(runtime);
-                    return true;
-                },
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-
-        _joiner.Reconsider();
-    }
+    public Task RejoinAsync(CancellationToken cancellationToken = default) =>
+        _loop.InvokeAsync(Member.Rejoin, cancellationToken);
 
     /// <summary>
     /// Changes the parameters of the running node (R10.2); see <see cref="SwimInstance{TIdentity}.SetConfig"/>.
@@ -111,15 +86,18 @@ public sealed partial class SwimNode
     public Task SetConfigAsync(SwimConfig config, CancellationToken cancellationToken = default)
     {
         // The receive buffers were sized when the node started.
-        if (config.MaxPacketSize > _options.Config.MaxPacketSize)
+        if (config.MaxPacketSize > Member.Options.Config.MaxPacketSize)
         {
             throw new ArgumentException(
-                $"MaxPacketSize must be at most {_options.Config.MaxPacketSize}, its value when the node started.",
+                $"MaxPacketSize must be at most {Member.Options.Config.MaxPacketSize}, its value when the node started.",
                 nameof(config)
             );
         }
 
-        if (_signatures is not null && config.MaxPacketSize < SwimNodeOptions.MinSignedPacket)
+        if (
+            Member.Options.Signing != SwimSigning.None
+            && config.MaxPacketSize < SwimNodeOptions.MinSignedPacket
+        )
         {
             throw new ArgumentException(
                 $"MaxPacketSize must be at least {SwimNodeOptions.MinSignedPacket} where members sign.",
@@ -127,13 +105,6 @@ public sealed partial class SwimNode
             );
         }
 
-        return _loop.InvokeAsync(
-            (instance, _) =>
-            {
-                instance.SetConfig(config);
-                return true;
-            },
-            cancellationToken
-        );
+        return _loop.InvokeAsync(() => Instance.SetConfig(config), cancellationToken);
     }
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
 using static Swim.Host.Bounds;
 
 namespace Swim.Host;
@@ -30,9 +32,7 @@ public sealed partial class SwimNode
         Require(tags is not null, nameof(tags), "must be set");
         // The caller may change its own while the loop is busy.
         var copy = new Dictionary<string, string>(tags!, StringComparer.Ordinal);
-        await _loop
-            .InvokeAsync((instance, runtime) => _metadata.SetTags(copy, instance, runtime), cancellationToken)
-            .ConfigureAwait(false);
+        await _loop.InvokeAsync(() => Member.Metadata.SetTags(copy), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Tells all members, this one included, that something happened: each once (R17.2).</summary>
@@ -55,10 +55,7 @@ public sealed partial class SwimNode
         RequireOwnName(name, nameof(name));
         RequireContent(payload, nameof(payload));
         await _loop
-            .InvokeAsync(
-                (instance, runtime) => instance.PublishEvent(name, payload, runtime),
-                cancellationToken
-            )
+            .InvokeAsync(() => Instance.PublishEvent(name, payload, Member.Runtime), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -76,11 +73,7 @@ public sealed partial class SwimNode
     public IAsyncEnumerable<ClusterEvent> SubscribeAsync(
         string? name = null,
         CancellationToken cancellationToken = default
-    )
-    {
-        ObjectDisposedException.ThrowIf(_disposed != 0, this);
-        return _published.ReadAsync(name, withGaps: false, cancellationToken);
-    }
+    ) => Readers.SubscribeAsync(name, withGaps: false, cancellationToken);
 
     /// <summary>
     /// The same as <see cref="SubscribeAsync"/>, for a reader that cannot wait for the next event to learn that it missed some. At
@@ -90,11 +83,7 @@ public sealed partial class SwimNode
     public IAsyncEnumerable<ClusterEvent> SubscribeWithGapsAsync(
         string? name = null,
         CancellationToken cancellationToken = default
-    )
-    {
-        ObjectDisposedException.ThrowIf(_disposed != 0, this);
-        return _published.ReadAsync(name, withGaps: true, cancellationToken);
-    }
+    ) => Readers.SubscribeAsync(name, withGaps: true, cancellationToken);
 
     /// <summary>
     /// Sets the value of a key at all members, those that join later too (R17.2). When several members set one key at the
@@ -119,7 +108,7 @@ public sealed partial class SwimNode
         RequireOwnName(key, nameof(key));
         RequireContent(value, nameof(value));
         await _loop
-            .InvokeAsync((instance, runtime) => instance.SetState(key, value, runtime), cancellationToken)
+            .InvokeAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -167,49 +156,32 @@ public sealed partial class SwimNode
         var limit = timeout ?? TimeSpan.FromSeconds(5);
         RequireDuration(limit, nameof(timeout));
         var query = new QueryFormat(name, limit, filter ?? MemberFilter.All, payload);
-        return _asking.AskAsync(query.Encode(), query, cancellationToken);
+
+        // What is too long is refused by this call, and not by the first read.
+        return AskAsync(QueryFormat.Decode(query.Encode())!, cancellationToken);
     }
 
-    private EventGaps WatchForGaps()
+    private async IAsyncEnumerable<QueryAnswer> AskAsync(
+        QueryFormat query,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
-        var gaps = new EventGaps(
-            _options.Config.ProbePeriod,
-            _options.TimeProvider,
-            () => _published.MarkGap(Identity)
-        );
+        var answers = Channel.CreateUnbounded<QueryAnswer?>();
+        var number = await _loop
+            .InvokeAsync(() => _parts.Asking.Ask(query, answer => answers.Writer.TryWrite(answer)), stop)
+            .ConfigureAwait(false);
+        using var ending = _loop.Stopping.Register(() => answers.Writer.TryWrite(null));
 
-        _telemetry.Probed += probe =>
+        try
         {
-            if (probe.RoundTrip is not null)
+            while (await answers.Reader.ReadAsync(stop).ConfigureAwait(false) is { } answer)
             {
-                gaps.Heard();
+                yield return answer;
             }
-        };
-        return gaps;
-    }
-
-    private void OnDelivered(SharedItem<NodeIdentity> item)
-    {
-        switch (item.Kind)
+        }
+        finally
         {
-            case SharedItemKind.State when item.Key == KeyRing.StateKey:
-                _keys.Delivered(item);
-                break;
-            case SharedItemKind.Event when item.Key == QueryFormat.EventName:
-                _asking.Asked(item);
-                _answering.Asked(item);
-                break;
-            case SharedItemKind.Event:
-                if (item.Owner != Identity)
-                {
-                    _gaps.Heard();
-                }
-
-                _published.Publish(item);
-                break;
-            case SharedItemKind.Answer:
-                _asking.Answered(item, Snapshot);
-                break;
+            _loop.Post(() => _parts.Asking.End(number));
         }
     }
 }

@@ -1,7 +1,6 @@
 using System.Reflection;
-using System.Text;
 
-namespace Swim.Host.Telemetry;
+namespace Swim.Host;
 
 /// <summary>An event in the course of a suspicion.</summary>
 internal enum SuspicionEvent
@@ -60,9 +59,7 @@ internal enum HostSign
     /// <summary>A timer was due, and nothing ran: the process was paused, or got too little processor time.</summary>
     LateTimer,
 
-    /// <summary>
-    /// The loop was woken, but did not run: the thread pool is exhausted, or a broadcast handler is slow.
-    /// </summary>
+    /// <summary>The loop was woken, but did not run: it got no processor, or a broadcast handler is slow.</summary>
     LateLoop,
 
     /// <summary>Garbage collections paused the process.</summary>
@@ -108,22 +105,11 @@ internal static class AttributeValues
     public static string Of<T>(T value)
         where T : struct, Enum => Table<T>.Names[value];
 
-    private static string Write(string name)
-    {
-        var text = new StringBuilder();
-
-        foreach (var letter in name)
-        {
-            if (char.IsUpper(letter) && text.Length > 0)
-            {
-                text.Append('_');
-            }
-
-            text.Append(char.ToLowerInvariant(letter));
-        }
-
-        return text.ToString();
-    }
+    private static string Write(string name) =>
+        string.Concat(
+                name.Select((letter, at) => at > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{letter}")
+            )
+            .ToLowerInvariant();
 
     private static class Table<T>
         where T : struct, Enum

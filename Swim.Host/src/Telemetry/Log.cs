@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Swim.Host.Telemetry;
 
 namespace Swim.Host;
 
@@ -87,7 +86,7 @@ internal static partial class Log
     [LoggerMessage(22, LogLevel.Debug, "No seed is a member yet; they are asked again after {Delay}")]
     public static partial void JoinRetry(ILogger logger, TimeSpan delay);
 
-    [LoggerMessage(23, LogLevel.Error, "Asking the seeds failed; they are not asked again")]
+    [LoggerMessage(23, LogLevel.Error, "Asking the seeds failed; they are asked again later")]
     public static partial void JoinFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(24, LogLevel.Warning, "{Provider} failed to provide seeds; its earlier ones are kept")]
@@ -133,7 +132,7 @@ internal static partial class Log
     public static partial void RecordingFull(ILogger logger, string path, string reason);
 
     [LoggerMessage(70, LogLevel.Warning, "{Text} [{Kind}]")]
-    public static partial void Hint(ILogger logger, string text, SwimHintKind kind);
+    public static partial void Hint(ILogger logger, string text, Enum kind);
 
     [LoggerMessage(
         73,

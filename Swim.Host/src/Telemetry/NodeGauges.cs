@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Swim.Host.Telemetry;
+namespace Swim.Host;
 
 /// <summary>
 /// The figures of a node that are read at collection, by the collector and not by the loop of the node.

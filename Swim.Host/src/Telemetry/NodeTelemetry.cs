@@ -1,134 +1,152 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 
-namespace Swim.Host.Telemetry;
+namespace Swim.Host;
 
 /// <summary>
 /// What a node tells of itself, counted for its statistics and measured for its meter. The other parts of the node report
-/// here what happens, and know nothing else of counters and instruments.
+/// here what happens, on any thread. It costs almost nothing while the meter has no listener.
 /// </summary>
-internal sealed class NodeTelemetry : IInstanceWatcher<NodeIdentity>, IDisposable
+internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, TimeProvider clock)
+    : IInstanceWatcher<NodeIdentity>,
+        IDisposable
 {
-    private readonly NodeCounters _counters = new();
-    private readonly ProbeLog _probes = new();
-    private readonly Instruments _instruments;
-    private readonly TimeProvider _clock;
-    private long _probeBegan;
-    private DateTimeOffset _probeBeganAt;
-    private int _pingBytes;
+    private const int MaxRecentProbes = 128;
+    private const string DirectionAttribute = "network.io.direction";
+    private const string SuspicionAttribute = "swim.suspicion.event";
+    private static readonly MessageKind[] Kinds = Enum.GetValues<MessageKind>();
 
-    public NodeTelemetry(IMeterFactory? factory, string? nodeName, TimeProvider clock)
-    {
-        _instruments = new Instruments(factory, nodeName);
-        _clock = clock;
-    }
+    private readonly SwimMeter _meter = SwimMeter.Of(factory);
+    private readonly KeyValuePair<string, object?>[] _node = nodeName is null
+        ? []
+        : [new("swim.node.name", nodeName)];
+    private readonly long[] _refused = new long[Enum.GetValues<SwimError>().Length];
+    private readonly long[] _probes = new long[Enum.GetValues<ProbeResult>().Length];
+    private readonly Traffic[] _sent = new Traffic[Kinds.Length];
+    private readonly Traffic[] _received = new Traffic[Kinds.Length];
+    private readonly Queue<SwimProbe> _recentProbes = new(MaxRecentProbes);
+    private Traffic _datagramsSent;
+    private Traffic _datagramsReceived;
+    private long _queueDrops;
+    private long _sendFailures;
+    private long _receiveFailures;
+    private long _incompleteCycles;
+    private long _resynchronized;
+    private NodeGauges? _gauges;
+    private (long Timestamp, DateTimeOffset Time, int PingBytes) _probe;
 
-    public SwimNodeStatistics Statistics => _counters.Read();
+    public SwimNodeStatistics Statistics =>
+        new(
+            _datagramsReceived.Packets,
+            _datagramsReceived.Bytes,
+            _datagramsSent.Packets,
+            _datagramsSent.Bytes,
+            QueueDrops,
+            Volatile.Read(ref _sendFailures),
+            Volatile.Read(ref _receiveFailures),
+            Enum.GetValues<SwimError>()
+                .Where(reason => _refused[(int)reason] > 0)
+                .ToDictionary(reason => reason, reason => Volatile.Read(ref _refused[(int)reason])),
+            Volatile.Read(ref _incompleteCycles),
+            Volatile.Read(ref _resynchronized),
+            Volatile.Read(ref _probes[(int)ProbeResult.Direct]),
+            Volatile.Read(ref _probes[(int)ProbeResult.Indirect]),
+            Volatile.Read(ref _probes[(int)ProbeResult.Failed]),
+            [.. Kinds.Select(CountOf)]
+        );
 
     /// <summary>The datagrams that were dropped because the queue of the loop was full.</summary>
-    public long QueueDrops => _counters.QueueDrops;
+    public long QueueDrops => Volatile.Read(ref _queueDrops);
 
-    /// <summary>Called on the loop when a probe ended.</summary>
+    /// <summary>Called when a probe ended.</summary>
     public Action<SwimProbe>? Probed { get; set; }
 
-    /// <summary>Called on any thread when the machine of a member refused a connection.</summary>
-    public Action<NodeIdentity>? ConnectionRefused { get; set; }
-
-    /// <summary>Called on the loop when the system has no route for a datagram to a member, or forbids it.</summary>
-    public Action<NodeIdentity>? SendRefused { get; set; }
-
     /// <summary>The last probes that ended, the latest last.</summary>
-    public SwimProbe[] RecentProbes => _probes.Read();
-
-    /// <summary>Begins to report the figures that are read at collection, until this is disposed.</summary>
-    public void Observe(
-        Func<SwimSnapshot<NodeIdentity>> snapshot,
-        Func<int> queueLength,
-        Func<int> openStreams
-    ) => _instruments.Observe(snapshot, queueLength, openStreams);
-
-    public void Dispose() => _instruments.Dispose();
-
-    /// <summary>A datagram was read from the socket.</summary>
-    public void Received(int bytes) => _counters.Received(bytes);
-
-    /// <summary>A datagram was given to the socket.</summary>
-    public void Sent(int bytes) => _counters.Sent(bytes);
-
-    /// <summary>A datagram was dropped because the queue of the loop was full.</summary>
-    public void Dropped()
+    public SwimProbe[] RecentProbes()
     {
-        _counters.Dropped();
-        _instruments.Dropped();
-    }
-
-    public void SendFailed() => _counters.SendFailed();
-
-    public void ReceiveFailed() => _counters.ReceiveFailed();
-
-    /// <summary>The protocol refused a datagram.</summary>
-    public void Refused(SwimError reason)
-    {
-        _counters.Refused(reason);
-        _instruments.Refused(reason);
-    }
-
-    /// <summary>A connection was refused or closed for a fault of its other end, or a frame was refused.</summary>
-    public void StreamRefused(StreamRefusal reason) => _instruments.StreamRefused(reason);
-
-    /// <summary>Bytes were read from a TCP connection, or given to it.</summary>
-    public void StreamBytes(int bytes, bool isSent) => _instruments.StreamBytes(bytes, isSent);
-
-    /// <summary>A timer fired that long after it was due.</summary>
-    public void Late(TimeSpan lateness) => _instruments.Late(lateness);
-
-    /// <summary>This process begins to run late (R14.4).</summary>
-    public void Impaired(HostSign sign) => _instruments.Impaired(sign);
-
-    /// <summary>The core reported a fault when a timer fired.</summary>
-    public void TimerFault(SwimError fault) => _counters.TimerFault(fault);
-
-    /// <summary>A slow reader of events lost its queue.</summary>
-    public void Resynchronized() => _counters.Resynchronized();
-
-    public void Received(MessageKind kind, int bytes)
-    {
-        _counters.Received(kind, bytes);
-        _instruments.Packet(kind, bytes, isSent: false);
-    }
-
-    public void Sent(MessageKind kind, int bytes)
-    {
-        _counters.Sent(kind, bytes);
-        _instruments.Packet(kind, bytes, isSent: true);
-
-        // A probe sends its own first.
-        if (kind == MessageKind.Ping && _pingBytes == 0)
+        lock (_recentProbes)
         {
-            _pingBytes = bytes;
+            return [.. _recentProbes];
         }
     }
 
-    public void ProbeStarted()
+    /// <summary>Begins to report the figures that are read at collection, until this is disposed.</summary>
+    public void Observe(Func<SwimSnapshot<NodeIdentity>> snapshot, Func<int> queued, Func<int> streams) =>
+        _meter.Add(_gauges = new NodeGauges(_node, snapshot, queued, streams));
+
+    public void Dispose() => _meter.Remove(_gauges);
+
+    /// <summary>A datagram was read from the socket.</summary>
+    public void Received(int bytes) => _datagramsReceived.Add(bytes);
+
+    /// <summary>A datagram was given to the socket.</summary>
+    public void Sent(int bytes) => _datagramsSent.Add(bytes);
+
+    public void Dropped()
     {
-        _probeBegan = _clock.GetTimestamp();
-        _probeBeganAt = _clock.GetUtcNow();
-        _pingBytes = 0;
+        Interlocked.Increment(ref _queueDrops);
+        _meter.Drops.Add(1, _node);
     }
+
+    public void SendFailed() => Interlocked.Increment(ref _sendFailures);
+
+    public void ReceiveFailed() => Interlocked.Increment(ref _receiveFailures);
+
+    public void Refused(SwimError reason)
+    {
+        Interlocked.Increment(ref _refused[(int)reason]);
+        Count(_meter.Refused, "error.type", reason);
+    }
+
+    public void StreamRefused(StreamRefusal reason) => Count(_meter.StreamsRefused, "error.type", reason);
+
+    public void StreamBytes(int bytes, bool isSent) =>
+        _meter.StreamBytes.Add(bytes, Tagged(DirectionAttribute, isSent ? "transmit" : "receive"));
+
+    /// <summary>A timer fired that long after it was due.</summary>
+    public void Late(TimeSpan lateness) => _meter.Lateness.Record(lateness.TotalSeconds, _node);
+
+    /// <summary>This process begins to run late (R14.4).</summary>
+    public void Impaired(HostSign sign) => Count(_meter.Impairments, "swim.host.sign", sign);
+
+    /// <summary>The core reported a fault when a timer fired.</summary>
+    public void TimerFault(SwimError fault) =>
+        Interlocked.Add(ref _incompleteCycles, fault == SwimError.IncompleteProbeCycle ? 1 : 0);
+
+    /// <summary>A slow reader of events lost its queue.</summary>
+    public void Resynchronized() => Interlocked.Increment(ref _resynchronized);
+
+    public void Received(MessageKind kind, int bytes) => CountPacket(_received, kind, bytes, "receive");
+
+    public void Sent(MessageKind kind, int bytes)
+    {
+        CountPacket(_sent, kind, bytes, "transmit");
+
+        // A probe sends its own first.
+        if (kind == MessageKind.Ping && _probe.PingBytes == 0)
+        {
+            _probe.PingBytes = bytes;
+        }
+    }
+
+    public void ProbeStarted() => _probe = (clock.GetTimestamp(), clock.GetUtcNow(), 0);
 
     public void ProbeEnded(NodeIdentity target, ProbeResult result)
     {
-        TimeSpan? roundTrip = result is ProbeResult.Direct or ProbeResult.Indirect
-            ? _clock.GetElapsedTime(_probeBegan)
-            : null;
-        _counters.ProbeEnded(result);
-        _instruments.ProbeEnded(result, roundTrip);
+        var isIndirect = result == ProbeResult.Indirect;
+        TimeSpan? roundTrip =
+            isIndirect || result == ProbeResult.Direct ? clock.GetElapsedTime(_probe.Timestamp) : null;
+        Interlocked.Increment(ref _probes[(int)result]);
+        Count(_meter.Probes, "swim.probe.result", result);
+
+        if (roundTrip is { TotalSeconds: var seconds } && _meter.RoundTrip.Enabled)
+        {
+            _meter.RoundTrip.Record(seconds, Tagged("swim.probe.result", AttributeValues.Of(result)));
+        }
 
         if (result != ProbeResult.Incomplete)
         {
-            var isIndirect = result == ProbeResult.Indirect;
-            var probe = new SwimProbe(target, _probeBeganAt, roundTrip, isIndirect, _pingBytes);
-            _probes.Add(probe);
-            Probed?.Invoke(probe);
+            Keep(new SwimProbe(target, _probe.Time, roundTrip, isIndirect, _probe.PingBytes));
         }
     }
 
@@ -141,17 +159,19 @@ internal sealed class NodeTelemetry : IInstanceWatcher<NodeIdentity>, IDisposabl
         }
         else if (occurred.IsAboutLink)
         {
-            _instruments.Link(
+            Count(
+                _meter.Links,
+                "swim.link.event",
                 occurred.Kind == SwimEventKind.LinkImpaired ? LinkEvent.Impaired : LinkEvent.Restored
             );
         }
         else if (occurred.Kind == SwimEventKind.SelfRefuted)
         {
-            _instruments.Refuted();
+            _meter.Refutations.Add(1, _node);
         }
         else if (LifecycleOf(occurred) is { } lifecycle)
         {
-            _instruments.Lifecycle(lifecycle);
+            Count(_meter.Lifecycle, "swim.lifecycle.event", lifecycle);
         }
     }
 
@@ -162,17 +182,19 @@ internal sealed class NodeTelemetry : IInstanceWatcher<NodeIdentity>, IDisposabl
 
         if (isSuspect)
         {
-            _instruments.Suspicion(
+            Count(
+                _meter.Suspicions,
+                SuspicionAttribute,
                 occurred.Cause == ChangeCause.Probe ? SuspicionEvent.Raised : SuspicionEvent.Learned
             );
         }
         else if (wasSuspect && occurred.Kind == SwimEventKind.MemberRefuted)
         {
-            _instruments.Suspicion(SuspicionEvent.Refuted);
+            Count(_meter.Suspicions, SuspicionAttribute, SuspicionEvent.Refuted);
         }
         else if (wasSuspect && occurred.Cause is ChangeCause.Timer or ChangeCause.Probe)
         {
-            _instruments.Suspicion(SuspicionEvent.Expired);
+            Count(_meter.Suspicions, SuspicionAttribute, SuspicionEvent.Expired);
         }
     }
 
@@ -188,4 +210,62 @@ internal sealed class NodeTelemetry : IInstanceWatcher<NodeIdentity>, IDisposabl
             SwimEventKind.Defunct => LifecycleEvent.Defunct,
             _ => null,
         };
+
+    private void Keep(SwimProbe probe)
+    {
+        lock (_recentProbes)
+        {
+            if (_recentProbes.Count == MaxRecentProbes)
+            {
+                _recentProbes.Dequeue();
+            }
+
+            _recentProbes.Enqueue(probe);
+        }
+
+        Probed?.Invoke(probe);
+    }
+
+    private void CountPacket(Traffic[] traffic, MessageKind kind, int bytes, string direction)
+    {
+        traffic[(int)kind].Add(bytes);
+
+        if (_meter.Packets.Enabled || _meter.Bytes.Enabled)
+        {
+            var tags = Tagged("swim.message.kind", AttributeValues.Of(kind));
+            tags.Add(DirectionAttribute, direction);
+            _meter.Packets.Add(1, tags);
+            _meter.Bytes.Add(bytes, tags);
+        }
+    }
+
+    private void Count<T>(Counter<long> counter, string attribute, T value)
+        where T : struct, Enum
+    {
+        if (counter.Enabled)
+        {
+            counter.Add(1, Tagged(attribute, AttributeValues.Of(value)));
+        }
+    }
+
+    private TagList Tagged(string attribute, string value) => new(_node) { { attribute, value } };
+
+    private SwimMessageCount CountOf(MessageKind kind, int at) =>
+        new(kind, _sent[at].Packets, _sent[at].Bytes, _received[at].Packets, _received[at].Bytes);
+
+    private struct Traffic
+    {
+        private long _packets;
+        private long _bytes;
+
+        public long Packets => Volatile.Read(ref _packets);
+
+        public long Bytes => Volatile.Read(ref _bytes);
+
+        public void Add(int bytes)
+        {
+            Interlocked.Increment(ref _packets);
+            Interlocked.Add(ref _bytes, bytes);
+        }
+    }
 }

@@ -1,7 +1,8 @@
+using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 
-namespace Swim.Host.Telemetry;
+namespace Swim.Host;
 
 /// <summary>
 /// The meter <c>Swim</c> with its instruments, by the conventions of OpenTelemetry: units in UCUM, and no
@@ -18,7 +19,6 @@ internal sealed class SwimMeter
     // For nodes without a factory of meters. It lives as long as the process.
     private static readonly Lazy<SwimMeter> Default = new(() => new SwimMeter(new Meter(Options())));
 
-    private readonly Lock _lock = new();
     private NodeGauges[] _nodes = [];
 
     private SwimMeter(Meter meter)
@@ -107,21 +107,10 @@ internal sealed class SwimMeter
             ? Default.Value
             : OfMeter.GetValue(factory.Create(Options()), meter => new SwimMeter(meter));
 
-    public void Add(NodeGauges node)
-    {
-        lock (_lock)
-        {
-            _nodes = [.. _nodes, node];
-        }
-    }
+    public void Add(NodeGauges node) => ImmutableInterlocked.Update(ref _nodes, nodes => [.. nodes, node]);
 
-    public void Remove(NodeGauges node)
-    {
-        lock (_lock)
-        {
-            _nodes = [.. _nodes.Where(other => other != node)];
-        }
-    }
+    public void Remove(NodeGauges? node) =>
+        ImmutableInterlocked.Update(ref _nodes, nodes => Array.FindAll(nodes, other => other != node));
 
     private static MeterOptions Options() => new(Name) { Version = AttributeValues.Version };
 

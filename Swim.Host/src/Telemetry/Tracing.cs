@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Swim.Host.Telemetry;
+namespace Swim.Host;
 
 /// <summary>The spans of a node, for joining and leaving.</summary>
 internal static class Tracing

@@ -1,222 +1,146 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Runs a job whenever it is the turn of this member.</summary>
+/// <summary>Drives the <see cref="JobTurns"/> of a job with a real member and real time.</summary>
 internal sealed class JobRunner(
     string name,
     Func<CancellationToken, Task> job,
     ClusterJobOptions options,
     TimeProvider clock,
     ILogger logger
-)
+) : IJobEffects
 {
-    private readonly LatestValue<Candidates> _candidates = new(Candidates.None);
-    private ScheduledRuns? _scheduled;
-    private Task? _remembering;
+    private readonly LastRunFile? _file = options.LastRunFile is { } path ? new(name, path, logger) : null;
 
-    // Why the job does not run here, as it was said last.
-    private volatile string? _reason;
-    private bool _lacksMembers;
+    // Holds a token while a step may be needed.
+    private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
+    private ISwimCluster _cluster = null!;
+    private (Task Work, CancellationTokenSource Cancellation)? _run;
+    private Task _sharing = Task.CompletedTask;
 
     /// <summary>Ends, after the job did, when it is cancelled or the member ends.</summary>
     public async Task RunAsync(ISwimCluster cluster, CancellationToken stop)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-
-        if (options.Schedule is not null)
-        {
-            var last = new LastRun(cluster, name, options.LastRunFile, clock, logger);
-            _scheduled = new ScheduledRuns(name, job, options, last, clock, logger);
-        }
-
-        var turns = TakeTurnsAsync(ended.Token);
-
-        try
-        {
-            await FollowAsync(cluster, ended.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // As asked.
-        }
-        finally
-        {
-            await ended.CancelAsync().ConfigureAwait(false);
-            cluster.SetHint(SwimHintKind.JobWaits, name, null);
-            await Task.WhenAll(turns, _remembering ?? Task.CompletedTask).ConfigureAwait(false);
-        }
-    }
-
-    private bool IsOurTurn(Candidates candidates) =>
-        candidates.IsOldest && candidates.Members.Length >= options.MinimumMembers;
-
-    private async Task FollowAsync(ISwimCluster cluster, CancellationToken stop)
-    {
-        var choice = new MemberChoice(options.Filter);
-
-        await foreach (var _ in cluster.WatchAsync(stop).ConfigureAwait(false))
-        {
-            var snapshot = cluster.Snapshot;
-            var members = Array.ConvertAll(choice.From(snapshot), member => member.Identity);
-            var candidates = new Candidates(members, snapshot.Identity);
-            Explain(cluster, candidates, snapshot);
-
-            // Not before now, as the member of a service starts last.
-            _remembering ??= _scheduled?.RememberAsync(stop);
-
-            if (!members.AsSpan().SequenceEqual(_candidates.Value.Members))
-            {
-                _candidates.Replace(candidates);
-            }
-        }
-    }
-
-    /// <summary>Says why the job does not run here, once for each reason.</summary>
-    private void Explain(ISwimCluster cluster, Candidates candidates, SwimSnapshot<NodeIdentity> snapshot)
-    {
-        var count = candidates.Members.Length;
-        var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
-        var lacksMembers = isMember && count < options.MinimumMembers;
-        var reason = count switch
-        {
-            _ when !isMember => "this member has left the cluster, or was declared down",
-            0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
-            _ when lacksMembers =>
-                $"it needs {options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
-            _ when candidates.IsOldest =>
-                $"it begins here once no member came or went for {options.SettleTime.TotalSeconds} s (SettleTime)",
-            _ =>
-                $"it is the turn of the oldest member, {candidates.Members.MinBy(member => member.Generation).EndPoint}",
-        };
-
-        if (reason == _reason)
-        {
-            return;
-        }
-
-        cluster.SetHint(
-            SwimHintKind.JobWaits,
-            name,
-            lacksMembers ? $"The job {name} waits: {reason}." : null
+        _cluster = cluster;
+        var turns = new JobTurns(name, options, _file?.Load(), this, logger);
+        var startedAt = clock.GetTimestamp();
+        using var alarm = clock.CreateTimer(
+            _ => Wake(),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
         );
+        var following = FollowAsync(stop);
 
-        if (!lacksMembers)
+        // Not before the first event, as the member of a service starts last.
+        if (await _changed.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
         {
-            JobLog.Waits(logger, name, reason);
-        }
-        else if (!_lacksMembers)
-        {
-            JobLog.LacksMembers(logger, name, reason);
-        }
-
-        (_reason, _lacksMembers) = (reason, lacksMembers);
-    }
-
-    private async Task TakeTurnsAsync(CancellationToken stop)
-    {
-        try
-        {
-            while (true)
+            try
             {
-                var (candidates, replaced) = _candidates.Read();
-
-                if (!IsOurTurn(candidates))
+                await foreach (
+                    var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false)
+                )
                 {
-                    await replaced.WaitAsync(stop).ConfigureAwait(false);
-                }
-                else if (await HaveSettledAsync(replaced, stop).ConfigureAwait(false))
-                {
-                    if (_scheduled is null)
+                    if (stop.IsCancellationRequested)
                     {
-                        JobLog.Begins(logger, name, candidates.Members.Length);
+                        break;
                     }
 
-                    await TakeTurnAsync(stop).ConfigureAwait(false);
+                    await StepAsync(awaitsRun: false).ConfigureAwait(false);
                 }
             }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // As asked.
-        }
-    }
-
-    private async Task<bool> HaveSettledAsync(Task replaced, CancellationToken stop)
-    {
-        try
-        {
-            await replaced.WaitAsync(options.SettleTime, clock, stop).ConfigureAwait(false);
-            return false;
-        }
-        catch (TimeoutException)
-        {
-            return true;
-        }
-    }
-
-    private async Task TakeTurnAsync(CancellationToken stop)
-    {
-        using var turn = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var over = TurnIsOverAsync(turn.Token);
-        // Code of the job that blocks before its first await must not hold up the end of its turn.
-        var running = Task.Run(
-            () => _scheduled?.RunAsync(turn.Token) ?? job(turn.Token),
-            CancellationToken.None
-        );
-        var isOver = await Task.WhenAny(running, over).ConfigureAwait(false) == over;
-
-        try
-        {
-            if (isOver)
+            finally
             {
-                await turn.CancelAsync().ConfigureAwait(false);
+                turns.Stop();
+                await StepAsync(awaitsRun: true).ConfigureAwait(false);
+            }
+        }
+
+        await following.ConfigureAwait(false);
+
+        async Task StepAsync(bool awaitsRun)
+        {
+            if (_run is { Work: var work } && (awaitsRun || work.IsCompleted))
+            {
+                turns.Ended(await FaultOfAsync(work).ConfigureAwait(false), clock.GetUtcNow());
+
+                // What the job left running ends with it.
+                Cancel();
+                _run = null;
             }
 
-            await running.ConfigureAwait(false);
+            // Rounded up, as timers count whole milliseconds.
+            var wait = turns.Step(cluster.Snapshot, clock.GetElapsedTime(startedAt), clock.GetUtcNow());
+            alarm.Change(
+                TimeSpan.FromMilliseconds(Math.Ceiling(wait?.TotalMilliseconds ?? Timeout.Infinite)),
+                Timeout.InfiniteTimeSpan
+            );
+            await _sharing.ConfigureAwait(false);
+        }
+    }
+
+    public void Begin()
+    {
+        // Code of the job that blocks before its first await must not hold up the end of its turn.
+        var cancellation = new CancellationTokenSource();
+        var work = Task.Run(() => job(cancellation.Token));
+        _run = (work, cancellation);
+        _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
+    }
+
+    public void Cancel() => _ = _run?.Cancellation.CancelAsync();
+
+    public void Hint(string? text) => _cluster.SetHint(SwimHintKind.JobWaits, name, text);
+
+    public void Share(RunMark mark, bool isOwn) => _sharing = ShareAsync(mark, isOwn);
+
+    public void Save(RunMark mark) => _file?.Save(mark);
+
+    private static async Task<Exception?> FaultOfAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+            return null;
         }
         catch (Exception exception)
         {
-            // When the service stops, the job may be the first of the two to notice.
-            isOver |= stop.IsCancellationRequested;
+            return exception;
+        }
+    }
 
-            if (!isOver || exception is not OperationCanceledException)
+    private void Wake() => _changed.Writer.TryWrite(true);
+
+    private async Task FollowAsync(CancellationToken stop)
+    {
+        try
+        {
+            await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
             {
-                JobLog.Failed(logger, exception, name);
-                return;
+                Wake();
             }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // As asked.
         }
         finally
         {
-            await turn.CancelAsync().ConfigureAwait(false);
-            await over.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _changed.Writer.Complete();
         }
-
-        // It says itself when a run was cancelled: mostly it only waits.
-        if (_scheduled is not null)
-        {
-            return;
-        }
-
-        if (isOver)
-        {
-            JobLog.Cancelled(logger, name, stop.IsCancellationRequested ? "this member stops" : _reason!);
-            return;
-        }
-
-        JobLog.Done(logger, name);
-        await TurnIsOverAsync(stop).ConfigureAwait(false);
     }
 
-    private async Task TurnIsOverAsync(CancellationToken stop)
+    /// <summary>If it fails, each later step tries again.</summary>
+    private async Task ShareAsync(RunMark mark, bool isOwn)
     {
-        var (candidates, replaced) = _candidates.Read();
+        var sharing = _cluster.SetStateAsync(RunMark.KeyOf(name), mark.ToString());
 
-        while (IsOurTurn(candidates))
+        if (await FaultOfAsync(sharing).ConfigureAwait(false) is { } fault && isOwn)
         {
-            await replaced.WaitAsync(stop).ConfigureAwait(false);
-            (candidates, replaced) = _candidates.Read();
+            JobLog.NotShared(logger, name, fault.Message);
         }
     }
 }

@@ -1,105 +1,111 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Partitioning;
 
-/// <summary>Runs a job each time that it is due.</summary>
+/// <summary>
+/// When a job with a schedule is due. Its last run is a state of the cluster. Of two states the later write stands, which after a
+/// partition or a restart may be the earlier run. So each member keeps the latest that it saw, and says it again.
+/// </summary>
 internal sealed class ScheduledRuns(
     string name,
-    Func<CancellationToken, Task> job,
     ClusterJobOptions options,
-    LastRun last,
-    TimeProvider clock,
+    RunMark? saved,
+    IJobEffects effects,
     ILogger logger
 )
 {
     private static readonly TimeSpan MaxRetryWait = TimeSpan.FromHours(1);
 
-    private readonly DateTimeOffset _startedAt = clock.GetUtcNow();
+    // A run that is further ahead was timed by a wrong clock, and would hold the job up until then.
+    private static readonly TimeSpan MaxSkew = TimeSpan.FromHours(1);
 
-    // Waits are this short, as the clock may be set, the process paused, or a later run become known.
-    private TimeSpan Glance => TimeSpan.FromSeconds(Math.Clamp(options.SettleTime.TotalSeconds / 2, 0.5, 30));
+    private RunMark? _known;
+    private RunMark? _shared;
 
-    /// <summary>What every member does, whether it is its turn or not.</summary>
-    public async Task RememberAsync(CancellationToken stop)
+    // The run of this member that ended since the last step.
+    private RunMark? _ended;
+    private DateTimeOffset? _startedAt;
+    private DateTimeOffset _runBeganAt;
+    private DateTimeOffset _loggedDue;
+    private DateTimeOffset _retryAt;
+    private TimeSpan _retryWait = options.SettleTime;
+
+    /// <summary>What every member does in each step, whether it is its turn or not.</summary>
+    public void Remember(SwimSnapshot<NodeIdentity> snapshot, DateTimeOffset now)
     {
-        do
-        {
-            await last.MergeAsync().ConfigureAwait(false);
-            await Task.Delay(Glance, clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        } while (!stop.IsCancellationRequested);
-
-        await last.MergeAsync().ConfigureAwait(false);
+        snapshot.TryGetState(RunMark.KeyOf(name), out var state);
+        _shared = RunMark.Parse(Encoding.UTF8.GetString(state.Span));
+        _startedAt ??= now;
+        Merge(_ended, now);
+        _ended = null;
     }
 
-    /// <summary>The turn of this member. It ends only by being cancelled.</summary>
-    public async Task RunAsync(CancellationToken turn)
+    /// <summary>How long until the job is due; null if a run begins now.</summary>
+    public TimeSpan? WaitOrBegin(DateTimeOffset now)
     {
-        var retryWait = options.SettleTime;
-        var retryAt = DateTimeOffset.MinValue;
-
-        while (true)
+        if (_known is null)
         {
-            var began = await UntilDueAsync(retryAt, turn).ConfigureAwait(false);
-
-            try
-            {
-                await job(turn).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (turn.IsCancellationRequested)
-            {
-                JobLog.Cancelled(logger, name, "the member that takes it over runs it again");
-                throw;
-            }
-            catch (Exception exception) when (!turn.IsCancellationRequested)
-            {
-                var now = clock.GetUtcNow();
-                retryAt = Min(now + retryWait, NextAfter(now));
-                retryWait = Min(retryWait * 2, MaxRetryWait);
-                JobLog.RunFailed(logger, exception, name, retryAt);
-                continue;
-            }
-
-            // All times that went by before this run are done with it.
-            await last.MergeAsync(new RunMark(began, HasRun: true)).ConfigureAwait(false);
-            JobLog.Done(logger, name);
-            (retryWait, retryAt) = (options.SettleTime, DateTimeOffset.MinValue);
+            Merge(new RunMark(Min(_startedAt ?? now, now), HasRun: false), now);
         }
+
+        var next = NextAfter(_known!.Time);
+        var due = next > _retryAt ? next : _retryAt;
+
+        if (due <= now)
+        {
+            _runBeganAt = now;
+            return null;
+        }
+
+        if (due != _loggedDue)
+        {
+            JobLog.Due(logger, name, _loggedDue = due);
+        }
+
+        return due - now;
     }
 
-    private async Task<DateTimeOffset> UntilDueAsync(DateTimeOffset retryAt, CancellationToken turn)
+    public void Ended(Exception? fault, DateTimeOffset now)
     {
-        var logged = retryAt;
-
-        while (true)
+        if (fault is null)
         {
-            turn.ThrowIfCancellationRequested();
-            var now = clock.GetUtcNow();
-            var mark =
-                await last.MergeAsync().ConfigureAwait(false)
-                ?? await last.MergeAsync(new RunMark(Min(_startedAt, now), HasRun: false))
-                    .ConfigureAwait(false);
-            var next = NextAfter(mark?.Time ?? now);
-            var due = next > retryAt ? next : retryAt;
+            // All times that went by before this run are done with it.
+            _ended = new RunMark(_runBeganAt, HasRun: true);
+            JobLog.Done(logger, name);
+            ForgetFailures();
+            return;
+        }
 
-            if (due <= now)
-            {
-                return now;
-            }
+        _loggedDue = _retryAt = Min(now + _retryWait, NextAfter(now));
+        _retryWait = Min(_retryWait * 2, MaxRetryWait);
+        JobLog.RunFailed(logger, fault, name, _retryAt);
+    }
 
-            if (due != logged)
-            {
-                JobLog.Due(logger, name, logged = due);
-            }
+    public void ForgetFailures() =>
+        (_retryWait, _retryAt, _loggedDue) = (options.SettleTime, default, default);
 
-            // Rounded up, as timers count whole milliseconds.
-            var wait = TimeSpan.FromMilliseconds(Math.Ceiling(Min(due - now, Glance).TotalMilliseconds));
-            await Task.Delay(wait, clock, turn).ConfigureAwait(false);
+    /// <summary>Brings the cluster and the file up to the latest mark that either has, or this one.</summary>
+    private void Merge(RunMark? own, DateTimeOffset now)
+    {
+        _known = new[] { _shared, _known, saved, own }
+            .Where(mark => mark?.Time <= now + MaxSkew)
+            .MaxBy(mark => (mark!.HasRun, mark.Time));
 
-            // While this process was paused another member may have run the job, and it takes a sync to learn that.
-            if (clock.GetUtcNow() - now > wait + Glance)
-            {
-                await Task.Delay(options.SettleTime, clock, turn).ConfigureAwait(false);
-            }
+        if (_known is null)
+        {
+            return;
+        }
+
+        effects.Save(saved = _known);
+
+        // A mark that is too far ahead gives way to a run only: it may be our clock that is wrong.
+        if (
+            _known != _shared
+            && (own is not null || _shared is not { HasRun: true } || _known.Time > _shared.Time)
+        )
+        {
+            effects.Share(_known, isOwn: own is not null);
         }
     }
 

@@ -34,9 +34,6 @@ type internal Transport<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
             }
         )
 
-    /// What the hosts do to packets; none if they send them as they are.
-    member val Envelopes: IEnvelopes<'Id> voption = ValueNone with get, set
-
     /// Puts a packet onto the network, over a stream.
     member private _.Stream(from: int, datagram: Datagram) : unit =
         let delay =
@@ -111,36 +108,6 @@ type internal Transport<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
         else
             transport.Transmit(node.Number, datagram)
 
-    /// Sends what the host of a member answers by itself, to where it came from.
-    member transport.Answer
-        (node: Node<'Id>, destination: 'Id, envelope: ReadOnlySpan<byte>, channel: PacketChannel)
-        : unit =
-        let bytes = ArrayPool<byte>.Shared.Rent envelope.Length
-        envelope.CopyTo(bytes.AsSpan())
-
-        transport.SendBytes(
-            node,
-            {
-                Bytes = bytes
-                Length = envelope.Length
-                Destination = scheme.NodeOf destination
-                Channel = channel
-                OpensStream = false
-            }
-        )
-
-    /// Puts an encoded packet into its envelope. The bytes are in a rented buffer, like those of the packet.
-    member private transport.Wrap(node, packet: inref<Packet<'Id>>, bytes: byte[], length: int) =
-        match transport.Envelopes with
-        | ValueNone -> struct (bytes, length)
-        | ValueSome envelopes ->
-            let plain = ReadOnlySpan(bytes, 0, length)
-            let envelope = envelopes.Wrap(node, packet.Header.Destination, plain, packet.Channel)
-            let wrapped = ArrayPool<byte>.Shared.Rent envelope.Length
-            envelope.CopyTo(wrapped.AsSpan())
-            ArrayPool<byte>.Shared.Return bytes
-            struct (wrapped, envelope.Length)
-
     /// Sends a packet of a member.
     member private transport.SendWhole(node: Node<'Id>, packet: inref<Packet<'Id>>) : unit =
         let size = Packet.size node.Rules packet
@@ -152,7 +119,6 @@ type internal Transport<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
 
         // After magic and version comes a checksum of the rest of the packet.
         trace.Note(uint64 (BinaryPrimitives.ReadUInt32BigEndian(ReadOnlySpan(bytes, 3, 4))))
-        let struct (bytes, length) = transport.Wrap(node, &packet, bytes, length)
 
         transport.SendBytes(
             node,
@@ -171,7 +137,7 @@ type internal Transport<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
         )
 
     /// Gives a running member a packet, unless it is refused, which is counted.
-    member _.Receive(node: Node<'Id>, bytes: ReadOnlySpan<byte>, channel: PacketChannel) : unit =
+    member private _.Receive(node: Node<'Id>, bytes: ReadOnlySpan<byte>, channel: PacketChannel) : unit =
         let mutable packet = Unchecked.defaultof<Packet<'Id>>
 
         let isPacket =
@@ -186,10 +152,5 @@ type internal Transport<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
     /// Gives a running member what arrived. The bytes go back to the pool.
     member transport.Deliver(node: Node<'Id>, bytes: byte[], length: int, channel: PacketChannel) : unit =
         trace.Delivered <- trace.Delivered + 1L
-        let arrived = ReadOnlySpan(bytes, 0, length)
-
-        match transport.Envelopes with
-        | ValueNone -> transport.Receive(node, arrived, channel)
-        | ValueSome envelopes -> envelopes.Open(node, arrived, channel)
-
+        transport.Receive(node, ReadOnlySpan(bytes, 0, length), channel)
         ArrayPool<byte>.Shared.Return bytes

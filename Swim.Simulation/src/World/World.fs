@@ -152,11 +152,6 @@ type World<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
     member _.Network = network
     member _.Scenario = scenario
 
-    /// What the hosts do to packets, if anything. Only set before the run begins.
-    member _.Envelopes
-        with get () = transport.Envelopes
-        and set value = transport.Envelopes <- value
-
     /// Now, in ticks of 100 ns since the run began.
     member _.Now = timeline.Now
 
@@ -173,16 +168,6 @@ type World<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
     member _.Stop() = isStopped <- true
 
     member _.IsStopped = isStopped
-
-    /// Gives a running member a packet that its host took out of an envelope.
-    member _.Receive(node: Node<'Id>, packet: ReadOnlySpan<byte>, channel: PacketChannel) : unit =
-        transport.Receive(node, packet, channel)
-
-    /// Sends what the host of a member answers by itself.
-    member _.Answer
-        (node: Node<'Id>, destination: 'Id, envelope: ReadOnlySpan<byte>, channel: PacketChannel)
-        : unit =
-        transport.Answer(node, destination, envelope, channel)
 
     /// Does something to a member or the network now, beside the actions of the scenario.
     member _.Act(action: ScenarioAction) : unit =

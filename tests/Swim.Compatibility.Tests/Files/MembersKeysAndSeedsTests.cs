@@ -1,5 +1,4 @@
 using System.Net;
-using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Host;
 
 namespace Swim.Compatibility.Tests.Files;
@@ -15,10 +14,10 @@ public sealed class MembersKeysAndSeedsTests
             BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
             MembersPath = ReleasedFiles.PathOf("members"),
         };
-        var remembered = RememberedMembers.Open(options, NullLogger.Instance)!;
+        var remembered = Errands.ReadMembers(options)!;
         Assert.Equal(
             ["127.0.0.1:45320", "127.0.0.1:39271"],
-            remembered.Known.Select(member => $"{member.Host}:{member.Port}")
+            remembered.Members.Select(member => $"{member}")
         );
 
         var behind = new NodeIdentity(new IPEndPoint(IPAddress.Loopback, 7946), 1);

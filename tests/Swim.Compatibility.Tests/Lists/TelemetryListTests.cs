@@ -5,7 +5,6 @@ using System.Net;
 using System.Reflection;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
-using Swim.Host.Telemetry;
 
 namespace Swim.Compatibility.Tests.Lists;
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host.Tests.Events;
 
 /// <summary>Each change of a record is one event, with the record before and after and the cause.</summary>
+[Trait("Tier", "Long")]
 public sealed class EventContentTests : IAsyncLifetime
 {
     // Only the test makes anything happen.

@@ -1,5 +1,4 @@
 using System.Net;
-using Swim.Host.Telemetry;
 
 namespace Swim.Host.Tests.Events;
 
@@ -16,9 +15,9 @@ public sealed class EventFeedTests
         randomSeed: 1
     );
 
-    private readonly EventFeed _feed;
+    private readonly NodeReaders _feed;
 
-    public EventFeedTests() => _feed = new EventFeed(Capacity, () => _instance.Snapshot, _telemetry);
+    public EventFeedTests() => _feed = new NodeReaders(Capacity, _telemetry);
 
     [Fact]
     public async Task A_reader_is_resynchronized_first_and_then_gets_every_event_in_order()
@@ -28,7 +27,7 @@ public sealed class EventFeedTests
 
         for (var port = 1; port <= Capacity; port++)
         {
-            _feed.Publish(Up(port));
+            Publish(Up(port));
         }
 
         for (var port = 1; port <= Capacity; port++)
@@ -44,10 +43,10 @@ public sealed class EventFeedTests
     public async Task Events_before_a_reader_first_asks_are_in_its_snapshot()
     {
         await using var reader = Read();
-        _feed.Publish(Up(1));
+        Publish(Up(1));
         await reader.ResynchronizedAsync();
 
-        _feed.Publish(Up(2));
+        Publish(Up(2));
         Assert.Equal(Up(2).Event, await reader.NextEventAsync());
     }
 
@@ -61,7 +60,7 @@ public sealed class EventFeedTests
 
         Assert.Equal(_instance.Identity, (await reader.ResynchronizedAsync()).Identity);
 
-        _feed.Publish(Up(99));
+        Publish(Up(99));
         Assert.Equal(Up(99).Event, await reader.NextEventAsync());
     }
 
@@ -76,7 +75,7 @@ public sealed class EventFeedTests
 
         for (var port = 1; port <= 100; port++)
         {
-            _feed.Publish(Up(port));
+            Publish(Up(port));
             Assert.Equal(Up(port).Event, await fast.NextEventAsync());
 
             if (port == Capacity)
@@ -111,9 +110,9 @@ public sealed class EventFeedTests
     {
         await using var reader = Read();
         await reader.NextAsync();
-        _feed.Publish(Up(1));
-        _feed.Publish(Up(2));
-        _feed.Complete();
+        Publish(Up(1));
+        Publish(Up(2));
+        _feed.End(new ObjectDisposedException(null));
 
         Assert.Equal(Up(1).Event, await reader.NextEventAsync());
         Assert.Equal(Up(2).Event, await reader.NextEventAsync());
@@ -123,7 +122,7 @@ public sealed class EventFeedTests
     [Fact]
     public async Task A_reader_that_comes_after_the_end_learns_what_held_last()
     {
-        _feed.Complete();
+        _feed.End(new ObjectDisposedException(null));
         await using var reader = Read();
         await reader.ResynchronizedAsync();
         Assert.False(await reader.MoveNextAsync().AsTask().Within("the stream ends"));
@@ -133,7 +132,9 @@ public sealed class EventFeedTests
     public async Task A_reader_that_waits_can_be_cancelled_and_the_others_continue()
     {
         using var cancel = new CancellationTokenSource();
-        await using var cancelled = _feed.ReadAsync(cancel.Token).GetAsyncEnumerator(Deadline.Token);
+        await using var cancelled = _feed
+            .WatchAsync(_instance, cancel.Token)
+            .GetAsyncEnumerator(Deadline.Token);
         await using var other = Read();
         await cancelled.NextAsync();
         await other.NextAsync();
@@ -142,7 +143,7 @@ public sealed class EventFeedTests
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.Within("the wait ends"));
 
-        _feed.Publish(Up(1));
+        Publish(Up(1));
         Assert.Equal(Up(1).Event, await other.NextEventAsync());
     }
 
@@ -161,8 +162,22 @@ public sealed class EventFeedTests
         Assert.Equal(0, _telemetry.Statistics.Resynchronizations);
     }
 
+    [Theory]
+    [InlineData(false, "price 1, price 0")]
+    [InlineData(true, " 1, price 0, price 0")]
+    public async Task A_gap_is_a_mark_or_else_a_count_with_the_next_event(bool withGaps, string expected)
+    {
+        var events = _feed.SubscribeAsync("price", withGaps, Deadline.Token);
+        Array.ForEach(["", "other", "price", "price"], name => _feed.Publish(new(name, default, default, 0)));
+        _feed.End(new ObjectDisposedException(null));
+        var read = await events.Select(next => $"{next.Name} {next.Missed}").ToListAsync(Deadline.Token);
+        Assert.Equal(expected, string.Join(", ", read));
+    }
+
+    private void Publish(WatchedEvent next) => _feed.Occurred(next.Event!.Value, next.Snapshot);
+
     private IAsyncEnumerator<WatchedEvent> Read() =>
-        _feed.ReadAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
+        _feed.WatchAsync(_instance, Deadline.Token).GetAsyncEnumerator(Deadline.Token);
 
     /// <summary>Publishes events, and tells of each whether its snapshot is still held by any reader.</summary>
     private List<WeakReference> PublishMany(int count)
@@ -173,7 +188,7 @@ public sealed class EventFeedTests
         {
             var next = Up(port);
             published.Add(new WeakReference(next.Snapshot));
-            _feed.Publish(next);
+            Publish(next);
         }
 
         return published;

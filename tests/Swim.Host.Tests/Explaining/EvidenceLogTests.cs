@@ -42,6 +42,22 @@ public sealed class EvidenceLogTests
         Assert.Equal(EvidenceLog.Capacity - 1, strangers[^1].Incarnation);
     }
 
+    [Fact]
+    public void A_full_log_keeps_the_latest_whatever_they_are_about()
+    {
+        var random = new Random(1);
+
+        for (var number = 0; number < 5 * EvidenceLog.Capacity; number++)
+        {
+            _log.Keep(Down(number, hasAnswered: random.Next(20) > 0));
+        }
+
+        Assert.Equal(
+            Enumerable.Range(4 * EvidenceLog.Capacity, EvidenceLog.Capacity),
+            _log.Read().Select(piece => (int)piece.Incarnation)
+        );
+    }
+
     private static SwimEvidence Down(int number, bool hasAnswered)
     {
         var member = new NodeIdentity(IPEndPoint.Parse("10.0.0.3:7946"), 1);

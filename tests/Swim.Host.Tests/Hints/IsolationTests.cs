@@ -4,6 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Swim.Host.Tests.Hints;
 
 /// <summary>What a member on real sockets says when no other answers it.</summary>
+[Trait("Tier", "Long")]
 public sealed class IsolationTests
 {
     private static readonly SwimNodeOptions Crashing = TestCluster.Options with { LeaveOnDispose = false };
@@ -35,27 +36,6 @@ public sealed class IsolationTests
         Assert.Equal((HealthStatus.Healthy, $"1 member. {hint}"), (health.Status, health.Description));
         Assert.Equal("OthersGone", health.Data["isolation"]);
         await host.StopAsync(Deadline.Token);
-    }
-
-    [Fact]
-    public async Task A_member_whose_packets_vanish_knows_that_it_was_cut_off_when_the_others_are_back()
-    {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3);
-        var alone = nodes[2];
-        alone.IsCutOff = true;
-        await alone.HintAsync(SwimHintKind.Silence);
-        await alone.LosesAsync(nodes[0].Identity);
-        Assert.Contains(
-            cluster.Log.Hints(SwimHintKind.Silence),
-            entry => entry.Message.Contains($"{alone.LocalEndPoint} is cut off, or")
-        );
-
-        alone.IsCutOff = false;
-        await alone.SeesAsync(nodes[..2]);
-        await alone.SettleAsync();
-        Assert.DoesNotContain(alone.Hints, hint => hint.IsOfIsolation);
-        Assert.Equal(SwimCause.Partition, Why(alone, alone).Cause);
     }
 
     private static SwimExplanation Why(ISwimCluster member, ISwimCluster asked) =>

@@ -6,6 +6,7 @@ namespace Swim.Host.Tests.Hostile;
 
 /// <summary>R18.4: valid packets of a sender that is no member, as fast as a member can take them.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class FloodTests
 {
     private const long MemoryLimit = 50 << 20;

@@ -2,6 +2,7 @@ namespace Swim.Host.Tests.Hostile;
 
 /// <summary>A storm of junk against one member of a cluster.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class JunkTests
 {
     private const int PerSecond = 40_000;

@@ -7,6 +7,7 @@ namespace Swim.Host.Tests.Hostile;
 /// with keys it notices nothing.
 /// </summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class OnePacketTests
 {
     private static readonly SwimNodeOptions Plain = TestCluster.Options with

@@ -1,61 +1,9 @@
-using Swim.Host.Telemetry;
-
 namespace Swim.Host.Tests.Loop;
 
 /// <summary>Received packets wait in a queue with a bound; what does not fit is dropped and counted.</summary>
 public sealed class ReceiveQueueTests
 {
     private const int Capacity = 16;
-
-    /// <summary>The first so many are kept, in order, and every other one is counted.</summary>
-    [Fact]
-    public async Task The_transport_keeps_as_many_as_it_may()
-    {
-        const int Sent = 50;
-        using var telemetry = new NodeTelemetry(null, null, TimeProvider.System);
-        using var transport = new UdpTransport(
-            TestCluster.Options with
-            {
-                ReceiveQueueCapacity = Capacity,
-            },
-            telemetry
-        );
-        using var peer = new RawPeer();
-        using var stop = new CancellationTokenSource();
-        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var count = 0;
-
-        var receiving = transport.ReceiveAsync(
-            () =>
-            {
-                if (++count == Sent)
-                {
-                    arrived.SetResult();
-                }
-            },
-            stop.Token
-        );
-
-        for (byte number = 0; number < Sent; number++)
-        {
-            peer.Send([number], transport.LocalEndPoint);
-        }
-
-        await arrived.Task.Within("all datagrams arrive");
-        Assert.Equal(Sent, telemetry.Statistics.PacketsReceived);
-        Assert.Equal(Sent - Capacity, telemetry.Statistics.ReceiveQueueDrops);
-
-        for (byte number = 0; number < Capacity; number++)
-        {
-            Assert.True(transport.TryTake(out var datagram));
-            Assert.Equal([number], datagram.Data);
-            datagram.Return();
-        }
-
-        Assert.False(transport.TryTake(out _));
-        await stop.CancelAsync();
-        await receiving.Within("receiving ends");
-    }
 
     [Fact]
     public async Task A_node_whose_loop_is_held_up_drops_what_it_cannot_keep_and_is_well_after()

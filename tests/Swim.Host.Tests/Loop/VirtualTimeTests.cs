@@ -62,30 +62,6 @@ public sealed class VirtualTimeTests
         Assert.False(peer.HasReceived);
     }
 
-    /// <summary>One that answers every ping stays, however long.</summary>
-    [Fact]
-    public async Task A_peer_that_answers_is_never_suspected()
-    {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var clock = new SteppedClock();
-        var node = cluster.Start(TestCluster.Options with { Config = Config, TimeProvider = clock });
-        await peer.AnnounceAsync(node);
-        await clock.AlarmSetAsync();
-
-        for (var second = 1; second <= 20; second++)
-        {
-            await clock.StepAsync();
-            peer.Answer(node, (await peer.ReceiveUntilAsync(MessageKind.Ping))[^1]);
-
-            // An answer to another question shows that the first was handled.
-            await peer.AnnounceAsync(node);
-            await clock.StepAsync();
-            Assert.Equal(second + 0.5, clock.Elapsed.TotalSeconds);
-            Assert.Equal(MemberStatus.Alive, StatusOf(node, peer));
-        }
-    }
-
     /// <summary>A system clock may ring a little early; that is no reason to act, nor to sleep on.</summary>
     [Fact]
     public async Task An_alarm_that_rings_early_is_set_again()

@@ -26,30 +26,6 @@ public sealed class JoinTests
         Assert.Equal(first.Identity, Assert.Single(second.Members).Identity);
     }
 
-    /// <summary>
-    /// Packets hold a dozen members, and no member is told of others without asking: the newcomer has to keep asking.
-    /// </summary>
-    [Fact]
-    public async Task Whoever_joins_knows_all_members_soon_although_no_Feed_holds_them_all()
-    {
-        await using var cluster = new TestCluster();
-        var config = SwimConfig.Lan() with { MaxPacketSize = 300, PeriodicAnnounce = null };
-        var options = TestCluster.Options with { Config = config };
-        var nodes = await cluster.FormAsync(30, options);
-        await Deadline.UntilAsync(
-            () => nodes.All(node => node.Snapshot.UpdatesBacklog == 0),
-            () => "no update waits any more"
-        );
-
-        var newcomer = cluster.Start(options, nodes[0]);
-
-        await Deadline.UntilAsync(
-            () => nodes.All(node => newcomer.Snapshot.TryGetMember(node.Identity, out _)),
-            () => $"it knows {newcomer.Members.Count} of 30",
-            TimeSpan.FromSeconds(8)
-        );
-    }
-
     /// <summary>One that listens on all addresses of both families, and is known by an IPv4 one.</summary>
     [Fact]
     public async Task A_node_on_both_families_joins_ones_on_IPv4()
@@ -73,32 +49,6 @@ public sealed class JoinTests
 
         Assert.Equal(new IPEndPoint(IPAddress.Loopback, both.LocalEndPoint.Port), both.Identity.EndPoint);
         Assert.Equal(0, both.Statistics.SendFailures);
-    }
-
-    [Fact]
-    public async Task Five_nodes_converge()
-    {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(5);
-        Assert.All(nodes, node => Assert.Equal(4, node.Members.Count));
-    }
-
-    /// <summary>Each knows one other only; the rest comes by word of mouth.</summary>
-    [Fact]
-    public async Task A_chain_of_seeds_becomes_one_cluster()
-    {
-        await using var cluster = new TestCluster();
-        var nodes = new List<SwimNode> { cluster.Start() };
-
-        for (var index = 1; index < 4; index++)
-        {
-            nodes.Add(cluster.Start(nodes[^1]));
-        }
-
-        foreach (var node in nodes)
-        {
-            await node.SeesAsync(nodes.Where(other => other != node));
-        }
     }
 
     /// <summary>

@@ -9,6 +9,7 @@ namespace Swim.Host.Tests.Node;
 /// of two cores and optimized code, which <c>Swim.Benchmarks -- cluster --nodes 400</c> measures.
 /// </summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class ManyMembersTests
 {
     private const int Slower = 6;

@@ -2,6 +2,7 @@ namespace Swim.Host.Tests.Processes;
 
 /// <summary>Three real processes, of which one crashes or freezes.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class AgentCrashTests
 {
     private const string Preset = "local";

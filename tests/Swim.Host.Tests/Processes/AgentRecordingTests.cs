@@ -6,6 +6,7 @@ namespace Swim.Host.Tests.Processes;
 
 /// <summary>The recordings of real processes are complete, however the processes end.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class AgentRecordingTests
 {
     /// <summary>The process buffers no entry: its recording implies every packet that it ever sent.</summary>

@@ -4,6 +4,7 @@ namespace Swim.Host.Tests.Processes;
 
 /// <summary>Real processes that start, leave, and receive junk.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class AgentTests
 {
     // With this preset a suspicion takes seconds to expire, so that a slow machine does not look like a crash.

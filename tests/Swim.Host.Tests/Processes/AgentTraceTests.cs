@@ -7,6 +7,7 @@ namespace Swim.Host.Tests.Processes;
 /// <c>tla/check --traces</c> checks each of their steps against the operators of the model.
 /// </summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class AgentTraceTests
 {
     private static DirectoryInfo EmptyFolder()

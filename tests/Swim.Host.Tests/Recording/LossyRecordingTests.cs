@@ -3,6 +3,7 @@ using Swim.Recording;
 namespace Swim.Host.Tests.Recording;
 
 /// <summary>What a live node did while packets were lost on their way replays exactly, as often as one likes.</summary>
+[Trait("Tier", "Long")]
 public sealed class LossyRecordingTests
 {
     private const double Loss = 0.25;

@@ -8,6 +8,7 @@ namespace Swim.Host.Tests.Security;
 /// <summary>
 /// R18.2: random envelopes, by strangers and by members with the key. <c>SWIM_ENVELOPES=10000000</c> makes so many.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class EnvelopeFuzzTests : IDisposable
 {
     private const int InputsOfASeed = 1000;

@@ -13,7 +13,7 @@ internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeP
     public List<SwimError> Refused { get; } = [];
 
     /// <summary>The keys that the envelope that came last told.</summary>
-    public KeyState? Told => _guard.Told;
+    public KeyState? Told => _guard.ReceivedKeys;
 
     /// <summary>The answers to the envelope that came last.</summary>
     public List<byte[]> Sent { get; } = [];

@@ -3,6 +3,7 @@ using System.Net;
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.3: what members tell each other of their keys, a little changed. It is read, or it is nothing.</summary>
+[Trait("Tier", "Long")]
 public sealed class KeyBytesFuzzTests
 {
     private const int Inputs = 20_000;
@@ -79,7 +80,7 @@ public sealed class KeyBytesFuzzTests
 
         for (var time = 1UL; time <= 10; time++)
         {
-            var keys = Enumerable.Range(0, KeyRing.MaxRead).Select(_ => SwimKey.Create()).ToArray();
+            var keys = Enumerable.Range(0, Bounds.MaxKeysRead).Select(_ => SwimKey.Create()).ToArray();
             Assert.Equal(time <= 3, rotation.TryTakeUp(new KeyRing(new KeyRingId(time, 0), keys)));
             var writer = new ContentWriter();
             rotation.State.Claim.Write(writer);

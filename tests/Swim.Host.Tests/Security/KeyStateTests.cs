@@ -4,6 +4,7 @@ namespace Swim.Host.Tests.Security;
 /// R18.3: random rotations, joins and absences, with the code that members run. <c>SwimKeys.tla</c> has the same, for all orders
 /// of a few events.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class KeyStateTests
 {
     private const int Seeds = 1000;

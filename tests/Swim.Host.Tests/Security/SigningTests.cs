@@ -132,7 +132,10 @@ public sealed class SigningTests
             await ForgeAsync(nodes);
         }
 
-        Assert.All(paths, path => Assert.NotEmpty(ReplayedNode.Of(path, SigningCodec.Recorded).Steps));
+        Assert.All(
+            paths,
+            path => Assert.NotEmpty(ReplayedNode.Of(path, IncarnationSignatures.Recorded).Steps)
+        );
     }
 
     private static async Task ForgeAsync(IReadOnlyList<SwimNode> nodes)

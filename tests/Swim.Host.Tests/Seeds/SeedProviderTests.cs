@@ -105,50 +105,17 @@ public sealed class SeedProviderTests
     }
 
     [Fact]
-    public async Task Seeds_that_cannot_be_had_are_logged_and_the_last_ones_kept()
+    public async Task A_bad_line_among_the_seeds_is_named_once_and_the_good_ones_count()
     {
+        using var folder = new Folder();
+        using var seeds = new FileSeedProvider(folder["seeds"]);
         await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var seeds = new Changing { Seeds = [peer.Seed] };
-        cluster.Start(TestCluster.Options with { SeedProviders = [seeds] });
-        await peer.ReceiveUntilAsync(MessageKind.Announce);
-        seeds.Seeds = null;
-        await cluster.Log.UntilAsync(TestLog.SeedsUnavailable, 1, "no seeds");
-        await peer.ReceiveUntilAsync(MessageKind.Announce);
-    }
+        var first = cluster.Start();
+        File.WriteAllText(folder["seeds"], $"127.0.0.1:port\n{first.LocalEndPoint}\n");
+        var second = cluster.Start(TestCluster.Options with { SeedProviders = [seeds] });
 
-    [Fact]
-    public async Task Clusters_that_began_apart_become_one_when_seeds_name_the_other()
-    {
-        await using var cluster = new TestCluster();
-        var alone = await cluster.FormAsync(2);
-        var seeds = new Changing();
-        var other = cluster.Start();
-        var node = cluster.Start(
-            TestCluster.Options with
-            {
-                SeedProviders = [seeds],
-                SeedRefreshPeriod = TimeSpan.FromMilliseconds(200),
-            },
-            other
-        );
-        await node.SeesAsync(other);
-        seeds.Seeds = [SeedAddress.Parse(alone[0].LocalEndPoint.ToString())];
-        await alone[1].SeesAsync(alone[0], node, other);
-        await other.SeesAsync([.. alone, node]);
-    }
-
-    private sealed class Changing : ISeedProvider
-    {
-        public IReadOnlyList<SeedAddress>? Seeds { get; set; } = [];
-
-        public event EventHandler? SeedsChanged
-        {
-            add { }
-            remove { }
-        }
-
-        public ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken) =>
-            ValueTask.FromResult(Seeds ?? throw new InvalidOperationException("out of order"));
+        await second.SeesAsync(first);
+        Assert.StartsWith("Line 1 of ", (await second.HintAsync(SwimHintKind.BadSeeds)).Text);
+        Assert.Single(cluster.Log.Hints(SwimHintKind.BadSeeds));
     }
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace Swim.Host.Tests.Seeds;
 
 /// <summary>One name stands for members at any hosts and ports, by its SRV records.</summary>
+[Trait("Tier", "Long")]
 public sealed class SrvSeedTests : IDisposable
 {
     private const string Service = "_swim._udp.example.org";
@@ -29,7 +30,7 @@ public sealed class SrvSeedTests : IDisposable
         _names.Hosts["a.example.org"] = IPAddress.Parse("10.0.0.1");
         _names.Hosts["b.example.org"] = IPAddress.Parse("10.0.0.2");
 
-        var endPoints = await SeedAddress.Parse(Service).ResolveAsync(_names.EndPoint, Deadline.Token);
+        var endPoints = await SrvRecords.ResolveAsync(Service, _names.EndPoint, Deadline.Token);
 
         Assert.Equal(
             ["10.0.0.1:7946", "10.0.0.2:17946"],
@@ -89,6 +90,6 @@ public sealed class SrvSeedTests : IDisposable
 
     private static Task<SocketException> FailureAsync(IPEndPoint nameServer) =>
         Assert.ThrowsAsync<SocketException>(() =>
-            SeedAddress.Parse(Service).ResolveAsync(nameServer, Deadline.Token)
+            SrvRecords.ResolveAsync(Service, nameServer, Deadline.Token)
         );
 }

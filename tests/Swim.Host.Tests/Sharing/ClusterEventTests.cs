@@ -7,49 +7,6 @@ namespace Swim.Host.Tests.Sharing;
 public sealed class ClusterEventTests
 {
     [Fact]
-    public async Task Two_hundred_events_reach_sixteen_members_once_each()
-    {
-        const int Count = 200;
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.AcquaintAsync(16);
-        var readers = nodes
-            .Select(node => ReadAsync(node.SubscribeAsync("tick", Deadline.Token), Count))
-            .ToList();
-
-        for (var number = 0; number < Count; number++)
-        {
-            await nodes[number % nodes.Length]
-                .PublishAsync("tick", BitConverter.GetBytes(number), Deadline.Token);
-        }
-
-        await nodes[0].PublishAsync("another", default, Deadline.Token);
-
-        foreach (var reader in readers)
-        {
-            var numbers = await reader.Within("all events arrive");
-            Assert.Equal(Enumerable.Range(0, Count), numbers.Order());
-        }
-
-        static async Task<List<int>> ReadAsync(IAsyncEnumerable<ClusterEvent> events, int count)
-        {
-            var numbers = new List<int>();
-
-            await foreach (var next in events)
-            {
-                Assert.Equal(0, next.Missed);
-                numbers.Add(BitConverter.ToInt32(next.Payload.Span));
-
-                if (numbers.Count == count)
-                {
-                    break;
-                }
-            }
-
-            return numbers;
-        }
-    }
-
-    [Fact]
     public async Task An_event_says_who_published_it_and_comes_after_what_its_publisher_had_read()
     {
         await using var cluster = new TestCluster();

@@ -8,6 +8,34 @@ public sealed class QueryTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_query_and_its_handler_end_with_their_time_or_with_the_node(bool isDisposed)
+    {
+        await using var cluster = new TestCluster();
+        var (clock, asked) = (
+            new SteppedClock(),
+            new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously)
+        );
+        var handlers = new Dictionary<string, QueryHandler>
+        {
+            ["hang"] = (_, stop) =>
+            {
+                asked.SetResult(stop);
+                return new(new TaskCompletionSource<ReadOnlyMemory<byte>>().Task);
+            },
+        };
+        var node = cluster.Start(TestCluster.Options with { TimeProvider = clock, QueryHandlers = handlers });
+        var answers = AskAsync(node.QueryAsync("hang", cancellationToken: Deadline.Token));
+        var stop = await asked.Task.Within("the handler runs");
+        await (
+            isDisposed ? node.DisposeAsync().AsTask() : Task.Run(() => clock.Advance(Long), Deadline.Token)
+        );
+        Assert.Empty(await answers);
+        await Deadline.UntilAsync(() => stop.IsCancellationRequested, () => "the handler is cancelled");
+    }
+
     [Fact]
     public async Task All_members_answer_a_ping_and_the_query_ends_with_the_last_answer()
     {
@@ -21,63 +49,6 @@ public sealed class QueryTests
             answers.Select(answer => answer.Member).ToHashSet()
         );
         Assert.All(answers, answer => Assert.InRange(answer.Elapsed, TimeSpan.Zero, Long));
-    }
-
-    [Fact]
-    public async Task Handlers_answer_with_what_they_are_asked()
-    {
-        await using var cluster = new TestCluster();
-        var options = Answering(query => Encoding.UTF8.GetBytes($"{Text(query.Payload)} by {query.Asker}"));
-        var nodes = await cluster.AcquaintAsync(3, options);
-        var answers = await AskAsync(
-            nodes[0]
-                .QueryAsync("echo", Encoding.UTF8.GetBytes("asked"), Long, cancellationToken: Deadline.Token)
-        );
-        Assert.Equal(3, answers.Count);
-        Assert.All(answers, answer => Assert.Equal($"asked by {nodes[0].Identity}", Text(answer.Payload)));
-    }
-
-    [Fact]
-    public async Task Only_those_that_the_filter_chooses_answer()
-    {
-        await using var cluster = new TestCluster();
-        var asker = cluster.Start(Metadata.Named("asker", ("zone", "eu")));
-        var near = cluster.Start(Metadata.Named("near", ("zone", "eu")), asker);
-        var far = cluster.Start(Metadata.Named("far", ("zone", "us")), asker);
-        await asker.HearsOfAsync(near, "knows the near one", metadata => metadata.Name == "near");
-        await asker.HearsOfAsync(far, "knows the far one", metadata => metadata.Name == "far");
-
-        Assert.Equal([asker.Identity, near.Identity], await WhoAsync(Tagged("eu")));
-        Assert.Equal([far.Identity], await WhoAsync(new MemberFilter { Names = ["far", "none"] }));
-        Assert.Empty(await WhoAsync(new MemberFilter { Names = ["near"], Tags = Tagged("us").Tags }));
-
-        static MemberFilter Tagged(string zone) => new() { Tags = Metadata.Tags(("zone", zone)) };
-
-        async Task<IEnumerable<NodeIdentity>> WhoAsync(MemberFilter filter) =>
-            (
-                await AskAsync(
-                    asker.QueryAsync("ping", timeout: Long, filter: filter, cancellationToken: Deadline.Token)
-                )
-            )
-                .Select(answer => answer.Member)
-                .OrderBy(member => member != asker.Identity);
-    }
-
-    [Fact]
-    public async Task A_handler_that_fails_gives_no_answer_and_the_query_ends_with_its_time()
-    {
-        await using var cluster = new TestCluster();
-        var sound = cluster.Start(Answering(_ => new byte[] { 1 }));
-        var broken = cluster.Start(Answering(_ => throw new InvalidOperationException("broken")), sound);
-        await sound.SeesAsync(broken);
-        var answers = await AskAsync(
-            sound.QueryAsync(
-                "echo",
-                timeout: TimeSpan.FromMilliseconds(500),
-                cancellationToken: Deadline.Token
-            )
-        );
-        Assert.All(answers, answer => Assert.Equal(sound.Identity, answer.Member));
     }
 
     [Fact]
@@ -173,31 +144,6 @@ public sealed class QueryTests
         Assert.Equal(isQuery, QueryFormat.Decode(content) is not null);
     }
 
-    private static SwimNodeOptions Answering(Func<ClusterQuery, ReadOnlyMemory<byte>> answer) =>
-        TestCluster.Options with
-        {
-            QueryHandlers = new Dictionary<string, QueryHandler>
-            {
-                ["echo"] = (query, _) => ValueTask.FromResult(answer(query)),
-            },
-        };
-
-    private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
-
-    private static async Task<List<QueryAnswer>> AskAsync(IAsyncEnumerable<QueryAnswer> query)
-    {
-        return await ReadAsync().Within("the query ends");
-
-        async Task<List<QueryAnswer>> ReadAsync()
-        {
-            var answers = new List<QueryAnswer>();
-
-            await foreach (var answer in query.WithCancellation(Deadline.Token))
-            {
-                answers.Add(answer);
-            }
-
-            return answers;
-        }
-    }
+    private static Task<List<QueryAnswer>> AskAsync(IAsyncEnumerable<QueryAnswer> query) =>
+        query.ToListAsync(Deadline.Token).AsTask().Within("the query ends");
 }

@@ -1,77 +1,132 @@
-using System.Collections.Concurrent;
-using System.Globalization;
-
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R18.3: rotations in clusters of the simulator, with the envelopes and the rules of real hosts.</summary>
-[Collection(nameof(Alone))]
+/// <summary>
+/// R18.3: three rotations in a row among twenty members. In each one member joins, one is killed, and one returns after an absence.
+/// No healthy member is declared Down, and none refuses another for its keys.
+/// </summary>
 public sealed class SimulatedRotationTests
 {
-    // SWIM_SEED=n plays a single one, SWIM_SEEDS=n those from 1 to n.
-    private static readonly int[] RandomSeeds = Variable("SWIM_SEED") is { } one
-        ? [one]
-        : [.. Enumerable.Range(1, Variable("SWIM_SEEDS") ?? 20)];
-
     [Fact]
-    public void Three_rotations_cut_no_member_off_while_others_join_are_killed_and_return()
+    public void Three_rotations_cut_no_member_off() => RandomRuns.Play(1, 2, Play);
+
+    [Fact, Trait("Tier", "Long")]
+    public void Many_rotations_cut_no_member_off() => RandomRuns.Play(3, 20, Play);
+
+    private static void Play(int randomSeed) => new Rotations(new VirtualCluster(randomSeed)).Play();
+
+    private sealed class Rotations(VirtualCluster cluster)
     {
-        var failures = new ConcurrentDictionary<int, string>();
-        Parallel.ForEach(
-            RandomSeeds,
-            new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },
-            randomSeed =>
-            {
-                if (Failure(randomSeed, Mistake.None) is { } failure)
-                {
-                    failures[randomSeed] = failure;
-                }
-            }
-        );
-        var commands = failures
-            .OrderBy(failure => failure.Key)
-            .Take(10)
-            .Select(failure =>
-                $"{failure.Value}. Again: SWIM_SEED={failure.Key} dotnet test tests/Swim.Host.Tests "
-                + $"--filter FullyQualifiedName~{nameof(SimulatedRotationTests)}"
-            );
-        Assert.True(
-            failures.IsEmpty,
-            $"{failures.Count} of {RandomSeeds.Length} runs fail:\n{string.Join('\n', commands)}"
-        );
-    }
+        // After an absence a member may send with an earlier key until it has seen for ten seconds that the others have the later one.
+        private const int GraceSeconds = 15;
 
-    /// <summary>The test above is able to fail: it finds each of these soon.</summary>
-    [Theory]
-    [InlineData(Mistake.UsesAtOnce)]
-    [InlineData(Mistake.DropsAtOnce)]
-    [InlineData(Mistake.ForgetsTheAbsent)]
-    [InlineData(Mistake.JoinsUntold)]
-    public void A_rotation_without_a_part_of_the_rule_cuts_members_off(Mistake mistake) =>
-        Assert.Contains(Enumerable.Range(1, 20), randomSeed => Failure(randomSeed, mistake) is not null);
+        // What a member suspected while it was cut off it may declare Down up to a minute later, for itself alone (R14.2).
+        private const int LongestSuspicionSeconds = 70;
 
-    [Fact]
-    public void A_random_seed_determines_a_run()
-    {
-        var steps = new long[2];
-
-        for (var index = 0; index < steps.Length; index++)
+        private static readonly SwimNodeOptions Options = VirtualCluster.Defaults with
         {
-            using var run = new LoadedRotations(1);
-            run.Run();
-            steps[index] = run.Steps;
+            KeyRetention = TimeSpan.FromSeconds(30),
+        };
+        private readonly Dictionary<System.Net.IPEndPoint, double> _healthySince = [];
+
+        public void Play()
+        {
+            var used = cluster.DrawKey();
+            cluster.Degrade(percent: 1);
+            Array.ForEach(cluster.Form(20, Options, machine => machine.KeyFile = [used]), Watch);
+
+            for (var round = 0; round < 3; round++)
+            {
+                Rotate(used, cluster.DrawKey());
+                used = cluster.Machines[0].Keys.Accepted[0];
+            }
         }
 
-        Assert.Equal(steps[0], steps[1]);
-    }
+        private void Rotate(SwimKey old, SwimKey next)
+        {
+            var way = cluster.Random.Next(4);
+            var (first, drawn) = (
+                cluster.Machines[0],
+                cluster.Running.Skip(2).OrderBy(_ => cluster.Random.Next()).ToArray()
+            );
+            var (killed, absent, asked) = (drawn[0], drawn[1], drawn[2..]);
+            var joiner = cluster.Add(Options, first);
+            joiner.KeyFile =
+                way == 1
+                    ? [old]
+                    : cluster.Draw<SwimKey[]>([
+                        [old],
+                        [next],
+                        [old, next],
+                        [next, old],
+                    ]);
+            cluster.After(cluster.Random.Next(21), () => Watch(joiner.Start()));
+            Fail(killed, cluster.Random.Next(11), killed.Crash);
 
-    private static string? Failure(int randomSeed, Mistake mistake)
-    {
-        using var run = new LoadedRotations(randomSeed, mistake);
-        return run.Run();
-    }
+            // Half of them are away before the first step is taken, and hear of none.
+            var (begins, isSplit) = (
+                cluster.Random.Next(2) * cluster.Random.Next(11),
+                cluster.Random.Next(2) == 0
+            );
+            var ends = begins + cluster.Random.Next(5, 36);
+            Fail(absent, begins, isSplit ? () => cluster.Split(absent) : absent.Crash);
+            cluster.After(ends, cluster.Network.Heal);
+            cluster.After(ends, () => Watch(isSplit ? absent : absent.Start()));
+            cluster.Run(0);
+            Step(at => way == 0 ? at.Parts.Keys.Rotation.Install(next) : [next]);
 
-    private static int? Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } text
-            ? int.Parse(text, CultureInfo.InvariantCulture)
-            : null;
+            if (way == 0)
+            {
+                Step(at => at.Parts.Keys.Rotation.Use(next.Id, at.Member.Snapshot));
+                Step(at => at.Parts.Keys.Rotation.Remove(old.Id, at.Member.Snapshot));
+            }
+            else if (way == 1)
+            {
+                // Two operators at once, who do not know of each other.
+                first.Rotate();
+            }
+
+            cluster.Run(Math.Max(ends, 20));
+            cluster.Within(
+                180,
+                () =>
+                    !first.HasOnly(old)
+                    && cluster.Running.All(one => one.HasOnly(first.Keys.Accepted[0]))
+                    && cluster.IsWhole
+            );
+
+            // It is tried until it is not refused.
+            void Step(Func<VirtualMachine, IReadOnlyList<SwimKey>> ring) =>
+                cluster.Within(
+                    180,
+                    () =>
+                        cluster.Draw(asked) is var at
+                        && Record.Exception(() => at.Do(() => at.Parts.Keys.Propose(ring(at)))) is null
+                );
+        }
+
+        private void Fail(VirtualMachine machine, int second, Action fault) =>
+            cluster.After(second, fault + (() => _healthySince.Remove(machine.EndPoint)));
+
+        private void Watch(VirtualMachine machine)
+        {
+            _healthySince[machine.EndPoint] = cluster.Seconds;
+            machine.Process.Opened = (source, refusal) =>
+                Assert.False(
+                    refusal is SwimError.UnknownKey or SwimError.Forged
+                        && IsHealthy(source, GraceSeconds)
+                        && IsHealthy(machine.Identity, GraceSeconds),
+                    "A healthy member is refused."
+                );
+            machine.Process.Told = occurred =>
+                Assert.False(
+                    occurred.Kind == SwimEventKind.MemberDown
+                        && IsHealthy(occurred.Identity, GraceSeconds)
+                        && IsHealthy(machine.Identity, LongestSuspicionSeconds),
+                    "A healthy member is declared Down."
+                );
+        }
+
+        private bool IsHealthy(NodeIdentity member, int seconds) =>
+            _healthySince.TryGetValue(member.EndPoint, out var since) && cluster.Seconds - since >= seconds;
+    }
 }

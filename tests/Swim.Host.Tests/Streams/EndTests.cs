@@ -65,7 +65,7 @@ public sealed class EndTests
         await using var friend = new TestStreams();
         member.Send(friend, 1);
         Assert.Equal([1], await friend.ReceiveAsync());
-        friend.Transport.IsCutOff = true;
+        friend.Transport.CutOff(true);
         await member.OpenAsync(0);
 
         friend.Send(member, 2);
@@ -74,7 +74,7 @@ public sealed class EndTests
         Assert.Equal(0, friend.Transport.OpenConnections);
 
         // It was no fault of the other member, which is not remembered as unreachable.
-        friend.Transport.IsCutOff = false;
+        friend.Transport.CutOff(false);
         friend.Send(member, 3);
         Assert.Equal([3], await member.ReceiveAsync());
     }

@@ -8,6 +8,36 @@ public sealed class FailureTests
     private const int Unreachable = 50;
 
     [Fact]
+    public async Task An_announce_that_fails_blames_no_member_and_a_probe_is_always_tried()
+    {
+        await using var sender = new TestStreams();
+        var late = new RawListener();
+        late.Dispose();
+
+        foreach (var purpose in new[] { StreamPurpose.Announce, StreamPurpose.Probe })
+        {
+            Assert.Empty(sender.Log.Entries(Unreachable));
+            sender.Transport.Send(late.Identity, [1], null, purpose);
+            await sender.FailureAsync();
+        }
+
+        using var listener = new RawListener(late.EndPoint.Port);
+        sender.Transport.Send(late.Identity, [1], null, StreamPurpose.Probe);
+        using var accepted = await listener.AcceptAsync();
+    }
+
+    [Fact]
+    public async Task A_member_opens_only_so_many_connections()
+    {
+        await using var sender = new TestStreams(new StreamSettings { MaxOutgoing = 1 });
+        using RawListener first = new(),
+            second = new();
+        sender.Transport.Send(first.Identity, [1], null);
+        sender.Transport.Send(second.Identity, [1], null);
+        Assert.Equal(second.Identity, await sender.FailureAsync());
+    }
+
+    [Fact]
     public async Task A_member_that_cannot_be_reached_is_tried_once_a_minute_and_logged_as_often()
     {
         var clock = new FakeTimeProvider();
@@ -166,7 +196,7 @@ public sealed class FailureTests
     {
         await using var sender = new TestStreams(new StreamSettings { MaxFailures = 3 });
         using var peer = new RawListener();
-        sender.Transport.IsCutOff = true;
+        sender.Transport.CutOff(true);
 
         for (var time = 0; time < 10; time++)
         {

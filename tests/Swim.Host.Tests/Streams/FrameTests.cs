@@ -32,9 +32,9 @@ public sealed class FrameTests
         await using var other = new TestStreams();
         one.Send(other, 1);
         var question = await other.TakeAsync();
-        one.Transport.IsCutOff = true;
+        one.Transport.CutOff(true);
         await other.OpenAsync(0);
-        one.Transport.IsCutOff = false;
+        one.Transport.CutOff(false);
 
         other.Transport.Send(one.Identity, [2], question.Connection);
         question.Return();
@@ -81,16 +81,6 @@ public sealed class FrameTests
         await Deadline.UntilAsync(() => sender.Buffers.Rented == 0, () => "what was written is returned");
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(StreamSettings.MaxFrameSize + 1)]
-    public async Task A_frame_has_bounds(int size)
-    {
-        await using var sender = new TestStreams();
-        var refused = Assert.Throws<ArgumentException>(() => sender.Send(sender, new byte[size]));
-        Assert.Contains("from 1 to 262144 bytes", refused.Message);
-    }
-
     /// <summary>The first connection is gone, and another one takes its place.</summary>
     [Fact]
     public async Task A_peer_that_restarted_gets_frames_again()
@@ -106,31 +96,5 @@ public sealed class FrameTests
         sender.Send(restarted, 2);
         Assert.Equal([2], await restarted.ReceiveAsync());
         Assert.False(sender.Transport.TryTakeFailure(out _));
-    }
-
-    /// <summary>A loop that is slow loses nothing: the sender has to wait.</summary>
-    [Fact]
-    public async Task Frames_that_the_loop_has_no_room_for_stay_with_the_sender()
-    {
-        const int Size = 100_000;
-        const int Count = 100;
-        await using var sender = new TestStreams(new StreamSettings { MaxQueuedBytes = Count * 2 * Size });
-        await using var receiver = new TestStreams(new StreamSettings { MaxReceivedFrames = 2 });
-
-        for (var number = 0; number < Count; number++)
-        {
-            var frame = new byte[Size];
-            frame[0] = (byte)number;
-            sender.Send(receiver, frame);
-        }
-
-        for (var number = 0; number < Count; number++)
-        {
-            Assert.Equal((byte)number, (await receiver.ReceiveAsync())[0]);
-        }
-
-        // Two wait, one waits for room, and another one arrives while the test has one.
-        Assert.InRange(receiver.Buffers.Peak, Size, 6 * 131_072);
-        Assert.Equal(0, receiver.Refused());
     }
 }

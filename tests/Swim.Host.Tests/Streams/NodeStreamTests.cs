@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Swim.Host.Telemetry;
 
 namespace Swim.Host.Tests.Streams;
 

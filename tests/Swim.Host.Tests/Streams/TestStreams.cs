@@ -1,5 +1,4 @@
 using System.Net;
-using Swim.Host.Telemetry;
 
 namespace Swim.Host.Tests.Streams;
 
@@ -9,7 +8,6 @@ internal sealed class TestStreams : IAsyncDisposable
     private readonly Collected _collected;
     private readonly NodeTelemetry _telemetry;
     private readonly SemaphoreSlim _arrived = new(0);
-    private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
     public TestStreams(StreamSettings? settings = null, IPEndPoint? at = null)
@@ -36,7 +34,8 @@ internal sealed class TestStreams : IAsyncDisposable
         Transport = streams!;
         var reached = SwimNodeOptions.IsAny(EndPoint.Address) ? IPAddress.Loopback : EndPoint.Address;
         Identity = NodeIdentity.Create(new IPEndPoint(reached, EndPoint.Port));
-        _running = Transport.RunAsync(() => _arrived.Release(), _stop.Token);
+        Transport.Arrived = () => _arrived.Release();
+        _running = Task.Factory.StartNew(Transport.Run, TaskCreationOptions.LongRunning);
     }
 
     public StreamTransport Transport { get; }
@@ -87,8 +86,6 @@ internal sealed class TestStreams : IAsyncDisposable
         return destination;
     }
 
-    public double ReceivedBytes => _collected.Of("swim.streams.bytes", ("network.io.direction", "receive"));
-
     /// <summary>How many refusals were counted with that reason.</summary>
     public double Refused(string reason) => _collected.Of("swim.streams.refused", ("error.type", reason));
 
@@ -109,15 +106,13 @@ internal sealed class TestStreams : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _running.Within("all connections end");
         Transport.Dispose();
+        await _running.Within("all connections end");
         Assert.Equal(0, Transport.OpenConnections);
         Assert.Equal(0, Buffers.Rented);
         Assert.Equal(0, Buffers.Faults);
         _telemetry.Dispose();
         _collected.Dispose();
         _arrived.Dispose();
-        _stop.Dispose();
     }
 }

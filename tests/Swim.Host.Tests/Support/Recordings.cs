@@ -19,9 +19,12 @@ internal sealed record ReplayedNode(
     /// Reads a recording and takes all steps again: it is whole, about one node, and no step differs from what was
     /// recorded.
     /// </summary>
-    public static ReplayedNode Of(string path, WireProtocol<NodeIdentity>? wire = null)
+    public static ReplayedNode Of(string path, WireProtocol<NodeIdentity>? wire = null) =>
+        Of(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), wire);
+
+    public static ReplayedNode Of(Stream recording, WireProtocol<NodeIdentity>? wire = null)
     {
-        using var reader = RecordingReader<NodeIdentity>.Open(path, NodeIdentityCodec.Instance);
+        using var reader = new RecordingReader<NodeIdentity>(recording, NodeIdentityCodec.Instance, "node");
         var replay = new RecordingReplay<NodeIdentity>(
             new IdentityOperations<NodeIdentity>(wire?.Codec ?? NodeIdentityCodec.Instance),
             NodeIdentityCodec.Instance,

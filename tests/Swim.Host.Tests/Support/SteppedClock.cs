@@ -10,7 +10,6 @@ namespace Swim.Host.Tests.Support;
 internal sealed class SteppedClock : FakeTimeProvider
 {
     private readonly Channel<TimeSpan?> _alarms = Channel.CreateUnbounded<TimeSpan?>();
-    private readonly Channel<TimeSpan> _waits = Channel.CreateUnbounded<TimeSpan>();
     private readonly DateTimeOffset _start;
     private TimeSpan? _nextAlarm;
     private Alarm? _alarm;
@@ -32,7 +31,6 @@ internal sealed class SteppedClock : FakeTimeProvider
         // The loop makes its alarm first and sets it later; whatever else waits is set when it is made.
         if (dueTime != Timeout.InfiniteTimeSpan)
         {
-            _waits.Writer.TryWrite(dueTime);
             return timer;
         }
 
@@ -45,10 +43,6 @@ internal sealed class SteppedClock : FakeTimeProvider
             .Reader.ReadAsync(Deadline.Token)
             .AsTask()
             .Within("the loop sets its alarm");
-
-    /// <summary>Waits until something else than the loop began to wait; for how long.</summary>
-    public Task<TimeSpan> WaitBegunAsync() =>
-        _waits.Reader.ReadAsync(Deadline.Token).AsTask().Within("a caller begins to wait");
 
     /// <summary>Jumps to the next alarm, and waits until all that was due is done; when the next will ring.</summary>
     public async Task<TimeSpan?> StepAsync()

@@ -36,7 +36,11 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     public const int RecordingFailed = 41;
     public const int RecordingFull = 42;
     public const int Hint = 70;
-    public const int KeysStuck = 76;
+    public const int MembersNotSaved = 26;
+    public const int QueryFailed = 61;
+    public const int KeysChanged = 73;
+    public const int KeysUnreadable = 74;
+    public const int KeyProviderFailed = 75;
 
     private readonly Lock _lock = new();
     private readonly List<LogEntry> _entries = [];

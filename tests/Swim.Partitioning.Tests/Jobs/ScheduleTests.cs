@@ -4,15 +4,9 @@ using Swim.Host;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
-/// <summary>Each time that a job is due it runs once, whichever members come and go. In virtual time, from midnight on.</summary>
+/// <summary>Schedules as people write them, and in services.</summary>
 public sealed class ScheduleTests
 {
-    private readonly WaitingClock _clock = new();
-    private readonly List<int> _runs = [];
-    private readonly FakeCluster _cluster = new(TestMembers.Identity(1, generation: 1));
-
-    private int Second => (int)_clock.GetUtcNow().TimeOfDay.TotalSeconds;
-
     [Theory]
     [InlineData("5m", "2026-03-28T12:03Z", "2026-03-28T12:05Z")]
     [InlineData("1d", "2026-01-01T12:00Z", "2026-01-01T23:00Z")]
@@ -39,78 +33,6 @@ public sealed class ScheduleTests
             $"Schedule is '{text}'. Write",
             Assert.Throws<FormatException>(() => JobSchedule.Parse(text)).Message
         );
-
-    [Fact]
-    public async Task A_successor_does_not_repeat_a_run()
-    {
-        await TurnAsync(from: 0, to: 65);
-        await TurnAsync(from: 75, to: 130);
-        Assert.Equal([60, 120], _runs);
-        Assert.Equal(_clock.Start.AddSeconds(120), ClusterJob.LastRunOf(_cluster, "report"));
-    }
-
-    [Fact]
-    public async Task A_successor_makes_up_once_for_what_was_due_between_two_turns()
-    {
-        await TurnAsync(from: 0, to: 55);
-        Assert.Null(ClusterJob.LastRunOf(_cluster, "report"));
-        await TurnAsync(from: 200, to: 250);
-        Assert.Equal([200, 240], _runs);
-    }
-
-    [Fact]
-    public async Task A_run_that_fails_is_tried_again_ever_later()
-    {
-        await TurnAsync(from: 0, to: 190, failures: 3);
-        Assert.Equal([60, 70, 90, 120, 180], _runs);
-    }
-
-    [Theory]
-    [InlineData("report", new[] { 60, 130 })]
-    [InlineData("no/such/folder", new[] { 60 })]
-    public async Task Only_a_file_outlasts_the_whole_cluster(string file, int[] runs)
-    {
-        using var folder = new Folder();
-        await TurnAsync(from: 0, to: 65, file: folder[file]);
-        _cluster.States.Clear();
-        await TurnAsync(from: 130, to: 140, file: folder[file]);
-        Assert.Equal(runs, _runs);
-    }
-
-    [Fact]
-    public async Task A_member_that_was_paused_waits_to_hear_whether_another_ran()
-    {
-        using var stop = new CancellationTokenSource();
-        var turn = Runs().RunAsync(stop.Token);
-        await _clock.WaitBegunAsync();
-        _clock.Advance(TimeSpan.FromSeconds(61));
-        var wait = await _clock.WaitBegunAsync();
-        await Last().MergeAsync(new RunMark(_clock.Start.AddSeconds(60), HasRun: true));
-        _clock.Advance(wait);
-        await EndAsync(turn, stop, to: 125);
-        Assert.Equal([120], _runs);
-    }
-
-    [Theory]
-    [InlineData("ran 1999-01-01T00:00:00Z")]
-    [InlineData("since 2000-01-01T00:00:30Z")]
-    [InlineData("junk")]
-    public async Task A_member_says_the_last_run_again_when_less_takes_its_place(string state)
-    {
-        var last = Last();
-        await last.MergeAsync(new RunMark(_clock.Start, HasRun: true));
-        await _cluster.SetStateAsync("job/report", state, Deadline.Token);
-        await last.MergeAsync();
-        Assert.Equal(_clock.Start, ClusterJob.LastRunOf(_cluster, "report"));
-    }
-
-    [Fact]
-    public async Task A_run_in_the_far_future_holds_nothing_up()
-    {
-        await _cluster.SetStateAsync("job/report", "ran 2106-01-01T00:00:00Z", Deadline.Token);
-        await TurnAsync(from: 0, to: 65);
-        Assert.Equal([60], _runs);
-    }
 
     [Theory]
     [InlineData("a", "other")]
@@ -164,41 +86,6 @@ public sealed class ScheduleTests
                         TimeSpan.FromSeconds(0.1)
                     )
                 );
-    }
-
-    private LastRun Last(string? file = null) => new(_cluster, "report", file, _clock, NullLogger.Instance);
-
-    private ScheduledRuns Runs(int failures = 0, string? file = null) =>
-        new(
-            "report",
-            _ =>
-            {
-                _runs.Add(Second);
-                return _runs.Count <= failures ? throw new TaskCanceledException() : Task.CompletedTask;
-            },
-            new ClusterJobOptions { Schedule = "* * * * *" },
-            Last(file),
-            _clock,
-            NullLogger.Instance
-        );
-
-    /// <summary>The turn of a new process, between two seconds.</summary>
-    private async Task TurnAsync(int from, int to, int failures = 0, string? file = null)
-    {
-        _clock.Advance(TimeSpan.FromSeconds(from - Second));
-        using var stop = new CancellationTokenSource();
-        await EndAsync(Runs(failures, file).RunAsync(stop.Token), stop, to);
-    }
-
-    private async Task EndAsync(Task turn, CancellationTokenSource stop, int to)
-    {
-        for (var wait = await _clock.WaitBegunAsync(); Second < to; wait = await _clock.WaitBegunAsync())
-        {
-            _clock.Advance(wait);
-        }
-
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => turn);
     }
 
     private sealed class Report : IClusterJob

@@ -1,6 +1,7 @@
 namespace Swim.Partitioning.Tests.Keys;
 
 /// <summary>Ten million keys over a hundred members: how even the loads are, and what moves when one goes.</summary>
+[Trait("Tier", "Long")]
 public sealed class LoadTests(ITestOutputHelper output)
 {
     private const int Keys = 10_000_000;

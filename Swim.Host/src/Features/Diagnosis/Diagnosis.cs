@@ -1,0 +1,185 @@
+using System.Net;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Finds out what is wrong from what the member learns anyway. It keeps the evidence, from which <see cref="SwimExplanation"/> tells
+/// what happened, and gives a hint where the same reasoning shows a trouble that lasts.
+/// </summary>
+internal sealed class Diagnosis : Feature
+{
+    // Clocks are corrected by less than that all the time.
+    private const double ClockToleranceSeconds = 5;
+
+    // So long after this member first knew another one, it has heard of its former life.
+    private static readonly TimeSpan Arrival = TimeSpan.FromMinutes(1);
+
+    private readonly HostedMember _member;
+    private readonly LengthHints _lengths;
+
+    // When it first knew another member, and the generation that it came to until shortly after that.
+    private long? _arrivedAt;
+    private ulong _generation;
+
+    public Diagnosis(HostedMember member, IPEndPoint local)
+    {
+        _member = member;
+        Hints = new HintBoard(member);
+        Evidence = new EvidenceLog(member.Clock, Judge);
+        Joining = new JoinHints(Hints, () => Self, local);
+        _lengths = new LengthHints(Hints, member.Telemetry.RecentProbes);
+        member.Instance.Observe(Evidence);
+    }
+
+    public HintBoard Hints { get; }
+    public EvidenceLog Evidence { get; }
+    public JoinHints Joining { get; }
+
+    private NodeIdentity Self => _member.Instance.Identity;
+
+    public override void Noticed(Finding finding)
+    {
+        switch (finding)
+        {
+            case Finding.SeedsAsked asked:
+                LookAtClock();
+                Joining.Asked(asked.Seeds, asked.Unresolved);
+                break;
+            case Finding.SeedsRead read:
+                Hints.Set(SwimHintKind.BadSeeds, "", read.Fault);
+                break;
+            case Finding.Notice { Source.Port: not 0 } notice:
+                Joining.Told(notice.Content, notice.Source);
+                break;
+            // Seeds and Down members are asked without end, and would fill the log.
+            case Finding.SocketFault fault
+                when _member.Snapshot.TryGetMember(fault.Member, out var record) && record.IsActive:
+                Evidence.Note(fault.Kind, Self, record.Identity);
+                break;
+        }
+    }
+
+    public override void Arrived(NodeIdentity source, SwimError refusal)
+    {
+        var advice = refusal switch
+        {
+            SwimError.ForeignCluster =>
+                "belongs to a cluster with another name. If it is meant to join, give it the same ClusterName",
+            SwimError.NotEncrypted =>
+                "is not encrypted. If its sender is meant to join, give it the keys of the cluster (KeysFile or Keys)",
+            SwimError.UnknownKey =>
+                "is encrypted with a key that this member does not have. If its sender is meant to join, give it the keys of the cluster (KeysFile or Keys)",
+            SwimError.Forged => "is damaged, or its sender does not have the key that it names",
+            _ => null,
+        };
+
+        if (advice is null || source.Port == 0)
+        {
+            return;
+        }
+
+        if (refusal == SwimError.ForeignCluster && Joining.IsSeed(source))
+        {
+            Joining.BelongsToOther(source);
+        }
+        else if (Hints.IsNews(SwimHintKind.Stranger, source))
+        {
+            Hints.Add(SwimHintKind.Stranger, $"A packet from {source.EndPoint} {advice}.", source);
+        }
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        switch (occurred.Kind)
+        {
+            case SwimEventKind.Active or SwimEventKind.Defunct:
+                _arrivedAt ??= _member.Clock.Now;
+                Joining.End();
+                break;
+            case SwimEventKind.AddressConflict:
+                Hints.Add(
+                    SwimHintKind.AddressConflict,
+                    $"Another process uses the address {Self.EndPoint} of this member: others know it as {occurred.Identity}, and this one is {occurred.Before.Identity}. End one of the two, or give it another address with Bind or Advertise."
+                );
+                break;
+            case SwimEventKind.LinkImpaired:
+                Hints.Add(
+                    SwimHintKind.LostLink,
+                    $"{occurred.Identity.EndPoint} answers {Self.EndPoint} only through other members, or over TCP. {CauseText.OpenLink}",
+                    AddressOf(occurred.Identity)
+                );
+                break;
+            case SwimEventKind.LinkRestored or SwimEventKind.MemberDown or SwimEventKind.MemberRenamed:
+                Hints.End(SwimHintKind.LostLink, AddressOf(occurred.Identity));
+                break;
+        }
+    }
+
+    public override void Probed(in SwimProbe probe)
+    {
+        LookAtClock();
+        _lengths.Probed(probe);
+    }
+
+    /// <summary>Gives or ends the hint that follows from a piece of evidence.</summary>
+    private void Judge(SwimEvidence piece)
+    {
+        switch (piece.Kind)
+        {
+            case EvidenceKind.OwnContact:
+                Hints.End(SwimHintKind.CutOff);
+                Hints.End(SwimHintKind.OthersGone);
+                Hints.End(SwimHintKind.Silence);
+                break;
+            case EvidenceKind.OwnIsolation:
+                var isolation = new Isolation(piece, Evidence.Read());
+                Hints.Add(isolation.HintKind, isolation.Summary);
+                break;
+            // After a split that is over, many speak at once, and all of them have answered before.
+            case EvidenceKind.SpokeWhileDown
+                when Evidence.Read() is var all
+                    && all.Any(IsUnansweredProbe)
+                    && Incident.Last(piece.Member.EndPoint, all) is { } incident
+                    && CauseFinder.Find(incident) == SwimCause.WrongAddress:
+                var text = CauseText.Of(SwimCause.WrongAddress, incident);
+                Hints.Add(SwimHintKind.WrongAddress, text, AddressOf(piece.Member));
+                break;
+        }
+
+        bool IsUnansweredProbe(SwimEvidence other) =>
+            other is { Kind: EvidenceKind.ProbeFailed, HasAnswered: false }
+            && other.Member.HasSameAddress(piece.Member);
+    }
+
+    /// <summary>
+    /// The identity of a member has the time of its start (R12.12), or a later one if it had to pass a former life that was still
+    /// known (R13.5). Nothing tells when the clock is set, so this looks now and then. What this member had to pass later was
+    /// no former life of it: another process claimed its address, or a forger did.
+    /// </summary>
+    private void LookAtClock()
+    {
+        if (_arrivedAt is not { } arrivedAt || _member.Clock.GetElapsedTime(arrivedAt) < Arrival)
+        {
+            _generation = Self.Generation;
+        }
+
+        var now = (_member.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
+        var seconds = Math.Floor((_generation - now) / 1e6);
+
+        if (seconds <= ClockToleranceSeconds)
+        {
+            Hints.End(SwimHintKind.ClockBehind);
+        }
+        else
+        {
+            Hints.Add(
+                SwimHintKind.ClockBehind,
+                FormattableString.Invariant(
+                    $"The clock of this machine is at least {seconds} s behind: an earlier process at {Self.EndPoint} started later than now. Set the clock, and let NTP keep it right."
+                )
+            );
+        }
+    }
+
+    private static NodeIdentity AddressOf(NodeIdentity member) => NodeIdentity.Unknown(member.EndPoint);
+}

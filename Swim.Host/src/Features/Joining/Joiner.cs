@@ -1,0 +1,134 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>Runs the policy of joining (R12.3): resolves the seeds, sends what the policy decides, and waits until its next decision.</summary>
+internal sealed class Joiner : Feature
+{
+    // So long a decision waits for providers and name servers. What they bring later makes another one.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+
+    private readonly HostedMember _member;
+    private readonly SilentSeeds _silent;
+    private readonly SeedResolver _resolver;
+    private readonly JoinSettings _settings;
+    private JoinProgress _progress;
+    private bool _hasRefreshed;
+
+    public Joiner(HostedMember member, SeedAddress[] seeds, SilentSeeds silent)
+    {
+        var options = member.Options;
+        (_member, _silent, DueAt) = (member, silent, 0);
+        _resolver = new SeedResolver(member, seeds, Answered);
+        _settings = new JoinSettings(
+            options.JoinRetryMin,
+            options.JoinRetryMax,
+            options.SeedRefreshPeriod,
+            JoinPolicy.feedPace(options.Config),
+            gathersFeeds: !options.Config.Syncs
+        );
+        _progress = JoinPolicy.start(_settings, options.ChooseRandomSeed());
+    }
+
+    /// <summary>A provider may have other seeds.</summary>
+    public void ProviderChanged()
+    {
+        _resolver.ProviderChanged();
+        Reconsider();
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (occurred.Kind == SwimEventKind.Idle)
+        {
+            Reconsider();
+        }
+    }
+
+    public override void Noticed(Finding finding)
+    {
+        if (finding is Finding.Returned)
+        {
+            Reconsider();
+        }
+    }
+
+    public override void Tick()
+    {
+        if (!_hasRefreshed && _progress.Phase != JoinPhase.GatheringFeeds)
+        {
+            _resolver.Refresh();
+            _hasRefreshed = true;
+            DueAt = _member.Clock.After(_resolver.IsWaiting ? Patience : TimeSpan.Zero);
+            return;
+        }
+
+        try
+        {
+            _hasRefreshed = false;
+            Decide(_resolver.Seeds, _member.Snapshot);
+        }
+        catch (SwimException exception)
+        {
+            Log.JoinFailed(_member.Logger, exception);
+        }
+    }
+
+    private void Reconsider() =>
+        (_progress, _hasRefreshed, DueAt) = (JoinPolicy.reconsider(_settings, _progress), false, 0);
+
+    private void Answered(bool isNew)
+    {
+        // A refresh that is due stays due: the answer may be older than its reason.
+        if (_hasRefreshed ? !_resolver.IsWaiting : isNew && DueAt > 0)
+        {
+            (_hasRefreshed, DueAt) = (true, 0);
+        }
+    }
+
+    private void Decide(NodeIdentity[] seeds, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var view = new JoinView(
+            snapshot.ConnectionState,
+            snapshot.Members.Count,
+            seeds.Any(_member.IsActive)
+        );
+        (var decision, _progress) = JoinPolicy.decide(_settings, view, _progress);
+        DueAt = _member.Clock.After(decision.Wait);
+
+        if (decision.Action == JoinAction.AskSeeds)
+        {
+            Ask(seeds, snapshot);
+        }
+        else if (decision.Action == JoinAction.AskMember)
+        {
+            _member.Instance.Announce(snapshot.Members[decision.Position].Identity, _member.Runtime);
+        }
+
+        if (_progress.Phase == JoinPhase.AskingSeeds && decision.Wait is { } wait)
+        {
+            Log.JoinRetry(_member.Logger, wait);
+        }
+    }
+
+    private void Ask(NodeIdentity[] seeds, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        foreach (var seed in seeds.Where(seed => !_member.IsActive(seed)))
+        {
+            Log.AskingSeed(_member.Logger, seed.EndPoint);
+            _member.Instance.Announce(seed, _member.Runtime);
+        }
+
+        _silent.ExpectAnswers(seeds);
+
+        // Seeds that left said why they do not answer.
+        var haveLeft =
+            seeds.Length > 0
+            && seeds.All(seed => snapshot.TryGetMember(seed, out var known) && known.HasLeft);
+
+        if (snapshot.ConnectionState == ConnectionState.Idle && !haveLeft)
+        {
+            _member.Notice(new Finding.SeedsAsked(seeds, _resolver.Unresolved));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Net;
+
+namespace Swim.Host;
+
+/// <summary>Asks a provider for its seeds.</summary>
+internal sealed record ReadSeeds(ISeedProvider Provider) : Errand<ProvidedSeeds>;
+
+/// <summary>The seeds of a provider, or null if its earlier ones stand; and what is wrong in its file.</summary>
+internal sealed record ProvidedSeeds(IReadOnlyList<SeedAddress>? Seeds, string? Fault);
+
+/// <summary>Asks the name servers for the endpoints of a seed.</summary>
+internal sealed record LookUp(SeedAddress Seed) : Errand<IReadOnlyList<IPEndPoint>>;
+
+/// <summary>Keeps the endpoints of all seeds. A provider or a name server that answers late, or never, holds up no other seed.</summary>
+/// <param name="member">The member, which leaves out itself: a name that stands for all members stands for it too.</param>
+/// <param name="given">The seeds that no provider is asked for.</param>
+/// <param name="answered">Called after each answer, with whether it brought something new.</param>
+internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Action<bool> answered)
+{
+    // A seed is asked for every few seconds, and a name that is wrong stays wrong.
+    private static readonly TimeSpan LogPause = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<ISeedProvider, ProvidedSeeds> _provided = [];
+    private readonly Dictionary<SeedAddress, Resolved> _names = [];
+    private readonly HashSet<Errand> _pending = [];
+    private int _changes;
+
+    public bool IsWaiting => _pending.Count > 0;
+
+    /// <summary>The endpoints as they were resolved last, each once.</summary>
+    public NodeIdentity[] Seeds =>
+        [
+            .. All.SelectMany(EndPointsOf)
+                .Distinct()
+                .Select(NodeIdentity.Unknown)
+                .Where(seed => !seed.HasSameAddress(member.Instance.Identity)),
+        ];
+
+    public string[] Unresolved =>
+        [.. All.Where(seed => _names.GetValueOrDefault(seed)?.EndPoints is []).Select(seed => $"{seed}")];
+
+    private IEnumerable<SeedAddress> All => given.Union(_provided.Values.SelectMany(last => last.Seeds!));
+
+    /// <summary>What a provider is reading now may be out of date.</summary>
+    public void ProviderChanged() => _changes++;
+
+    public void Refresh()
+    {
+        _names.Keys.Except(All).ToList().ForEach(gone => _names.Remove(gone));
+        Array.ForEach(given, Resolve);
+        member.Options.SeedProviders.ToList().ForEach(Read);
+    }
+
+    private IReadOnlyList<IPEndPoint> EndPointsOf(SeedAddress seed) =>
+        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed)?.EndPoints ?? [];
+
+    private void Read(ISeedProvider provider)
+    {
+        var (errand, changes) = (new ReadSeeds(provider), _changes);
+
+        if (_pending.Add(errand))
+        {
+            member.Begin(errand, Ended);
+        }
+
+        void Ended(ProvidedSeeds? read, Exception? fault)
+        {
+            _pending.Remove(errand);
+            var before = _provided.GetValueOrDefault(provider)?.Seeds ?? [];
+            var seeds = (read?.Seeds ?? before).OfType<SeedAddress>().Distinct().ToList();
+            _provided[provider] = new ProvidedSeeds(seeds, read?.Fault);
+            member.Notice(new Finding.SeedsRead(_provided.Values.Max(last => last.Fault)));
+            seeds.ForEach(Resolve);
+
+            if (fault is not null)
+            {
+                Log.SeedsUnavailable(member.Logger, fault, provider.GetType().Name);
+            }
+
+            if (changes != _changes)
+            {
+                Read(provider);
+            }
+
+            answered(seeds.Except(before).Any());
+        }
+    }
+
+    private void Resolve(SeedAddress seed)
+    {
+        var errand = new LookUp(seed);
+
+        if (_pending.Contains(errand))
+        {
+            // No answer since the last round is as bad as a refusal.
+            _names.TryAdd(seed, new Resolved([]));
+        }
+        else if (seed.Literal is null)
+        {
+            _pending.Add(errand);
+            member.Begin(errand, Ended);
+        }
+
+        void Ended(IReadOnlyList<IPEndPoint>? found, Exception? fault)
+        {
+            _pending.Remove(errand);
+            var before = _names.GetValueOrDefault(seed, new Resolved([]));
+            _names[seed] = before with { EndPoints = found ?? [] };
+
+            if (
+                fault is not null
+                && (fault.Message != before.Logged || member.Clock.Now >= before.LogAgainAt)
+            )
+            {
+                _names[seed] = new Resolved([], fault.Message, member.Clock.After(LogPause));
+                Log.SeedUnresolved(member.Logger, seed, fault.Message);
+            }
+
+            answered(_names[seed].EndPoints.Except(before.EndPoints).Any());
+        }
+    }
+
+    private sealed record Resolved(
+        IReadOnlyList<IPEndPoint> EndPoints,
+        string? Logged = null,
+        long LogAgainAt = 0
+    );
+}

@@ -1,0 +1,39 @@
+namespace Swim.Host;
+
+/// <summary>R16.8: asks seeds over streams if they do not answer datagrams.</summary>
+internal sealed class SilentSeeds(HostedMember member) : Feature
+{
+    // A name may stand for more seeds than this member may have connections. They take turns.
+    private const int MaxAsked = 16;
+
+    // Where datagrams get through a local network, the answer comes sooner, and no connection is opened in vain.
+    private static readonly TimeSpan DatagramHeadStart = TimeSpan.FromMilliseconds(5);
+
+    private readonly List<NodeIdentity> _silent = [];
+    private NodeIdentity[] _seeds = [];
+    private int _turn;
+
+    /// <summary>These seeds were asked by datagram, but for the active members.</summary>
+    public void ExpectAnswers(NodeIdentity[] seeds)
+    {
+        while (member.CanDoWithoutDatagrams && _silent.Count < Math.Min(seeds.Length, MaxAsked))
+        {
+            (_seeds, _turn) = (seeds, (_turn + 1) % seeds.Length);
+            _silent.Add(seeds[_turn]);
+            DueAt = Math.Min(DueAt, member.Clock.After(DatagramHeadStart));
+        }
+    }
+
+    /// <summary>A refusal is an answer too: a stream would get the same one.</summary>
+    public override void Arrived(NodeIdentity source, SwimError refusal) => _silent.Remove(source);
+
+    public override void Tick()
+    {
+        if (!member.IsDefunct && (member.HearsNoDatagrams || !_seeds.Any(member.IsActive)))
+        {
+            _silent.FindAll(seed => !member.IsActive(seed)).ForEach(member.AnnounceOverStream);
+        }
+
+        _silent.Clear();
+    }
+}

@@ -1,0 +1,231 @@
+using System.Globalization;
+
+namespace Swim.Host;
+
+/// <summary>
+/// What one member does in a rotation of keys (R18.3): which rings it takes up, when it continues, and which steps of
+/// operators it refuses. Any thread may read it.
+/// </summary>
+/// <param name="start">What the member begins with.</param>
+/// <param name="probePeriod">That of the members.</param>
+/// <param name="retention">How long it waits for members that went Down and may still run.</param>
+/// <param name="clock">Its clock.</param>
+internal sealed class KeyRotation(
+    KeyState start,
+    TimeSpan probePeriod,
+    TimeSpan retention,
+    TimeProvider clock
+)
+{
+    private readonly AbsentMembers _absent = new(retention, clock);
+    private long? _readySince;
+
+    // Since when it has the keys of a rotation that others had begun before it joined; null once that is over.
+    private long? _joinedAt;
+    private volatile KeyState _state = start;
+
+    public KeyState State => _state;
+
+    /// <summary>How long the news of a member that joined takes at the most.</summary>
+    public TimeSpan NewsTime { get; } = 10 * probePeriod;
+
+    /// <summary>Who accepts and sends with which key, as far as this member knows.</summary>
+    public IReadOnlyList<SwimKeyUse> Uses(KeyClaim own, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var state = _state;
+        var all = Claims(snapshot).Select(other => other.Claim).Append(own).ToArray();
+        var installed = state.Ring.Keys.Select(key => key.Number).ToArray();
+        var ids = installed.Concat(own.Accepted).Distinct();
+
+        return
+        [
+            .. ids.Select(id => new SwimKeyUse(
+                id.ToString("x8", CultureInfo.InvariantCulture),
+                installed.Contains(id),
+                all.Count(claim => claim.Accepted.Contains(id)),
+                all.Count(claim => claim.Accepted.Count > 0 && claim.Accepted[0] == id),
+                all.Length
+            )),
+        ];
+    }
+
+    /// <summary>The members that this one waits for.</summary>
+    public IReadOnlyList<NodeIdentity> Awaited(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var state = _state;
+        return state.IsDone
+            ? []
+            :
+            [
+                .. Claims(snapshot)
+                    .Where(other => !other.Claim.IsAsFarAs(state.Claim))
+                    .Select(other => other.Member),
+                .. _absent.All,
+            ];
+    }
+
+    /// <summary>The core has another ring. Whether this member is to take it up.</summary>
+    public bool IsLater(KeyRingId ring) => _state.Accepted.Count > 0 && ring.CompareTo(_state.Ring.Id) > 0;
+
+    /// <summary>Takes up a later ring. Not if that makes too many keys, which no operator can bring about.</summary>
+    public bool TryTakeUp(KeyRing ring)
+    {
+        var next = _state.TakeUp(ring);
+        return next.IsPossible && Become(next);
+    }
+
+    /// <summary>A member that lets this one in has these keys. Whether they are later than ours.</summary>
+    public bool TryTakeOver(KeyState told)
+    {
+        if (told.Ring.Id.CompareTo(_state.Ring.Id) <= 0)
+        {
+            return false;
+        }
+
+        _joinedAt = clock.GetTimestamp();
+        return Become(told);
+    }
+
+    /// <summary>Comes to the next stage, if all others have been as far as this member for long enough.</summary>
+    public bool TryAdvance(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var claim = _state.Claim;
+
+        if (
+            _state.IsDone
+            || !Claims(snapshot).All(other => other.Claim.IsAsFarAs(claim))
+            || _absent.All.Any()
+        )
+        {
+            _readySince = null;
+            return false;
+        }
+
+        _readySince ??= clock.GetTimestamp();
+        return clock.GetElapsedTime(_readySince.Value) >= NewsTime
+            && (KnowsTheAbsent || Claims(snapshot).Any(other => IsAhead(other.Claim)))
+            && Become(_state.Advance());
+    }
+
+    /// <summary>Remembers who may run although it is Down.</summary>
+    public void Occurred(in SwimEvent<NodeIdentity> occurred)
+    {
+        if (occurred.IsAboutMember && _state.Accepted.Count > 0)
+        {
+            _absent.Occurred(occurred);
+        }
+    }
+
+    /// <summary>The keys of the ring and another one.</summary>
+    /// <exception cref="InvalidOperationException">They are too many, or it is there.</exception>
+    public IReadOnlyList<SwimKey> Install(SwimKey added)
+    {
+        var keys = _state.Ring.Keys;
+        RequireStep(!keys.Contains(added), $"Key {added} is installed already.");
+        RequireStep(
+            keys.Count < KeyRing.MaxKeys,
+            $"A cluster can have at most {KeyRing.MaxKeys} keys. Remove one first."
+        );
+        return [.. keys, added];
+    }
+
+    /// <summary>The keys of the ring, with one of them to send with.</summary>
+    /// <exception cref="ArgumentException">It is not installed.</exception>
+    /// <exception cref="InvalidOperationException">An active member does not accept it.</exception>
+    public IReadOnlyList<SwimKey> Use(string keyId, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var used = Find(keyId);
+        RequireNone(
+            snapshot,
+            claim => !claim.Accepted.Contains(used.Number),
+            $"Key {used} cannot be used yet, as these members do not have it"
+        );
+        return [used, .. _state.Ring.Keys.Where(key => key != used)];
+    }
+
+    /// <summary>The keys of the ring without one.</summary>
+    /// <exception cref="ArgumentException">It is not installed.</exception>
+    /// <exception cref="InvalidOperationException">The ring uses it, or an active member sends with it.</exception>
+    public IReadOnlyList<SwimKey> Remove(string keyId, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var removed = Find(keyId);
+        RequireStep(
+            removed != _state.Ring.Keys[0],
+            $"Key {removed} is in use. Let the members use another one first."
+        );
+        RequireNone(
+            snapshot,
+            claim => claim.Accepted.Count == 0 || claim.Accepted[0] == removed.Number,
+            $"Key {removed} cannot be removed yet, as these members still send with it"
+        );
+        return [.. _state.Ring.Keys.Where(key => key != removed)];
+    }
+
+    /// <summary>The value of <see cref="KeyRing.StateKey"/> with which the cluster gets a ring of these keys.</summary>
+    /// <exception cref="InvalidOperationException">This is not the time for another ring; the message says why.</exception>
+    public byte[] Propose(IReadOnlyList<SwimKey> keys)
+    {
+        RequireKeys();
+        var accepted = _state.Accepted;
+        RequireStep(
+            accepted.Union(keys).Count() <= KeyRing.MaxAccepted,
+            $"The members accept {accepted.Count} keys by now, and can accept {KeyRing.MaxAccepted}. "
+                + "Wait until the changes before this one are done."
+        );
+        return KeyRing.Encode([.. keys.Distinct()], accepted);
+    }
+
+    /// <summary>Whether it saw all go Down that may still run. If not, it lets another member continue first.</summary>
+    private bool KnowsTheAbsent => _joinedAt is not { } since || clock.GetElapsedTime(since) >= retention;
+
+    /// <summary>Whether a member that is as far as this one came to the next stage already.</summary>
+    private bool IsAhead(KeyClaim other) =>
+        other.IsUsed && (!_state.IsUsed || other.Accepted.Count == _state.Ring.Keys.Count);
+
+    private bool Become(KeyState state)
+    {
+        _state = state;
+        _readySince = null;
+        _joinedAt = state.IsDone ? null : _joinedAt;
+        return true;
+    }
+
+    private SwimKey Find(string keyId)
+    {
+        RequireKeys();
+        return _state.Ring.Keys.FirstOrDefault(key => key.Id == keyId)
+            ?? throw new ArgumentException(
+                $"No key {keyId} is installed, but {string.Join(", ", _state.Ring.Keys)}.",
+                nameof(keyId)
+            );
+    }
+
+    private void RequireKeys() =>
+        RequireStep(
+            _state.Accepted.Count > 0,
+            "The cluster has no keys to rotate. Start its members with keys first."
+        );
+
+    private static void RequireNone(
+        SwimSnapshot<NodeIdentity> snapshot,
+        Func<KeyClaim, bool> isWrong,
+        string problem
+    )
+    {
+        var wrong = Claims(snapshot).Where(other => isWrong(other.Claim)).Take(4).ToArray();
+        var names = string.Join(", ", wrong.Take(3).Select(other => other.Member.EndPoint));
+        RequireStep(wrong.Length == 0, $"{problem}: {names}{(wrong.Length > 3 ? " and others" : "")}.");
+    }
+
+    private static IEnumerable<(NodeIdentity Member, KeyClaim Claim)> Claims(
+        SwimSnapshot<NodeIdentity> snapshot
+    ) => snapshot.Members.Select(member => (member.Identity, snapshot.GetMetadata(member.Identity).Keys));
+
+    private static void RequireStep(bool isPossible, string reason)
+    {
+        if (!isPossible)
+        {
+            throw new InvalidOperationException(reason);
+        }
+    }
+}

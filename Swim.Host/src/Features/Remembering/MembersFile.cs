@@ -1,0 +1,50 @@
+using System.Globalization;
+using System.Net;
+
+namespace Swim.Host;
+
+/// <summary>
+/// The file of the remembered members of a node, in lines of text: a head with the version, the generation of the
+/// node, one endpoint per line, and at the end their count, which reveals a file that was cut off.
+/// </summary>
+internal sealed record MembersFile(ulong Generation, IReadOnlyList<IPEndPoint> Members)
+{
+    private const string Format = "swim-members ";
+    private const string Head = $"{Format}1";
+
+    public string[] Lines =>
+        [Head, $"generation {Generation}", .. Members.Select(at => $"{at}"), $"end {Members.Count}"];
+
+    /// <exception cref="FormatException">The file is damaged, or has another format; the message says where.</exception>
+    public static MembersFile Parse(string[] lines)
+    {
+        if (lines is not [Head, var own, .. var members, var end])
+        {
+            throw new FormatException(
+                lines is [not Head and var head, ..] && head.StartsWith(Format, StringComparison.Ordinal)
+                    ? $"The file begins with '{head}', and only '{Head}' can be read. Give the node a seed to join through."
+                    : $"The file must begin with '{Head}'."
+            );
+        }
+
+        if (
+            own.Split(' ') is not ["generation", var number]
+            || !ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var generation)
+        )
+        {
+            throw new FormatException("The second line must have the generation.");
+        }
+
+        return end == $"end {members.Length}"
+            ? new MembersFile(generation, Array.ConvertAll(members, EndPoint))
+            : throw new FormatException("The end of the file is missing.");
+    }
+
+    /// <summary>The identity itself, or one that wins over that of the earlier process although the clock was set back (R12.12).</summary>
+    public NodeIdentity Supersede(NodeIdentity identity) =>
+        Generation >= identity.Generation ? new NodeIdentity(identity.EndPoint, Generation + 1) : identity;
+
+    private static IPEndPoint EndPoint(string line) =>
+        SeedAddress.Parse(line).Literal
+        ?? throw new FormatException($"Each member must be an endpoint, but '{line}' is a name.");
+}

@@ -1,0 +1,60 @@
+namespace Swim.Host;
+
+/// <summary>Replaces a file as a whole.</summary>
+internal sealed record SaveFile(string Path, string[] Lines) : Errand<object>(OutlastsStop: true);
+
+/// <summary>Keeps the <see cref="MembersFile"/> up to date, so that a node can rejoin after a restart even if no seed is left.</summary>
+internal sealed class RememberedMembers(HostedMember member, string path, MembersFile? saved) : Feature
+{
+    // Enough that one of them still runs after a restart, and few enough to ask all at once.
+    private const int MaxMembers = 32;
+
+    // Changes need not be on the disk at once.
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    private bool _isSaving;
+    private bool _hasFailed;
+
+    public override void Tick()
+    {
+        DueAt = member.Clock.After(Period);
+        Save();
+    }
+
+    public override void Stop() => Save();
+
+    private void Save()
+    {
+        var before = saved?.Members ?? [];
+        var active = before
+            .Where(endPoint => member.IsActive(NodeIdentity.Unknown(endPoint)))
+            .Union(member.Snapshot.Members.Select(other => other.Identity.EndPoint))
+            .Take(MaxMembers)
+            .ToList();
+
+        // A node that knows no member may have lost its network, so the members that it knew are kept.
+        var file = new MembersFile(member.Instance.Identity.Generation, active.Count > 0 ? active : before);
+
+        if (!_isSaving && (file.Generation != saved?.Generation || !file.Members.SequenceEqual(before)))
+        {
+            _isSaving = true;
+            member.Begin(new SaveFile(path, file.Lines), (_, fault) => Saved(file, fault));
+        }
+    }
+
+    private void Saved(MembersFile file, Exception? fault)
+    {
+        if (fault is not null && !_hasFailed)
+        {
+            Log.MembersNotSaved(member.Logger, fault, path);
+        }
+
+        (saved, _isSaving, _hasFailed) = (fault is null ? file : saved, false, fault is not null);
+
+        // The stop may have come while an earlier state was written.
+        if (member.IsStopped && fault is null)
+        {
+            Save();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+namespace Swim.Host;
+
+/// <summary>Calls a handler, and gives up on it after that time.</summary>
+internal sealed record AnswerQuery(QueryHandler Handler, ClusterQuery Query, TimeSpan Timeout)
+    : Errand<ReadOnlyMemory<byte>>;
+
+/// <summary>Answers the queries of other members and of this one (R17.3).</summary>
+internal sealed class QueryAnswering(HostedMember member) : Feature
+{
+    private const int MaxRunning = 16;
+
+    private readonly Queue<(SharedItem<NodeIdentity> Asked, AnswerQuery Errand, long Until)> _waiting = [];
+
+    // These need no handler, so they are answered however busy the application is.
+    private readonly Queue<SharedItem<NodeIdentity>> _pings = [];
+    private int _running;
+
+    public override void Delivered(SharedItem<NodeIdentity> item)
+    {
+        if (
+            item is not { Kind: SharedItemKind.Event, Key: QueryFormat.EventName }
+            || QueryFormat.Decode(item.Content) is not { } query
+            || !query.Filter.Matches(member.Snapshot.GetMetadata(member.Instance.Identity))
+        )
+        {
+            return;
+        }
+
+        if (query.Name == SwimNodeOptions.PingQuery)
+        {
+            _pings.Enqueue(item);
+        }
+        else if (HandlerOf(query) is { } handler && _waiting.Count < member.Options.EventQueueCapacity)
+        {
+            var errand = new AnswerQuery(handler, new(query.Name, query.Payload, item.Owner), query.Timeout);
+            _waiting.Enqueue((item, errand, member.Clock.After(query.Timeout)));
+        }
+
+        DueAt = 0;
+    }
+
+    public override void Tick()
+    {
+        while (_pings.TryDequeue(out var ping))
+        {
+            Answer(ping, SwimNodeOptions.PingQuery, default, null);
+        }
+
+        while (_running < MaxRunning && _waiting.TryDequeue(out var next))
+        {
+            if (member.Clock.Now < next.Until)
+            {
+                _running++;
+                member.Begin(next.Errand, Ended);
+            }
+
+            void Ended(ReadOnlyMemory<byte> answer, Exception? fault)
+            {
+                (_running, DueAt) = (_running - 1, 0);
+                Answer(next.Asked, next.Errand.Query.Name, answer, fault);
+            }
+        }
+    }
+
+    private void Answer(
+        SharedItem<NodeIdentity> asked,
+        string name,
+        ReadOnlyMemory<byte> answer,
+        Exception? fault
+    )
+    {
+        try
+        {
+            if (fault is null)
+            {
+                member.Instance.AnswerEvent(asked, answer, member.Runtime);
+                return;
+            }
+        }
+        catch (Exception refusal) when (refusal is ArgumentException or SwimException)
+        {
+            fault = refusal;
+        }
+
+        Log.QueryFailed(member.Logger, fault, name, asked.Owner);
+    }
+
+    private QueryHandler? HandlerOf(QueryFormat query) =>
+        query.Name == BeliefsFormat.QueryName
+        && BeliefsFormat.IsAsked(query.Payload.Span, member.Instance.Identity)
+            ? (_, _) => new(BeliefsFormat.Encode(SwimBeliefs.Of(member.Snapshot)))
+            : member.Options.QueryHandlers.GetValueOrDefault(query.Name);
+}

@@ -1,0 +1,247 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using static Swim.Host.ISignatures;
+
+namespace Swim.Host;
+
+/// <summary>
+/// The signatures of incarnations (R18.5). A process draws a key when it starts, says its public half in its metadata, and
+/// signs each incarnation that it takes; the highest one stands for having left. The first key that is heard of an identity
+/// holds.
+/// </summary>
+internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
+{
+    // A check takes about a tenth of a millisecond: forged records must not take more than a few hundredths of a processor.
+    internal const int ChecksPerSecond = 250;
+
+    // The purpose, an IPv6 identity and the incarnation.
+    private const int MaxText = 16 + 27 + sizeof(ushort);
+
+    private static readonly byte[] Purpose = "Swim incarnation"u8.ToArray();
+
+    private readonly SwimSigning _signing;
+    private readonly NodeIdentity _self;
+    private readonly TimeProvider _clock;
+    private readonly Action _refused;
+    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    private readonly Dictionary<NodeIdentity, Signer> _signers = [];
+    private Signature _own;
+    private readonly Budget _ofSenders = new();
+    private readonly Budget _ofOthers = new();
+
+    /// <summary>What an identity's process proved so far.</summary>
+    private sealed record Signer(ReadOnlyMemory<byte> PublicKey, Signature Last);
+
+    /// <param name="Identity">The member.</param>
+    /// <param name="Incarnation">The incarnation that it reached.</param>
+    /// <param name="Bytes">Its signature; null if it was heard before the key of the member.</param>
+    private readonly record struct Signature(NodeIdentity Identity, ushort Incarnation, byte[]? Bytes);
+
+    /// <param name="signing">Whether a signature is required.</param>
+    /// <param name="self">Any identity of this process.</param>
+    /// <param name="clock">Bounds how much is checked in a second.</param>
+    /// <param name="refused">Counts a record that claims more than its member signed.</param>
+    public IncarnationSignatures(SwimSigning signing, NodeIdentity self, TimeProvider clock, Action refused)
+    {
+        _signing = signing;
+        _self = self;
+        _clock = clock;
+        _refused = refused;
+        var point = _key.ExportParameters(includePrivateParameters: false).Q;
+        PublicKey = (byte[])[.. point.X!, .. point.Y!];
+    }
+
+    /// <summary>The name by which recordings call the protocol of nodes that sign.</summary>
+    public const string RecordedName = "signed";
+
+    /// <summary>For replays of such recordings: the sizes of packets. Made when it is needed, as it draws a key.</summary>
+    public static WireProtocol<NodeIdentity> Recorded =>
+        new(
+            RecordedName,
+            new SigningCodec(
+                new IncarnationSignatures(SwimSigning.Optional, default, TimeProvider.System, () => { })
+            ),
+            isFoca: false
+        );
+
+    /// <summary>What this member is now.</summary>
+    public Func<(NodeIdentity Identity, ushort Incarnation)> Self { private get; set; } = () => default;
+
+    /// <summary>The public half of the key, for the metadata of this member.</summary>
+    public ReadOnlyMemory<byte> PublicKey { get; }
+
+    /// <summary>Learns the public keys of members, and forgets those of members that are forgotten.</summary>
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        switch (occurred.Kind)
+        {
+            case SwimEventKind.MetadataChanged:
+                var publicKey = snapshot.GetMetadata(occurred.Identity).PublicKey;
+                Heard(occurred.Identity, publicKey, occurred.After.Incarnation);
+                break;
+            case SwimEventKind.MemberRenamed:
+                _signers.Remove(occurred.Before.Identity);
+                break;
+            default:
+                // Forgotten, or displaced by another one.
+                if (occurred.IsAboutMember && !occurred.HasAfter)
+                {
+                    _signers.Remove(occurred.Before.Identity);
+                }
+
+                break;
+        }
+    }
+
+    /// <summary>A member said its public key. Another one for the same identity is ignored.</summary>
+    public void Heard(NodeIdentity member, ReadOnlyMemory<byte> publicKey, ushort incarnation)
+    {
+        if (publicKey.Length == SignatureSize && !member.HasSameAddress(_self))
+        {
+            _signers.TryAdd(member, new Signer(publicKey, new Signature(member, incarnation, null)));
+        }
+    }
+
+    /// <summary>Writes the signature of an incarnation, or zeros if there is none.</summary>
+    public void Write(NodeIdentity member, ushort incarnation, Span<byte> destination)
+    {
+        var last =
+            member.HasSameAddress(_self) ? Own(member, incarnation)
+            : _signers.TryGetValue(member, out var signer) ? signer.Last
+            : default;
+
+        if (last.Incarnation == incarnation && last.Bytes is { } bytes)
+        {
+            bytes.CopyTo(destination);
+        }
+        else
+        {
+            destination.Clear();
+        }
+    }
+
+    /// <summary>
+    /// The incarnation of a member as far as it is proved. Others raise suspicions and Downs, which count at the
+    /// incarnation that the member reached; so without a proof that a member left it is merely Down.
+    /// </summary>
+    public ushort Believed(
+        NodeIdentity member,
+        ushort incarnation,
+        ReadOnlySpan<byte> signature,
+        bool isSender
+    )
+    {
+        // No other member can use up the incarnations that we refute with.
+        var self = Self();
+
+        if (member == self.Identity)
+        {
+            return Math.Min(incarnation, self.Incarnation);
+        }
+
+        if (
+            !_signers.TryGetValue(member, out var signer)
+            || incarnation < signer.Last.Incarnation
+            || (incarnation == signer.Last.Incarnation && signer.Last.Bytes is not null)
+        )
+        {
+            return incarnation;
+        }
+
+        var isUnsigned = signature.IndexOfAnyExcept((byte)0) < 0;
+
+        if (isUnsigned && _signing == SwimSigning.Optional)
+        {
+            return incarnation;
+        }
+
+        if (
+            !isUnsigned
+            && (isSender ? _ofSenders : _ofOthers).TryTake(_clock)
+            && IsValid(member, incarnation, signature, signer.PublicKey.Span)
+        )
+        {
+            _signers[member] = signer with { Last = new Signature(member, incarnation, signature.ToArray()) };
+            return incarnation;
+        }
+
+        if (incarnation > signer.Last.Incarnation)
+        {
+            _refused();
+        }
+
+        return signer.Last.Incarnation;
+    }
+
+    public override void Stop() => Dispose();
+
+    public void Dispose() => _key.Dispose();
+
+    private Signature Own(NodeIdentity member, ushort incarnation)
+    {
+        if (_own.Identity != member || _own.Incarnation != incarnation)
+        {
+            Span<byte> text = stackalloc byte[MaxText];
+            text = text[..WriteText(member, incarnation, text)];
+            _own = new Signature(member, incarnation, _key.SignData(text, HashAlgorithmName.SHA256));
+        }
+
+        return _own;
+    }
+
+    private bool IsValid(
+        NodeIdentity member,
+        ushort incarnation,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> publicKey
+    )
+    {
+        Span<byte> text = stackalloc byte[MaxText];
+        text = text[..WriteText(member, incarnation, text)];
+
+        try
+        {
+            using var key = ECDsa.Create(
+                new ECParameters
+                {
+                    Curve = ECCurve.NamedCurves.nistP256,
+                    Q = new ECPoint
+                    {
+                        X = publicKey[..(SignatureSize / 2)].ToArray(),
+                        Y = publicKey[(SignatureSize / 2)..].ToArray(),
+                    },
+                }
+            );
+            return key.VerifyData(text, signature, HashAlgorithmName.SHA256);
+        }
+        catch (CryptographicException)
+        {
+            // The public key is no point of the curve: its member signed nothing.
+            return false;
+        }
+    }
+
+    /// <summary>What is signed. Returns its length.</summary>
+    private static int WriteText(NodeIdentity member, ushort incarnation, Span<byte> text)
+    {
+        Purpose.CopyTo(text);
+        var at = Purpose.Length + NodeIdentityCodec.EncodeIdentity(member, text[Purpose.Length..]);
+        BinaryPrimitives.WriteUInt16BigEndian(text[at..], incarnation);
+        return at + sizeof(ushort);
+    }
+
+    /// <summary>What members say of themselves has its own, so that forged records do not stop a refutation.</summary>
+    private sealed class Budget
+    {
+        private long _second;
+        private int _checks;
+
+        public bool TryTake(TimeProvider clock)
+        {
+            var second = clock.GetTimestamp() / clock.TimestampFrequency;
+            _checks = second == _second ? _checks + 1 : 1;
+            _second = second;
+            return _checks <= ChecksPerSecond;
+        }
+    }
+}

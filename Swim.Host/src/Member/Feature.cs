@@ -1,0 +1,52 @@
+namespace Swim.Host;
+
+/// <summary>
+/// A part of a <see cref="HostedMember"/>. It uses the member, and no other feature. News may come in the middle of a step, when the
+/// instance takes no request: a feature that has one sets <see cref="DueAt"/>, and makes it in <see cref="Tick"/>.
+/// </summary>
+internal abstract class Feature
+{
+    /// <summary>When it wants <see cref="Tick"/> to be called. The member clears it before that call.</summary>
+    public long DueAt { get; set; } = MemberClock.Never;
+
+    public virtual void Tick() { }
+
+    /// <summary>An event, after the state has changed (R3.3).</summary>
+    public virtual void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) { }
+
+    /// <summary>A shared item that is new here (R17).</summary>
+    public virtual void Delivered(SharedItem<NodeIdentity> item) { }
+
+    /// <summary>A datagram arrived from that address, and its envelope was refused for that reason or for none.</summary>
+    public virtual void Arrived(NodeIdentity source, SwimError refusal) { }
+
+    /// <summary>A probe ended (R7).</summary>
+    public virtual void Probed(in SwimProbe probe) { }
+
+    public virtual void Noticed(Finding finding) { }
+
+    /// <summary>The last call, but for the ends of errands that outlast the stop.</summary>
+    public virtual void Stop() { }
+}
+
+/// <summary>Something rare that the member or a feature found, for the features that care.</summary>
+internal abstract record Finding
+{
+    /// <summary>A member that lets this one in has later keys (R18.3).</summary>
+    public sealed record LaterKeys(KeyState Keys) : Finding;
+
+    /// <summary>Another member says something of a packet of this one.</summary>
+    public sealed record Notice(PacketNotice Content, NodeIdentity Source) : Finding;
+
+    /// <summary>The system did not send a datagram to a member, or the machine of that one refused a connection.</summary>
+    public sealed record SocketFault(EvidenceKind Kind, NodeIdentity Member) : Finding;
+
+    /// <summary>This member knows no other, and asked these seeds. The names of the others cannot be resolved.</summary>
+    public sealed record SeedsAsked(IReadOnlyList<NodeIdentity> Seeds, string[] Unresolved) : Finding;
+
+    /// <summary>What is wrong in a file of seeds; null if nothing is.</summary>
+    public sealed record SeedsRead(string? Fault) : Finding;
+
+    /// <summary>This member had left, and takes part again (R6.3).</summary>
+    public sealed record Returned : Finding;
+}

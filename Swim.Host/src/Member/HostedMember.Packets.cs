@@ -1,0 +1,203 @@
+namespace Swim.Host;
+
+/// <content>The packets that arrive and leave, as datagrams and over streams.</content>
+internal sealed partial class HostedMember
+{
+    // A member whose datagrams get through receives two in a probe period, and at least one in eight (R14.1).
+    private const int SilentPeriods = 8;
+
+    private long? _lastDatagramAt;
+
+    /// <summary>R16.8: how Announces travel, as datagrams may not get through.</summary>
+    private enum Announces
+    {
+        AsDatagrams,
+        OverStreams,
+        Both,
+    }
+
+    /// <summary>Without probes over streams (R16.5) a member that joined over one would not stay.</summary>
+    public bool CanDoWithoutDatagrams => Options.Streams && Instance.Config.Syncs;
+
+    public bool HearsNoDatagrams =>
+        _lastDatagramAt is not { } last
+        || Clock.Now - last > SilentPeriods * Options.Config.ProbePeriod.Ticks;
+
+    public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)
+    {
+        Clock.Set(now);
+        _lastDatagramAt = now.Ticks;
+        var refusal = Open(envelope, source, null);
+
+        foreach (var feature in _features)
+        {
+            feature.Arrived(source, refusal);
+        }
+    }
+
+    public void ReceiveFrame(Moment now, ReadOnlySpan<byte> envelope, StreamConnection connection)
+    {
+        Clock.Set(now);
+
+        // What comes next from such a sender would be refused too.
+        if (
+            Open(envelope, default, connection)
+            is SwimError.Decode
+                or SwimError.MalformedPacket
+                or SwimError.DataTooBig
+                or SwimError.ForeignCluster
+                or SwimError.NotEncrypted
+                or SwimError.UnknownKey
+                or SwimError.Forged
+        )
+        {
+            _effects.Close(connection);
+        }
+    }
+
+    /// <summary>R16.3: a frame to that member was not written.</summary>
+    public void StreamFailed(Moment now, NodeIdentity destination)
+    {
+        Clock.Set(now);
+        Instance.StreamFailed(destination, Runtime);
+    }
+
+    public void AnnounceOverStream(NodeIdentity seed) =>
+        Instance.Announce(seed, new Route(this, Announces.OverStreams));
+
+    /// <summary>Takes what arrived out of its envelope, and handles the packets that can be handled now.</summary>
+    private SwimError Open(ReadOnlySpan<byte> envelope, NodeIdentity source, StreamConnection? connection)
+    {
+        var copies = Guard.DropStale();
+        var error = Guard.Open(envelope, source, connection, out var packet);
+        CountRefusal(error, envelope.Length);
+
+        if (Guard.ReceivedKeys is { } keys)
+        {
+            Notice(new Finding.LaterKeys(keys));
+        }
+        else if (Guard.Notice is { } notice)
+        {
+            Notice(new Finding.Notice(notice, source));
+        }
+        else if (!packet.IsEmpty)
+        {
+            error = Handle(packet, connection);
+        }
+
+        while (Guard.TryTakeAnswer(out var destination, out var answer))
+        {
+            Send(destination, answer, connection);
+        }
+
+        while (Guard.TryTakeProved(out var held, ref copies))
+        {
+            Handle(held.Data, held.Connection);
+            held.Return();
+        }
+
+        CountCopies(copies);
+        return error;
+    }
+
+    private SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
+    {
+        var error = connection is null
+            ? Instance.HandleData(packet, Runtime)
+            : Instance.HandleStreamData(
+                packet,
+                new Route(this, default, connection, HeaderOf(packet)?.Source)
+            );
+        CountRefusal(error, packet.Length);
+        return error;
+    }
+
+    private void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection)
+    {
+        if (connection is not null)
+        {
+            _effects.SendFrame(destination, envelope, connection, StreamPurpose.Exchange);
+        }
+        else if (!_effects.SendDatagram(destination, envelope))
+        {
+            Notice(new Finding.SocketFault(EvidenceKind.OwnSendFailure, destination));
+        }
+    }
+
+    private void CountRefusal(SwimError reason, int length)
+    {
+        if (reason != SwimError.None)
+        {
+            Telemetry.Refused(reason);
+            Log.Refused(Logger, length, reason);
+        }
+    }
+
+    private void CountCopies(int count)
+    {
+        for (var copy = 0; copy < count; copy++)
+        {
+            Telemetry.Refused(SwimError.Replayed);
+        }
+    }
+
+    private static PacketHeader<NodeIdentity>? HeaderOf(ReadOnlySpan<byte> packet) =>
+        packet.Length > PacketFrame.Size
+        && SigningCodec.Unsigned.TryDecodeHeader(packet[PacketFrame.Size..], out var header, out _)
+            ? header
+            : null;
+
+    /// <summary>Carries out the effects of a step. If an asker's packet came over a connection, its answers go back over that.</summary>
+    private sealed class Route(
+        HostedMember member,
+        Announces announces = Announces.AsDatagrams,
+        StreamConnection? connection = null,
+        NodeIdentity? asker = null
+    ) : ISwimRuntime<NodeIdentity>
+    {
+        public void SendTo(NodeIdentity destination, ReadOnlySpan<byte> data)
+        {
+            if (destination == asker)
+            {
+                SendFrame(destination, data, connection, StreamPurpose.Exchange);
+                return;
+            }
+
+            if (announces != Announces.AsDatagrams && HeaderOf(data)?.Kind == MessageKind.Announce)
+            {
+                SendFrame(destination, data, null, StreamPurpose.Announce);
+            }
+
+            if (announces != Announces.OverStreams)
+            {
+                member.Send(destination, member.Guard.Wrap(destination, data, PacketChannel.Datagram), null);
+            }
+        }
+
+        public bool TrySendOverStream(NodeIdentity destination, ReadOnlySpan<byte> data, bool isAnswer)
+        {
+            if (member.Options.Streams)
+            {
+                var isProbe = HeaderOf(data)?.Kind == MessageKind.Ping;
+                var purpose = isProbe ? StreamPurpose.Probe : StreamPurpose.Exchange;
+                SendFrame(destination, data, isAnswer ? connection : null, purpose);
+            }
+
+            return member.Options.Streams;
+        }
+
+        public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) =>
+            member._timers.Add(timer, member.Clock.After(after));
+
+        public void Notify(in SwimEvent<NodeIdentity> occurred) => member.Tell(occurred);
+
+        public void Deliver(SharedItem<NodeIdentity> item) => member.Deliver(item);
+
+        private void SendFrame(
+            NodeIdentity to,
+            ReadOnlySpan<byte> data,
+            StreamConnection? over,
+            StreamPurpose purpose
+        ) => member._effects.SendFrame(to, member.Guard.Wrap(to, data, PacketChannel.Stream), over, purpose);
+    }
+}

@@ -1,0 +1,215 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>
+/// All that a node does, without its sockets: an instance, its timers, its envelopes and its features. Bytes, time and requests are
+/// arguments; what needs the world is an effect. One caller drives it at a time: the loop of a node, or a simulation.
+/// </summary>
+internal sealed partial class HostedMember
+{
+    private readonly IMemberEffects _effects;
+    private readonly TimerQueue _timers = new();
+    private readonly HostHealth _health;
+    private Feature[] _features = [];
+    private int _saving;
+
+    public HostedMember(
+        SwimNodeOptions options,
+        IReadOnlyList<SwimKey> keys,
+        SwimInstance<NodeIdentity> instance,
+        MemberClock clock,
+        NodeTelemetry telemetry,
+        IMemberEffects effects
+    )
+    {
+        (Options, Instance, Clock, Telemetry, _effects) = (options, instance, clock, telemetry, effects);
+        string[] names = [options.ClusterName, .. options.AcceptedClusterNames];
+        var credentials = new Credentials(names, KeyState.Configured(keys), options.Encryption);
+        Guard = new PacketGuard(credentials, options.Config.MaxPacketSize, () => instance.Identity, clock)
+        {
+            IsOff = options.WireProtocol?.IsFoca == true,
+        };
+        Logger = options.CreateLogger();
+        Metadata = new OwnMetadata(this);
+        Runtime = new Route(this);
+        _health = new HostHealth(options.Config);
+    }
+
+    public SwimNodeOptions Options { get; }
+    public SwimInstance<NodeIdentity> Instance { get; }
+    public ISwimRuntime<NodeIdentity> Runtime { get; }
+    public MemberClock Clock { get; }
+    public NodeTelemetry Telemetry { get; }
+    public ILogger Logger { get; }
+    public PacketGuard Guard { get; }
+    public OwnMetadata Metadata { get; }
+    public bool IsStopped { get; private set; }
+
+    public SwimSnapshot<NodeIdentity> Snapshot => Instance.Snapshot;
+
+    public bool IsDefunct => Instance.ConnectionState == ConnectionState.Defunct;
+
+    /// <summary>Whether errands are under way that outlast the stop.</summary>
+    public bool IsSaving => _saving > 0;
+
+    /// <summary>Whether timers are so late that the answers which would stop them may wait unread.</summary>
+    public bool AreTimersLate => _health.IsLate(Clock.Now, _timers.Earliest);
+
+    /// <summary>When to call <see cref="Tick"/>. Any call may change it.</summary>
+    public long DueAt()
+    {
+        var earliest = Math.Min(_timers.Earliest, Guard.StaleAt);
+
+        foreach (var feature in _features)
+        {
+            earliest = Math.Min(earliest, feature.DueAt);
+        }
+
+        return earliest;
+    }
+
+    /// <summary>The first call. The features are told everything in this order.</summary>
+    public void Start(IEnumerable<Feature?> features)
+    {
+        _features = [.. features.OfType<Feature>()];
+        Telemetry.Probed = probe =>
+        {
+            foreach (var feature in _features)
+            {
+                feature.Probed(probe);
+            }
+        };
+        Instance.Watch(Telemetry);
+        Metadata.Begin();
+    }
+
+    /// <summary>Runs an operation of the user, or the end of an errand.</summary>
+    public void Request(Moment now, Action operation)
+    {
+        Clock.Set(now);
+        operation();
+    }
+
+    /// <summary>R14.4: tells the instance when this process begins to run late, and when that is over.</summary>
+    public void ObserveHealth(Moment now, long wokenAt, TimeSpan collected)
+    {
+        Clock.Set(now);
+
+        if (!_health.Look(now.Ticks, _timers.Earliest, wokenAt, collected, Telemetry.QueueDrops))
+        {
+            return;
+        }
+
+        if (_health.Impairment is { } sign)
+        {
+            Telemetry.Impaired(sign);
+            Log.RunsLate(Logger, Instance.Identity, sign);
+        }
+        else
+        {
+            Log.KeepsUp(Logger, Instance.Identity);
+        }
+
+        Instance.ObserveHealth(_health.Impairment is null, Runtime);
+    }
+
+    /// <summary>Does what is due.</summary>
+    public void Tick(Moment now)
+    {
+        Clock.Set(now);
+        CountCopies(Guard.DropStale());
+
+        while (_timers.TryTakeDue(now.Ticks, out var timer, out var due))
+        {
+            Telemetry.Late(Clock.GetElapsedTime(due));
+
+            // Timers ask Down members whether they are back (R8.4, R15.2).
+            var needsStreams = CanDoWithoutDatagrams && HearsNoDatagrams;
+            var error = Instance.HandleTimer(timer, needsStreams ? new Route(this, Announces.Both) : Runtime);
+
+            if (error != SwimError.None)
+            {
+                Telemetry.TimerFault(error);
+                Log.TimerFault(Logger, error);
+            }
+        }
+
+        foreach (var feature in _features)
+        {
+            if (feature.DueAt <= now.Ticks)
+            {
+                feature.DueAt = MemberClock.Never;
+                feature.Tick();
+            }
+        }
+    }
+
+    /// <summary>After it only the ends of errands may come, while it <see cref="IsSaving"/>.</summary>
+    public void Stop()
+    {
+        IsStopped = true;
+        Array.ForEach(_features, feature => feature.Stop());
+        Guard.Dispose();
+    }
+
+    /// <summary>R6.3: takes part again.</summary>
+    public void Rejoin()
+    {
+        Instance.ReuseDownIdentity(Runtime);
+        Notice(new Finding.Returned());
+    }
+
+    /// <summary>Tells all features.</summary>
+    public void Notice(Finding finding) => Array.ForEach(_features, feature => feature.Noticed(finding));
+
+    /// <summary>Has an errand run. It ends in a later call, with its result or else with its exception.</summary>
+    public void Begin<T>(Errand<T> errand, Action<T?, Exception?> ended)
+    {
+        _saving += errand.OutlastsStop ? 1 : 0;
+        _effects.Begin(errand, End);
+
+        void End(object? result)
+        {
+            _saving -= errand.OutlastsStop ? 1 : 0;
+
+            if (!IsStopped || errand.OutlastsStop)
+            {
+                ended(result is T value ? value : default, result as Exception);
+            }
+        }
+    }
+
+    /// <summary>Whether an active member has this address.</summary>
+    public bool IsActive(NodeIdentity address) =>
+        Snapshot.TryGetMember(address, out var record) && record.IsActive;
+
+    private void Tell(in SwimEvent<NodeIdentity> occurred)
+    {
+        Log.Occurred(Logger, occurred);
+        Telemetry.Occurred(occurred);
+        var snapshot = Snapshot;
+
+        foreach (var feature in _features)
+        {
+            feature.Occurred(occurred, snapshot);
+        }
+    }
+
+    private void Deliver(SharedItem<NodeIdentity> item)
+    {
+        // R17.1: the records stay as they are, but what a member says of itself changed.
+        if (item.Kind == SharedItemKind.Metadata)
+        {
+            var record = Snapshot.TryGetMember(item.Owner, out var known)
+                ? known
+                : new MemberRecord<NodeIdentity>(item.Owner, Snapshot.Incarnation, MemberStatus.Alive, null);
+            Tell(new(SwimEventKind.MetadataChanged, ChangeCause.Gossip, true, true, in record, in record));
+        }
+
+        foreach (var feature in _features)
+        {
+            feature.Delivered(item);
+        }
+    }
+}

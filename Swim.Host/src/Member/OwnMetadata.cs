@@ -1,0 +1,45 @@
+namespace Swim.Host;
+
+/// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
+internal sealed class OwnMetadata(HostedMember member)
+{
+    private readonly Guid _instanceId = Guid.NewGuid();
+    private IReadOnlyDictionary<string, string> _tags = member.Options.Tags;
+    private KeyClaim _keys = member.Guard.Credentials.Keys.Claim;
+
+    public ReadOnlyMemory<byte> PublicKey { get; set; }
+
+    /// <summary>Says all, if there is anything to say.</summary>
+    public void Begin()
+    {
+        if (member.Options.Name is not null || _tags.Count + _keys.Accepted.Count + PublicKey.Length > 0)
+        {
+            Say(_tags, _keys);
+        }
+    }
+
+    /// <exception cref="ArgumentException">The tags are out of bounds; they stay as they were.</exception>
+    public void SetTags(IReadOnlyDictionary<string, string> tags)
+    {
+        // Unchanged tags are no news. After leaving, the instance refuses them all the same.
+        if (tags.Count != _tags.Count || !tags.All(_tags.Contains) || member.IsDefunct)
+        {
+            Say(tags, _keys, nameof(tags));
+        }
+    }
+
+    public void SetKeys(KeyClaim keys)
+    {
+        if (keys != _keys && !member.IsDefunct)
+        {
+            Say(_tags, keys);
+        }
+    }
+
+    private void Say(IReadOnlyDictionary<string, string> tags, KeyClaim keys, string field = "Tags")
+    {
+        var said = MetadataFormat.Encode(member.Options.Name, tags, _instanceId, keys, PublicKey.Span, field);
+        member.Instance.SetMetadata(said, member.Runtime);
+        (_tags, _keys) = (tags, keys);
+    }
+}

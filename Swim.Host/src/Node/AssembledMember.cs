@@ -1,0 +1,110 @@
+using System.Net;
+using Swim.Recording;
+
+namespace Swim.Host;
+
+/// <summary>Makes the instance of a member, with the handler of custom broadcasts if it has one.</summary>
+internal delegate SwimInstance<NodeIdentity> InstanceMaker(
+    NodeIdentity identity,
+    WireProtocol<NodeIdentity> protocol,
+    ulong randomSeed
+);
+
+/// <summary>What a member finds on its machine when it starts, and whom it tells what happens.</summary>
+internal sealed record Surroundings(
+    IMemberEffects Effects,
+    MemberClock Clock,
+    NodeTelemetry Telemetry,
+    IPEndPoint Local,
+    IReadOnlyList<SwimKey> Keys,
+    MembersFile? Remembered,
+    Func<RecordingOptions, RecordingWriter<NodeIdentity>> OpenRecording,
+    Feature Watcher,
+    Action<ClusterEvent> Published
+);
+
+/// <summary>A <see cref="HostedMember"/> with the features that its options ask for. Nodes and simulations both start it here.</summary>
+internal sealed class AssembledMember
+{
+    // A node that does not sign reads signatures all the same.
+    private static readonly WireProtocol<NodeIdentity> OwnProtocol = WireProtocol.Swim(SigningCodec.Unsigned);
+
+    public AssembledMember(SwimNodeOptions options, Surroundings world, InstanceMaker create)
+    {
+        var protocol = options.WireProtocol ?? OwnProtocol;
+        options = options with
+        {
+            Config = protocol.Adapt(options.Config),
+            Streams = options.Streams && !protocol.IsFoca,
+            RandomSeed = options.ChooseRandomSeed(),
+        };
+        var identity = FirstIdentity(options.ChooseAdvertised(), world);
+        var signatures =
+            options.Signing == SwimSigning.None
+                ? null
+                : new IncarnationSignatures(
+                    options.Signing,
+                    identity,
+                    world.Clock,
+                    () => world.Telemetry.Refused(SwimError.Forged)
+                );
+        var codec = new PlausibleIdentityCodec(
+            world.Clock,
+            signatures is null ? protocol.Codec : new SigningCodec(signatures)
+        );
+        var instance = create(identity, protocol.With(codec, codec.IsPlausible), options.ChooseRandomSeed());
+        signatures?.Self = () => (instance.Identity, instance.Snapshot.Incarnation);
+        Member = new HostedMember(options, world.Keys, instance, world.Clock, world.Telemetry, world.Effects);
+        Member.Metadata.PublicKey = signatures?.PublicKey ?? default;
+
+        // All members can have the same list of seeds: each leaves out itself.
+        var given = options.Seeds.Where(seed =>
+            !world.Local.Equals(seed.Literal) && !identity.EndPoint.Equals(seed.Literal)
+        );
+        var seeds = given
+            .Union(world.Remembered?.Members.Select(at => SeedAddress.Parse($"{at}")) ?? [])
+            .ToArray();
+        var silent = new SilentSeeds(Member);
+        var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
+        Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
+        (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local));
+        Member.Start([
+            Diagnosis,
+            Diagnosis.Hints,
+            Keys,
+            signatures,
+            Joiner,
+            silent,
+            Asking,
+            new QueryAnswering(Member),
+            new ClusterEvents(Member, world.Published),
+            options.MembersPath is { } path
+                ? new RememberedMembers(Member, path, world.Remembered) { DueAt = 0 }
+                : null,
+            options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
+            world.Watcher,
+        ]);
+        var form = Member.Guard.Credentials.Sending is null ? "plain" : "encrypted";
+        Log.Started(Member.Logger, identity, options.ClusterName, world.Local, form);
+        Diagnosis.Joining.Begin(
+            Joiner is null ? false
+            : given.Any(seed => seed.Literal is not null) ? true
+            : null
+        );
+    }
+
+    public HostedMember Member { get; }
+    public ClusterKeys Keys { get; }
+    public QueryAsking Asking { get; }
+    public Diagnosis Diagnosis { get; }
+
+    /// <summary>Null without seeds and providers.</summary>
+    public Joiner? Joiner { get; }
+
+    private static NodeIdentity FirstIdentity(IPEndPoint advertised, Surroundings world)
+    {
+        var endPoint = advertised.Port == 0 ? new(advertised.Address, world.Local.Port) : advertised;
+        var identity = NodeIdentity.Create(endPoint, world.Clock);
+        return world.Remembered?.Supersede(identity) ?? identity;
+    }
+}

@@ -1,0 +1,34 @@
+namespace Swim.Host;
+
+/// <summary>Brings the steps of operators to the loop.</summary>
+internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys keys) : ISwimKeys
+{
+    public IReadOnlyList<SwimKeyUse> Uses => keys.Uses;
+
+    public IReadOnlyList<NodeIdentity> Awaited => keys.Awaited;
+
+    public Task<string> RotateAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
+        ProposeAsync((key ??= SwimKey.Create()).Id, () => [key], cancellationToken);
+
+    public Task<string> InstallAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
+        ProposeAsync((key ??= SwimKey.Create()).Id, () => keys.Rotation.Install(key), cancellationToken);
+
+    public Task UseAsync(string keyId, CancellationToken cancellationToken = default) =>
+        ProposeAsync(keyId, () => keys.Rotation.Use(keyId, member.Snapshot), cancellationToken);
+
+    public Task RemoveAsync(string keyId, CancellationToken cancellationToken = default) =>
+        ProposeAsync(keyId, () => keys.Rotation.Remove(keyId, member.Snapshot), cancellationToken);
+
+    /// <summary>Ends when the provider has the keys, as a caller may read a new one there.</summary>
+    private async Task<string> ProposeAsync(
+        string keyId,
+        Func<IReadOnlyList<SwimKey>> ring,
+        CancellationToken stop
+    )
+    {
+        var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await loop.InvokeAsync(() => keys.Propose(ring(), saved.SetResult), stop).ConfigureAwait(false);
+        await saved.Task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return keyId;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Runtime.CompilerServices;
+
+namespace Swim.Host;
+
+/// <summary>Hands what a member tells to the callers that wait for it, on their threads.</summary>
+internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Feature
+{
+    private readonly Feed<WatchedEvent> _watched = new(capacity) { FellBehind = telemetry.Resynchronized };
+    private readonly Feed<ClusterEvent> _published = new(capacity);
+    private readonly TaskCompletionSource _active = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Ends when an active member is known for the first time (R4.2).</summary>
+    public Task FirstActive => _active.Task;
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        _watched.Publish(new WatchedEvent(occurred, snapshot));
+
+        if (occurred.Kind == SwimEventKind.Active)
+        {
+            _active.TrySetResult();
+        }
+    }
+
+    public void Publish(ClusterEvent published) => _published.Publish(published);
+
+    /// <summary>Ends all sequences, and fails the wait for the first active member. Any thread may call it.</summary>
+    public void End(Exception reason)
+    {
+        _watched.Complete();
+        _published.Complete();
+        _active.TrySetException(reason);
+
+        // Read, so that it is no unobserved exception when no caller waits for it.
+        _ = FirstActive.Exception;
+    }
+
+    /// <summary>A snapshot is taken after the queue was emptied, so it has all earlier events, and may have those that follow.</summary>
+    public async IAsyncEnumerable<WatchedEvent> WatchAsync(
+        SwimInstance<NodeIdentity> instance,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var reader = _watched.Add(_ => true);
+
+        try
+        {
+            yield return new WatchedEvent(null, instance.Snapshot);
+
+            while (await reader.Queue.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
+            {
+                var (next, missed) = _watched.Take(reader, skipsAllAfterLoss: true);
+                yield return missed == 0 ? next : new WatchedEvent(null, instance.Snapshot);
+            }
+        }
+        finally
+        {
+            _watched.Remove(reader);
+        }
+    }
+
+    /// <summary>The events from this call on, and not from the first read.</summary>
+    public IAsyncEnumerable<ClusterEvent> SubscribeAsync(
+        string? name,
+        bool withGaps,
+        CancellationToken cancellationToken
+    )
+    {
+        var reader = _published.Add(next => name is null || name == next.Name || next.IsGap);
+        return ReadAsync(cancellationToken);
+
+        async IAsyncEnumerable<ClusterEvent> ReadAsync([EnumeratorCancellation] CancellationToken stop)
+        {
+            try
+            {
+                for (var missed = 0; await reader.Queue.Reader.WaitToReadAsync(stop).ConfigureAwait(false); )
+                {
+                    var (next, lost) = _published.Take(reader, skipsAllAfterLoss: false);
+                    missed += lost + (next.IsGap ? 1 : 0);
+
+                    if (withGaps || !next.IsGap)
+                    {
+                        yield return missed == 0 ? next : next with { Missed = missed };
+                        missed = 0;
+                    }
+                }
+            }
+            finally
+            {
+                _published.Remove(reader);
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Keeps keys in a file, one a line, as <c>swim keygen</c> prints them. Empty lines and comments after <c>#</c> are ignored.
+/// The provider watches the file, and replaces it when the keys of the cluster change. Only its owner should be able to
+/// read it.
+/// </summary>
+public sealed class FileKeyProvider : ISwimKeyProvider, IDisposable
+{
+    private const int MaxBytes = 65_536;
+
+    private readonly string _path;
+    private readonly WatchedFile _watched;
+
+    /// <summary>Makes a provider for a file, and watches the file.</summary>
+    /// <param name="path">The path of the file, which must exist.</param>
+    /// <exception cref="ArgumentException">The folder of the file does not exist.</exception>
+    public FileKeyProvider(string path)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        _path = Path.GetFullPath(path);
+        Bounds.Require(Bounds.IsInFolder(path), nameof(path), "must be a file in a folder that exists");
+        _watched = new WatchedFile(_path, () => KeysChanged?.Invoke(this, EventArgs.Empty));
+    }
+
+    /// <inheritdoc/>
+    public event EventHandler? KeysChanged;
+
+    /// <summary>The keys in the file.</summary>
+    /// <exception cref="IOException">The file does not exist, or cannot be read.</exception>
+    /// <exception cref="FormatException">
+    /// A line is no key, or the file has none; the message says which line, and never what is in it.
+    /// </exception>
+    public IReadOnlyList<SwimKey> GetKeys()
+    {
+        var lines = TextFile.ReadLines(_path, "keys", MaxBytes);
+        var keys = new List<SwimKey>();
+
+        for (var number = 1; number <= lines.Length; number++)
+        {
+            var text = lines[number - 1].Split('#')[0].Trim();
+
+            if (text.Length > 0)
+            {
+                keys.Add(Parse(text, number));
+            }
+        }
+
+        // A key that stands there twice is one key.
+        keys = [.. keys.Distinct()];
+
+        return keys.Count is > 0 and <= Bounds.MaxKeysRead
+            ? keys
+            : throw new FormatException(
+                $"{_path} must have from 1 to {Bounds.MaxKeysRead} keys, and not {keys.Count}. 'swim keygen' makes one."
+            );
+    }
+
+    /// <summary>Replaces the file, so that it is never there in part.</summary>
+    /// <param name="keys">The keys, the one that is used to send first.</param>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">It may not be written.</exception>
+    public void SaveKeys(IReadOnlyList<SwimKey> keys)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        const string Head = "# The keys of the cluster. The first is used to send. Keep this file secret.";
+        TextFile.Replace(_path, [Head, .. keys.Select(key => $"{key.Reveal()} # {key.Id}")], isSecret: true);
+    }
+
+    /// <summary>Stops watching the file.</summary>
+    public void Dispose() => _watched.Dispose();
+
+    private SwimKey Parse(string text, int number)
+    {
+        try
+        {
+            return SwimKey.Parse(text);
+        }
+        catch (FormatException exception)
+        {
+            throw new FormatException($"Line {number} of {_path} is no key. {exception.Message}", exception);
+        }
+    }
+}

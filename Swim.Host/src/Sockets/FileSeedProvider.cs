@@ -1,0 +1,100 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Provides the seeds in a file, one <c>HOST:PORT</c> per line. Empty lines and comments after <c>#</c> are
+/// ignored, and so is an invalid line, which the node names in a hint.
+/// The provider watches the file: the node asks its seeds as soon as it changes. The file need not exist.
+/// </summary>
+public sealed class FileSeedProvider : ISeedProvider, IDisposable
+{
+    // More than a cluster needs. A file with more is a mistake that would cause a storm of packets.
+    private const int MaxSeeds = 1000;
+    private const int MaxBytes = 1 << 20;
+
+    private readonly string _path;
+    private readonly WatchedFile _watched;
+
+    /// <summary>Makes a provider for a file, and watches the file.</summary>
+    /// <param name="path">The path of the file. Its folder must exist.</param>
+    /// <exception cref="ArgumentException">The folder of the file does not exist.</exception>
+    public FileSeedProvider(string path)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        _path = Path.GetFullPath(path);
+
+        if (!Bounds.IsInFolder(path))
+        {
+            throw new ArgumentException(
+                $"The path must be in a folder that exists, but is {path}.",
+                nameof(path)
+            );
+        }
+
+        _watched = new WatchedFile(_path, () => SeedsChanged?.Invoke(this, EventArgs.Empty));
+    }
+
+    /// <inheritdoc/>
+    public event EventHandler? SeedsChanged;
+
+    /// <summary>What was wrong with the first invalid line when the file was read last; null if it had none.</summary>
+    internal string? Fault { get; private set; }
+
+    /// <summary>The seeds in the file; none if it does not exist.</summary>
+    /// <param name="cancellationToken">Cancels reading the file.</param>
+    /// <exception cref="FormatException">
+    /// The file has invalid lines only, or more than 1,000 seeds; the message says which.
+    /// </exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public async ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken)
+    {
+        if (!File.Exists(_path))
+        {
+            Fault = null;
+            return [];
+        }
+
+        var lines = await Task.Run(() => TextFile.ReadLines(_path, "seeds", MaxBytes), cancellationToken)
+            .ConfigureAwait(false);
+        var seeds = Parse(lines);
+
+        if (seeds.Count == 0 && Fault is { } fault)
+        {
+            throw new FormatException(fault);
+        }
+
+        return seeds.Count <= MaxSeeds
+            ? seeds
+            : throw new FormatException(
+                $"A file of seeds can have at most {MaxSeeds} seeds, but {_path} has {seeds.Count}."
+            );
+    }
+
+    /// <summary>Stops watching the file.</summary>
+    public void Dispose() => _watched.Dispose();
+
+    private List<SeedAddress> Parse(string[] lines)
+    {
+        var seeds = new List<SeedAddress>();
+        var faults = new List<string>();
+
+        for (var number = 1; number <= lines.Length && faults.Count < MaxSeeds; number++)
+        {
+            // Not at blanks: each word of a title would be the name of a host.
+            var entries = lines[number - 1]
+                .Split('#')[0]
+                .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+            try
+            {
+                seeds.AddRange(Array.ConvertAll(entries, SeedAddress.Parse));
+            }
+            catch (FormatException exception)
+            {
+                faults.Add($"Line {number} of {_path} is invalid. {exception.Message}");
+            }
+        }
+
+        Fault = faults.FirstOrDefault();
+        return seeds;
+    }
+}

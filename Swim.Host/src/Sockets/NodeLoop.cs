@@ -1,0 +1,313 @@
+using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+using System.Threading.Channels;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Drives a <see cref="HostedMember"/> with real sockets and real time: takes requests, packets and what is due in turn. The loop, the
+/// receiver and the streams have a thread each, as others must not judge this member by the thread pool of the application. Only
+/// errands run there.
+/// </summary>
+internal sealed class NodeLoop : IMemberEffects, IDisposable
+{
+    // The most of a kind that are taken before the others get their turn.
+    private const int RequestBatch = 1024;
+    private const int PacketBatch = 256;
+    private const int FrameBatch = 16;
+
+    // How often in a row late timers give way to packets. Without a limit a flood would stop the timers.
+    private const int MaxDeferrals = 256;
+
+    private readonly SwimNodeOptions _options;
+    private readonly long _startedAt;
+    private readonly Alarm _alarm;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Channel<Action> _requests = Channel.CreateBounded<Action>(RequestBatch);
+    private readonly ConcurrentQueue<Action> _posted = [];
+    private HostedMember _member = null!;
+
+    // When the loop was woken first since it last looked.
+    private long _wokenAt = MemberClock.Never;
+
+    /// <exception cref="SwimStartException">A socket cannot be bound; the message says what to change.</exception>
+    public NodeLoop(SwimNodeOptions options, NodeTelemetry telemetry)
+    {
+        (_options, _startedAt) = (options, options.TimeProvider.GetTimestamp());
+        var settings = new StreamSettings { Clock = options.TimeProvider };
+        (Packets, Streams) = NodeSockets.Bind(
+            options,
+            telemetry,
+            endPoint => new StreamTransport(endPoint, settings, telemetry, options.CreateLogger())
+        );
+        _alarm = new Alarm(options.TimeProvider);
+    }
+
+    public UdpTransport Packets { get; }
+    public StreamTransport? Streams { get; }
+
+    /// <summary>Ends when the member has stopped and saved what it had to, or with the exception that ended the loop.</summary>
+    public Task Completion { get; private set; } = Task.CompletedTask;
+
+    public CancellationToken Stopping => _stopping.Token;
+
+    private long Ticks => _options.TimeProvider.GetElapsedTime(_startedAt).Ticks;
+
+    private Moment Now => new(Ticks, _options.TimeProvider.GetUtcNow());
+
+    public void Start(HostedMember member, Action<Exception> failed)
+    {
+        _member = member;
+        member.Telemetry.Observe(
+            () => member.Snapshot,
+            () => Packets.QueueLength,
+            () => Streams?.OpenConnections ?? 0
+        );
+
+        if (Streams is not null)
+        {
+            Streams.Arrived = Wake;
+            Streams.Refused = other =>
+                Post(() => member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other)));
+            _ = StartThread("Swim streams", Streams.Run);
+        }
+
+        _ = StartThread("Swim receiver", () => Packets.Receive(Wake));
+        Completion = StartThread("Swim loop", () => Run(failed));
+    }
+
+    /// <summary>Has the loop do something that is not expected to fail.</summary>
+    public void Post(Action action)
+    {
+        _posted.Enqueue(action);
+        Wake();
+    }
+
+    /// <summary>Runs an operation on the loop and returns its result. Waits while too many operations are queued.</summary>
+    /// <exception cref="ObjectDisposedException">The node stops.</exception>
+    public async Task<T> InvokeAsync<T>(Func<T> operation, CancellationToken cancellationToken)
+    {
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        try
+        {
+            await _requests.Writer.WriteAsync(Run, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ChannelClosedException)
+        {
+            throw new ObjectDisposedException(nameof(SwimNode));
+        }
+
+        Wake();
+        return await result.Task.ConfigureAwait(false);
+
+        void Run()
+        {
+            try
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                result.SetResult(
+                    _member.IsStopped ? throw new ObjectDisposedException(nameof(SwimNode)) : operation()
+                );
+            }
+            catch (Exception exception)
+            {
+                result.SetException(exception);
+            }
+        }
+    }
+
+    public Task InvokeAsync(Action operation, CancellationToken cancellationToken)
+    {
+        return InvokeAsync(Run, cancellationToken);
+
+        bool Run()
+        {
+            operation();
+            return true;
+        }
+    }
+
+    public void Stop()
+    {
+        _requests.Writer.TryComplete();
+        _ = _stopping.CancelAsync();
+        Wake();
+    }
+
+    public void Dispose()
+    {
+        Packets.Dispose();
+        Streams?.Dispose();
+        _alarm.Dispose();
+    }
+
+    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data) => Packets.Send(to, data);
+
+    public void SendFrame(
+        NodeIdentity to,
+        ReadOnlySpan<byte> data,
+        StreamConnection? over,
+        StreamPurpose purpose
+    ) => Streams!.Send(to, data, over, purpose);
+
+    public void Close(StreamConnection connection) => Streams!.Close(connection);
+
+    public void Begin(Errand errand, Action<object?> ended) =>
+        _ = Task.Run(async () =>
+        {
+            try
+            {
+                var result = await Errands.RunAsync(errand, _options, Stopping).ConfigureAwait(false);
+                Post(() => ended(result));
+            }
+            catch (OperationCanceledException) when (Stopping.IsCancellationRequested && !errand.OutlastsStop)
+            { }
+            catch (Exception exception)
+            {
+                Post(() => ended(exception));
+            }
+        });
+
+    private Task StartThread(string name, Action work)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(Run) { Name = name, IsBackground = true }.Start();
+        return ended.Task;
+
+        void Run()
+        {
+            try
+            {
+                work();
+                ended.SetResult();
+            }
+            catch (Exception exception)
+            {
+                // A node that lost one of its threads must not seem well.
+                Post(ExceptionDispatchInfo.Capture(exception).Throw);
+                ended.SetException(exception);
+            }
+        }
+    }
+
+    private void Wake()
+    {
+        if (Volatile.Read(ref _wokenAt) == MemberClock.Never)
+        {
+            Volatile.Write(ref _wokenAt, Ticks);
+        }
+
+        _alarm.Wake();
+    }
+
+    private void Run(Action<Exception> failed)
+    {
+        try
+        {
+            for (var deferrals = 0; !_stopping.IsCancellationRequested; )
+            {
+                deferrals = TakeTurn(mayDefer: deferrals < MaxDeferrals) ? 0 : deferrals + 1;
+            }
+
+            // Requests from before the stop are still answered.
+            while (TakeRequests()) { }
+        }
+        catch (Exception exception)
+        {
+            failed(exception);
+            Log.LoopFailed(_member.Logger, exception, _member.Instance.Identity);
+            throw;
+        }
+        finally
+        {
+            Stop();
+            _member.Request(Now, _member.Stop);
+
+            while (TakeRequests() || _member.IsSaving)
+            {
+                _alarm.Sleep(milliseconds: 10);
+            }
+        }
+    }
+
+    /// <summary>False if the timers had to wait.</summary>
+    private bool TakeTurn(bool mayDefer)
+    {
+        var hasMore = TakeRequests();
+
+        // Before packets are taken, which can end a suspicion (R14.2).
+        ObserveHealth();
+        hasMore |= TakePackets() | TakeFrames();
+        var now = ObserveHealth();
+
+        // After a pause of the whole process, the answers that would stop late timers still wait in the socket. They go first.
+        if (mayDefer && _member.AreTimersLate && (Packets.HasUnqueued || Packets.QueueLength > 0))
+        {
+            _alarm.Sleep(milliseconds: Packets.QueueLength > 0 ? 0 : 10);
+            return false;
+        }
+
+        _member.Tick(now);
+
+        if (!hasMore && !_stopping.IsCancellationRequested)
+        {
+            _alarm.SleepUntil(_member.DueAt(), Ticks);
+        }
+
+        return true;
+    }
+
+    private Moment ObserveHealth()
+    {
+        // Real pauses say nothing about a clock of a test.
+        var collected = _options.TimeProvider == TimeProvider.System ? GC.GetTotalPauseDuration() : default;
+        var now = Now;
+        _member.ObserveHealth(now, Interlocked.Exchange(ref _wokenAt, MemberClock.Never), collected);
+        return now;
+    }
+
+    // Each of these returns whether more may wait.
+    private bool TakeRequests()
+    {
+        var taken = 0;
+
+        for (
+            ;
+            taken < RequestBatch && (_posted.TryDequeue(out var next) || _requests.Reader.TryRead(out next));
+            taken++
+        )
+        {
+            _member.Request(Now, next);
+        }
+
+        return taken == RequestBatch;
+    }
+
+    private bool TakePackets()
+    {
+        for (var taken = 0; taken < PacketBatch && Packets.TryTake(out var datagram); taken++)
+        {
+            _member.ReceiveDatagram(Now, datagram.Data, datagram.Source);
+            datagram.Return();
+        }
+
+        return Packets.QueueLength > 0;
+    }
+
+    private bool TakeFrames()
+    {
+        while (Streams?.TryTakeFailure(out var destination) == true)
+        {
+            _member.StreamFailed(Now, destination);
+        }
+
+        for (var taken = 0; taken < FrameBatch && Streams?.TryTake(out var frame) == true; taken++)
+        {
+            _member.ReceiveFrame(Now, frame.Data, frame.Connection);
+            frame.Return();
+        }
+
+        return Streams?.HasQueued == true;
+    }
+}

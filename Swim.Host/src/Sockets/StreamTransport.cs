@@ -1,0 +1,363 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>
+/// The streams of a node: frames over TCP, at the port number of its UDP socket. One thread serves all connections; any other may
+/// send and take frames. A frame is written, or its destination is reported. No fault of the network throws.
+/// </summary>
+internal sealed class StreamTransport(
+    IPEndPoint endPoint,
+    StreamSettings settings,
+    NodeTelemetry telemetry,
+    ILogger logger
+) : IDisposable
+{
+    private const int AcceptBatch = 16;
+
+    // How often limits of time are checked; and how often while one connects, or after the system accepted none for lack of handles.
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortCheckPeriod = TimeSpan.FromMilliseconds(100);
+
+    private readonly Socket _listener = NodeSockets.Listen(endPoint, SocketType.Stream);
+    private readonly Socket _wake = WakeSocket.Open();
+    private readonly long _startedAt = settings.Clock.GetTimestamp();
+    private readonly ConcurrentQueue<StreamFrame> _frames = [];
+    private readonly ConcurrentQueue<NodeIdentity> _failures = [];
+
+    // Guards all below, and the connections.
+    private readonly Lock _lock = new();
+    private readonly UnreachableMembers _unreachable = new(settings);
+    private readonly List<TcpLink> _links = [];
+    private TimeSpan _acceptAt;
+    private bool _isCutOff;
+    private bool _isDisposed;
+
+    /// <summary>Called when frames or failures wait.</summary>
+    public Action? Arrived { get; set; }
+
+    /// <summary>Called when the machine of a member refused a connection.</summary>
+    public Action<NodeIdentity>? Refused { get; set; }
+
+    public bool HasQueued => !_frames.IsEmpty || !_failures.IsEmpty;
+
+    /// <summary>The connections that are open or being opened, in both directions.</summary>
+    public int OpenConnections => _links.Count;
+
+    private TimeSpan Now => settings.Clock.GetElapsedTime(_startedAt);
+
+    /// <summary>While cut off all connections are closed, none is accepted, and each frame fails: a network that is down.</summary>
+    public void CutOff(bool isCutOff)
+    {
+        lock (_lock)
+        {
+            _isCutOff = isCutOff;
+            _links.FindAll(_ => isCutOff).ForEach(link => Close(link.Connection));
+        }
+    }
+
+    /// <summary>Takes a frame that arrived. The caller returns its buffer.</summary>
+    public bool TryTake(out StreamFrame frame)
+    {
+        if (!_frames.TryDequeue(out frame))
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            if (frame.Connection.IsPaused)
+            {
+                Wake();
+            }
+
+            frame.Connection.Taken(Now);
+            return true;
+        }
+    }
+
+    /// <summary>Takes a member that a frame could not be written to: once for all frames that waited for one connection.</summary>
+    public bool TryTakeFailure(out NodeIdentity destination) => _failures.TryDequeue(out destination);
+
+    /// <summary>
+    /// Queues a copy of a frame: for the connection that a frame came from, if that is given; otherwise for one that this member
+    /// opened, or opens now. An answer to a closed connection takes no other, as the sender may have named a victim.
+    /// </summary>
+    public void Send(
+        NodeIdentity destination,
+        ReadOnlySpan<byte> data,
+        StreamConnection? answer,
+        StreamPurpose purpose = StreamPurpose.Exchange
+    )
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(data.Length);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(data.Length, StreamSettings.MaxFrameSize);
+
+        lock (_lock)
+        {
+            var inAll = _links.Sum(link => link.Connection.QueuedBytes) + data.Length;
+
+            if ((answer ?? ConnectionTo(destination, purpose)) is not { IsClosed: false } connection)
+            {
+                Fail(destination);
+                return;
+            }
+
+            if (inAll > settings.MaxQueuedBytesInAll || !connection.TryQueue(destination, data, Now))
+            {
+                telemetry.StreamRefused(StreamRefusal.SendQueueFull);
+                Fail(destination);
+            }
+
+            Wake();
+        }
+    }
+
+    public void Close(StreamConnection connection)
+    {
+        lock (_lock)
+        {
+            connection.Close();
+            Wake();
+        }
+    }
+
+    /// <summary>Serves all connections until it is disposed.</summary>
+    public void Run()
+    {
+        var (reading, writing, failed) = (new List<Socket>(), new List<Socket>(), new List<Socket>());
+        var ready = new HashSet<Socket>();
+
+        try
+        {
+            while (Serve(ready, reading, writing) is { } wait)
+            {
+                // Windows reports a connection that cannot be opened in this list only.
+                failed.AddRange(writing);
+                Socket.Select(reading, writing, failed, wait);
+                ready.Clear();
+
+                foreach (var sockets in (ReadOnlySpan<List<Socket>>)[reading, writing, failed])
+                {
+                    ready.UnionWith(sockets);
+                    sockets.Clear();
+                }
+            }
+        }
+        catch when (_isDisposed)
+        {
+            // The sockets were closed while it waited for them.
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            // A socket is closed only when the wait for it has ended.
+            Wake();
+            CutOff(true);
+            _isDisposed = true;
+            _listener.Dispose();
+            _wake.Dispose();
+            _links.ToList().ForEach(End);
+
+            while (_frames.TryDequeue(out var frame))
+            {
+                frame.Return();
+            }
+        }
+    }
+
+    /// <summary>Serves the sockets that are ready, and lists those to wait for. Returns how long at most; null at the end.</summary>
+    private TimeSpan? Serve(HashSet<Socket> ready, List<Socket> reading, List<Socket> writing)
+    {
+        using var scope = _lock.EnterScope();
+
+        if (_isDisposed)
+        {
+            return null;
+        }
+
+        Span<byte> signal = [0];
+
+        while (ready.Contains(_wake) && _wake.Receive(signal, SocketFlags.None, out _) > 0) { }
+
+        for (var count = 0; count < AcceptBatch && ready.Contains(_listener) && TryAccept(); count++) { }
+
+        var isAccepting = Now >= _acceptAt;
+        reading.AddRange(isAccepting ? [_wake, _listener] : [_wake]);
+
+        for (var index = _links.Count - 1; index >= 0; index--)
+        {
+            var link = _links[index];
+            Serve(link, ready.Contains(link.Socket!), Now);
+
+            if (link.Connection.IsClosed)
+            {
+                End(link);
+                continue;
+            }
+
+            if (link is { ConnectBy: null, Connection.IsPaused: false })
+            {
+                reading.Add(link.Socket!);
+            }
+
+            if (link.ConnectBy is not null || link.Connection.QueuedBytes > 0)
+            {
+                writing.Add(link.Socket!);
+            }
+        }
+
+        return !isAccepting || writing.Count > 0 ? ShortCheckPeriod
+            : _links.Count > 0 ? CheckPeriod
+            : Timeout.InfiniteTimeSpan;
+    }
+
+    private void Serve(TcpLink link, bool isReady, TimeSpan now)
+    {
+        if (link is { ConnectBy: not null, Connection.IsClosed: false })
+        {
+            link.Connect(endPoint.Address, isReady, now);
+        }
+
+        if (link.ConnectBy is not null)
+        {
+            return;
+        }
+
+        if (isReady && link.Read(now) is { } frame)
+        {
+            _frames.Enqueue(frame);
+            link.Connection.IsPaused = _frames.Count > settings.MaxReceivedFrames;
+            Arrived?.Invoke();
+        }
+
+        link.Write(now);
+        link.Connection.CheckDeadlines(now);
+    }
+
+    private bool TryAccept()
+    {
+        Socket? socket = null;
+
+        try
+        {
+            socket = _listener.Accept();
+            (socket.Blocking, socket.NoDelay) = (false, true);
+            var remote = (IPEndPoint)socket.RemoteEndPoint!;
+            var incoming = _links.FindAll(link => link.IsIncoming);
+
+            if (incoming.Count >= settings.MaxIncoming)
+            {
+                telemetry.StreamRefused(StreamRefusal.TooManyConnections);
+            }
+            else if (
+                incoming.Count(link => link.Remote.Address.Equals(remote.Address))
+                >= settings.MaxIncomingPerAddress
+            )
+            {
+                telemetry.StreamRefused(StreamRefusal.TooManyFromAddress);
+            }
+            else if (!_isCutOff)
+            {
+                var connection = new StreamConnection(settings, isIncoming: true, Now);
+                _links.Add(new TcpLink(connection, remote, telemetry) { Socket = socket, IsIncoming = true });
+                socket = null;
+            }
+
+            return _listener.Poll(0, SelectMode.SelectRead);
+        }
+        catch (SocketException)
+        {
+            _acceptAt = Now + ShortCheckPeriod;
+            return false;
+        }
+        finally
+        {
+            // Without the handshake that ends a connection, which would keep its port for a minute.
+            socket?.Close(timeout: 0);
+        }
+    }
+
+    /// <summary>The connection that this member opened to another, or opens now; null if there can be none.</summary>
+    private StreamConnection? ConnectionTo(NodeIdentity member, StreamPurpose purpose)
+    {
+        var remote = member.EndPoint;
+        var outgoing = _links.FindAll(link => link is { IsIncoming: false, Connection.IsClosed: false });
+        var open = outgoing.Find(link => link.Remote.Equals(remote));
+
+        if (open is null && outgoing.Count >= settings.MaxOutgoing)
+        {
+            telemetry.StreamRefused(StreamRefusal.SendQueueFull);
+        }
+        else if (
+            open is null
+            && !_isCutOff
+            && !(purpose == StreamPurpose.Exchange && _unreachable.Contains(member))
+        )
+        {
+            open = new TcpLink(new StreamConnection(settings, isIncoming: false, Now), remote, telemetry);
+            open.ConnectBy = Now + settings.ConnectTimeout;
+            _links.Add(open);
+        }
+
+        open?.Expected ??= purpose == StreamPurpose.Announce ? null : member;
+        return open?.Connection;
+    }
+
+    private void End(TcpLink link)
+    {
+        var (error, advice) = (link.ConnectError, "If it is up, do firewalls let TCP through to its port?");
+
+        if (link.Connection.Refusal is { } refusal)
+        {
+            telemetry.StreamRefused(refusal);
+        }
+        else if (error == SocketError.ConnectionRefused)
+        {
+            advice = "Most likely its process has ended.";
+            Refused?.Invoke(NodeIdentity.Unknown(link.Remote));
+        }
+
+        // A member that resets a connection has too many, and can be reached. Another is logged as seldom as it is tried.
+        if (
+            error is not (SocketError.Success or SocketError.ConnectionReset)
+            && link.Expected is { } member
+            && _unreachable.Add(member)
+        )
+        {
+            var reason =
+                error == SocketError.TimedOut
+                    ? $"no answer within {settings.ConnectTimeout.TotalSeconds} s"
+                    : new SocketException((int)error).Message;
+            Log.Unreachable(logger, member, reason, advice);
+        }
+
+        var unsent = link.Connection.Release();
+        link.Socket?.Dispose();
+        _links.Remove(link);
+        unsent.ToList().ForEach(Fail);
+    }
+
+    private void Fail(NodeIdentity destination)
+    {
+        if (_failures.Count < settings.MaxFailures)
+        {
+            _failures.Enqueue(destination);
+            Arrived?.Invoke();
+        }
+    }
+
+    private void Wake()
+    {
+        if (!_isDisposed)
+        {
+            _wake.Send("!"u8, SocketFlags.None, out _);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+using System.Buffers;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
+
+namespace Swim.Host;
+
+/// <summary>A datagram in a rented buffer.</summary>
+/// <param name="Buffer">The buffer; the datagram begins at its start.</param>
+/// <param name="Length">The bytes of the datagram.</param>
+/// <param name="Source">The endpoint that it came from, as the system says.</param>
+internal readonly record struct Datagram(byte[] Buffer, int Length, NodeIdentity Source)
+{
+    public ReadOnlySpan<byte> Data => Buffer.AsSpan(0, Length);
+
+    public void Return() => ArrayPool<byte>.Shared.Return(Buffer);
+}
+
+/// <summary>
+/// The UDP socket of a node. Received datagrams wait in a bounded queue; datagrams are sent at once, on the thread of
+/// the caller. No fault of the network throws.
+/// </summary>
+internal sealed class UdpTransport : IDisposable
+{
+    private static readonly TimeSpan ClosingCheckPeriod = TimeSpan.FromMilliseconds(100);
+
+    private readonly Socket _socket;
+    private readonly NodeTelemetry _telemetry;
+    private readonly Channel<Datagram> _received;
+    private readonly DestinationAddress _destination;
+    private readonly int _bufferSize;
+    private volatile bool _isDisposed;
+
+    public UdpTransport(SwimNodeOptions options, NodeTelemetry telemetry)
+    {
+        _telemetry = telemetry;
+        // One byte more than allowed, so that a longer datagram is seen to be too long.
+        var longest = options.Config.MaxPacketSize;
+        longest = options.WireProtocol?.MaxReceivedSize(longest) ?? longest;
+        _bufferSize = longest + Envelope.MaxAdded + 1;
+
+        _received = Channel.CreateBounded<Datagram>(
+            new BoundedChannelOptions(options.ReceiveQueueCapacity)
+            {
+                FullMode = BoundedChannelFullMode.DropWrite,
+                SingleReader = true,
+                SingleWriter = true,
+            },
+            dropped =>
+            {
+                dropped.Return();
+                telemetry.Dropped();
+            }
+        );
+
+        _socket = NodeSockets.Listen(options.BindEndPoint, SocketType.Dgram);
+        LocalEndPoint = (IPEndPoint)_socket.LocalEndPoint!;
+        _destination = new DestinationAddress(_socket.AddressFamily);
+    }
+
+    /// <summary>The endpoint at which the socket listens.</summary>
+    public IPEndPoint LocalEndPoint { get; }
+
+    /// <summary>The number of datagrams that wait in the queue.</summary>
+    public int QueueLength => _received.Reader.Count;
+
+    /// <summary>Whether the system has datagrams that were not queued yet.</summary>
+    public bool HasUnqueued
+    {
+        get
+        {
+            try
+            {
+                return _socket.Available > 0;
+            }
+            catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>While true nothing is sent, and datagrams that arrive are dropped: a network that is down.</summary>
+    public bool IsCutOff { get; set; }
+
+    public bool TryTake(out Datagram datagram) => _received.Reader.TryRead(out datagram);
+
+    /// <summary>Receives until it is disposed; <paramref name="arrived"/> is called after each datagram, kept or not.</summary>
+    public void Receive(Action arrived)
+    {
+        var from = new SocketAddress(_socket.AddressFamily);
+        var buffer = new byte[_bufferSize];
+
+        while (!_isDisposed)
+        {
+            try
+            {
+                // Elsewhere, closing a socket does not end a call that waits for a datagram.
+                if (!OperatingSystem.IsLinux() && !_socket.Poll(ClosingCheckPeriod, SelectMode.SelectRead))
+                {
+                    continue;
+                }
+
+                var length = _socket.ReceiveFrom(buffer, SocketFlags.None, from);
+
+                if (!IsCutOff && !_isDisposed)
+                {
+                    var copy = ArrayPool<byte>.Shared.Rent(length);
+                    buffer.AsSpan(0, length).CopyTo(copy);
+                    _telemetry.Received(length);
+                    _received.Writer.TryWrite(new Datagram(copy, length, DestinationAddress.Read(from)));
+                }
+            }
+            catch when (_isDisposed)
+            {
+                return;
+            }
+            catch (SocketException exception) when (exception.SocketErrorCode == SocketError.MessageSize)
+            {
+                // Too long for the buffer, on systems that report it instead of truncating the datagram.
+                _telemetry.Refused(SwimError.DataTooBig);
+            }
+            catch (SocketException)
+            {
+                _telemetry.ReceiveFailed();
+            }
+
+            arrived();
+        }
+    }
+
+    /// <inheritdoc cref="IMemberEffects.SendDatagram"/>
+    public bool Send(NodeIdentity destination, ReadOnlySpan<byte> data)
+    {
+        try
+        {
+            if (!_destination.TrySet(destination, out var address))
+            {
+                _telemetry.SendFailed();
+            }
+            else if (!IsCutOff)
+            {
+                _socket.SendTo(data, SocketFlags.None, address);
+                _telemetry.Sent(data.Length);
+            }
+
+            return true;
+        }
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        {
+            // An unreachable network or a full buffer is loss, which the protocol tolerates.
+            _telemetry.SendFailed();
+
+            // Not HostUnreachable, which a machine that is switched off causes too.
+            return (exception as SocketException)?.SocketErrorCode
+                is not (
+                    SocketError.NetworkUnreachable
+                    or SocketError.NetworkDown
+                    or SocketError.AddressNotAvailable
+                    or SocketError.AccessDenied
+                );
+        }
+    }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _socket.Dispose();
+    }
+}

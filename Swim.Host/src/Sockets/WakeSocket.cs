@@ -1,0 +1,36 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Swim.Host;
+
+/// <summary>Makes a socket that sends to itself, by which one thread ends the wait of another for its sockets.</summary>
+internal static class WakeSocket
+{
+    public static Socket Open()
+    {
+        var loopback = new IPEndPoint(IPAddress.Loopback, 0);
+
+        try
+        {
+            // Such a name is no file, and needs neither a loopback interface nor a firewall that lets UDP through.
+            return Open(
+                OperatingSystem.IsLinux()
+                    ? new UnixDomainSocketEndPoint($"\0swim-{Guid.NewGuid()}")
+                    : loopback
+            );
+        }
+        catch (SocketException)
+        {
+            return Open(loopback);
+        }
+    }
+
+    private static Socket Open(EndPoint endPoint)
+    {
+        var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Unspecified);
+        socket.Bind(endPoint);
+        socket.Connect(socket.LocalEndPoint!);
+        socket.Blocking = false;
+        return socket;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using static Swim.Host.Bounds;
+
+namespace Swim.Host;
+
+/// <summary>
+/// The bytes of <see cref="MemberMetadata"/>: the version, the instance id, the name, the tags, which keys the member
+/// has, and the one that it signs with. Later versions of the library may append more, which earlier ones ignore.
+/// </summary>
+internal static class MetadataFormat
+{
+    private const byte Version = 1;
+    private const int IdLength = 16;
+
+    // A content is read once, however often a list is shown. An entry goes when its content does.
+    private static readonly ConditionalWeakTable<byte[], MemberMetadata> Known = [];
+
+    /// <exception cref="ArgumentException">The name or the tags are out of bounds; the message says which.</exception>
+    public static ReadOnlyMemory<byte> Encode(
+        string? name,
+        IReadOnlyDictionary<string, string> tags,
+        Guid instanceId,
+        KeyClaim keys,
+        ReadOnlySpan<byte> publicKey,
+        string tagsField
+    )
+    {
+        // A rotation adds keys, and must not fail because of the tags.
+        var hasKeys = keys.Accepted.Count > 0 || !publicKey.IsEmpty;
+        RequireMetadata(name, tags, hasKeys ? KeyClaim.MaxSize + publicKey.Length : 0, tagsField);
+        var writer = new ContentWriter();
+        writer.Write([Version]);
+        writer.Write(instanceId.ToByteArray());
+        writer.Write(name ?? "");
+        writer.Write(tags);
+
+        if (hasKeys)
+        {
+            keys.Write(writer);
+        }
+
+        writer.Write(publicKey);
+        return writer.Written;
+    }
+
+    /// <summary>What the content says; nothing if it is of another kind or version.</summary>
+    public static MemberMetadata Decode(ReadOnlyMemory<byte> content) =>
+        MemoryMarshal.TryGetArray(content, out var segment) && segment.Array?.Length == content.Length
+            ? Known.GetValue(segment.Array, static array => Read(array))
+            : Read(content.Span);
+
+    private static MemberMetadata Read(ReadOnlySpan<byte> content)
+    {
+        var reader = new ContentReader(content);
+
+        return
+            reader.TryRead(1, out var version)
+            && version[0] == Version
+            && reader.TryRead(IdLength, out var id)
+            && reader.TryRead(out string? name)
+            && reader.TryRead(out Dictionary<string, string>? tags)
+            ? new MemberMetadata(
+                name.Length == 0 ? null : name,
+                tags.AsReadOnly(),
+                new Guid(id),
+                KeyClaim.Read(ref reader),
+                reader.TryRead(ISignatures.SignatureSize, out var publicKey) ? publicKey.ToArray() : default
+            )
+            : MemberMetadata.None;
+    }
+}

@@ -1,0 +1,66 @@
+namespace Swim.Host;
+
+/// <content>What members say of each other's packets.</content>
+internal sealed partial class PacketGuard
+{
+    /// <summary>
+    /// A member says something of a packet of ours, in a notice that any sender can write. If it lacks our key while we have only
+    /// the keys of our configuration, we use the one that it names.
+    /// </summary>
+    private SwimError HandleNotice(ReadOnlySpan<byte> envelope, NodeIdentity source)
+    {
+        if (!PacketNotice.TryRead(envelope, out var notice))
+        {
+            return SwimError.Decode;
+        }
+
+        if (
+            notice.Reason != SwimError.None
+            && source.Port != 0
+            && _credentials.Keys.Ring.Id == KeyRingId.Configured
+            && _credentials.Find(_credentials.Tag, notice.Used) is { } cipher
+        )
+        {
+            _otherKeys.Need(source, cipher, _credentials);
+        }
+        else
+        {
+            Notice = notice;
+        }
+
+        return SwimError.None;
+    }
+
+    /// <summary>Refuses an envelope, and tells its sender, if that is known and sent more: a notice is not answered.</summary>
+    private SwimError Refuse(SwimError reason, uint key, int length, NodeIdentity source)
+    {
+        if (source.Port != 0 && length > PacketNotice.Size)
+        {
+            // Another cluster learns nothing of our keys.
+            var used = reason == SwimError.ForeignCluster ? 0 : _credentials.Sending?.Key ?? 0;
+            _notice.Tell(new PacketNotice(reason, key, used), source, _credentials.Tag);
+        }
+
+        return reason;
+    }
+
+    /// <summary>
+    /// The answer to a member that asks to be let in goes to the address that it names. If its packet came from another one, it is
+    /// told so there, as it may never get the answer. Behind NAT, or with several addresses, that is as it should be.
+    /// </summary>
+    private void NoteAddress(NodeIdentity named, NodeIdentity source)
+    {
+        // What comes through a proxy at our own address would come back to us.
+        if (source.Port != 0 && !named.HasSameAddress(source) && !source.HasSameAddress(identity()))
+        {
+            _notice.Tell(new PacketNotice(SwimError.None, 0, 0), source, _credentials.Tag);
+            _elsewhere.Add(named);
+        }
+    }
+
+    /// <summary>
+    /// R16.8: whether such a member asks again over a stream. An answer there would let it in although no member may reach it.
+    /// </summary>
+    private bool MayHideWrongAddress(in PacketHeader<NodeIdentity> header, StreamConnection? connection) =>
+        connection is not null && header.Kind == MessageKind.Announce && _elsewhere.Contains(header.Source);
+}

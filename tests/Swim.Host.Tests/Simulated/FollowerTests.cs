@@ -1,0 +1,67 @@
+using Swim.Partitioning;
+using Swim.ServiceDiscovery;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>Ownership and discovery follow the members and their tags.</summary>
+public sealed class FollowerTests
+{
+    private readonly VirtualCluster _cluster = new();
+    private static readonly (string, string) Shop = ("service.shop", "http://10.0.1.1:80");
+
+    [Fact]
+    public void Members_own_keys_by_their_weights_and_none_that_left_or_has_said_nothing()
+    {
+        var all = _cluster.Form(5);
+        string[] weights = ["3", "0", "99999999", "2"];
+        var choice = new MemberChoice(MemberFilter.All, "weight");
+        Array.ForEach(all[..4], one => one.Tag(("weight", weights[one.Number - 1])));
+        _cluster.Run(2);
+        all[3].Leave();
+        _cluster.Run(2);
+        Assert.All(
+            all,
+            one =>
+                Assert.Equal(
+                    [new(all[0].Identity, 3, ""), new(all[2].Identity, 1, "")],
+                    choice.From(one.Member.Snapshot)
+                )
+        );
+        var maker = new MapMaker(new());
+        var map = Next(OwnershipMap.Empty)!;
+        Assert.Null(Next(map));
+        all[0].Tag(("weight", "4"));
+        var next = Next(map)!;
+        Assert.Equal(map.Epoch + 1, next.Epoch);
+        Assert.NotEqual(map.Fingerprint, next.Fingerprint);
+
+        OwnershipMap? Next(OwnershipMap last) =>
+            maker.Next(last, choice.From(all[0].Member.Snapshot), all[0].Identity);
+    }
+
+    [Fact]
+    public void A_member_is_called_until_it_drains_leaves_or_is_down_also_by_a_reader_that_missed_that()
+    {
+        var all = _cluster.Form(5);
+        Array.ForEach(all, one => one.Tag(Shop));
+        _cluster.Run(2);
+        var (table, late) = (all[0].Process.Services, new ServiceTable());
+        var follower = new ServiceFollower(late, new TestLog());
+        follower.Take(new(null, all[0].Member.Snapshot));
+        var (members, changed) = table.Find("shop");
+        Assert.Equal(5, members.Count);
+        all[1].Tag(Shop, ("other", "tag"));
+        _cluster.Run(2);
+        Assert.False(changed.HasChanged);
+        all[1].Tag(Shop, ("draining", "true"));
+        all[2].Stop();
+        all[3].Crash();
+        _cluster.Within(6, () => table.Find("shop").Members.Count(one => one.IsSuspected) == 1);
+        _cluster.Run(30);
+        all[0].Leave();
+        follower.Take(new(null, all[0].Member.Snapshot));
+        Assert.True(changed.HasChanged);
+        Assert.Equal([all[4].EndPoint], table.Members);
+        Assert.Equal(table.Members, late.Members);
+    }
+}

@@ -1,0 +1,123 @@
+using System.Net;
+using Swim.Partitioning;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>What outlasts a process: its address, its disk and its clock. And what a test does to the member there, or asks it.</summary>
+internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwimKeyProvider
+{
+    public event EventHandler? KeysChanged
+    {
+        add { }
+        remove { }
+    }
+
+    public int Number => number;
+    public IPEndPoint EndPoint { get; } = IPEndPoint.Parse($"10.0.0.{number}:7946");
+    public SeedAddress Seed => SeedAddress.Parse($"{EndPoint}");
+    public required SwimNodeOptions Options { get; set; }
+
+    /// <summary>Whether it also gets the datagrams for the address that its member advertises.</summary>
+    public bool OwnsAdvertised { get; set; }
+    public bool HasRoute { get; set; } = true;
+    public TimeSpan ClockError { get; set; }
+
+    public IReadOnlyList<SwimKey>? KeyFile { get; set; }
+    public string[]? MembersLines { get; set; }
+    public RunMark? LastRunFile { get; set; }
+    public bool IsDiskFull { get; set; }
+    public double DiskSeconds { get; set; } = 0.01;
+
+    /// <summary>How long the handlers of queries and the providers of seeds take.</summary>
+    public double HandlerSeconds { get; set; }
+    public VirtualJob? Job { get; set; }
+
+    /// <summary>The process that runs, or that ran last.</summary>
+    public VirtualProcess Process { get; private set; } = null!;
+    public bool IsRunning => Process is { IsRunning: true };
+    public AssembledMember Parts => Process.Parts;
+    public HostedMember Member => Parts.Member;
+    public NodeIdentity Identity => Member.Instance.Identity;
+    public KeyState Keys => Parts.Keys.Rotation.State;
+    public IReadOnlyList<SwimHint> Hints => Parts.Diagnosis.Hints.Read();
+
+    public VirtualMachine Start()
+    {
+        Process?.Kill();
+        Process = new VirtualProcess(cluster, this);
+        return this;
+    }
+
+    public void Crash() => Process.Kill();
+
+    public void Leave() => Do(() => Member.Instance.LeaveCluster(Member.Runtime));
+
+    /// <summary>Leaves and ends in order.</summary>
+    public void Stop()
+    {
+        Leave();
+        Do(Member.Stop);
+    }
+
+    /// <summary>A request of the user: at once, or when a pause is over.</summary>
+    public void Do(Action request) => Process.Call(now => Member.Request(now, request));
+
+    public void Publish(string name) => Do(() => Member.Instance.PublishEvent(name, default, Member.Runtime));
+
+    public void SetState(string key, params byte[] value) =>
+        Do(() => Member.Instance.SetState(key, value, Member.Runtime));
+
+    public void Tag(params (string, string)[] tags) => Do(() => Member.Metadata.SetTags(tags.ToDictionary()));
+
+    public SwimKey Rotate()
+    {
+        var key = cluster.DrawKey();
+        Do(() => Parts.Keys.Propose([key]));
+        return key;
+    }
+
+    /// <summary>The answers as they come, and null at the end.</summary>
+    public List<QueryAnswer?> Ask(
+        string name,
+        double seconds = 5,
+        MemberFilter? filter = null,
+        ReadOnlyMemory<byte> payload = default
+    )
+    {
+        List<QueryAnswer?> answers = [];
+        Do(() =>
+            Parts.Asking.Ask(new(name, TimeSpan.FromSeconds(seconds), filter ?? new(), payload), answers.Add)
+        );
+        return answers;
+    }
+
+    public void Receive(byte[] datagram, VirtualMachine from) =>
+        Process.Call(now => Member.ReceiveDatagram(now, datagram, NodeIdentity.Unknown(from.EndPoint)));
+
+    public bool Sees(params IEnumerable<VirtualMachine> others) =>
+        Member
+            .Snapshot.Members.Select(record => record.Identity)
+            .ToHashSet()
+            .SetEquals(others.Select(other => other.Identity));
+
+    public bool HasOnly(SwimKey key) => Keys is { IsDone: true, Accepted: [var only] } && only.Equals(key);
+
+    public SwimHint? Hint(SwimHintKind kind) => Hints.FirstOrDefault(hint => hint.Kind == kind);
+
+    public SwimCause Why(VirtualMachine other) =>
+        SwimExplanation.Of(other.Identity.EndPoint, Parts.Diagnosis.Evidence.Read()).Cause;
+
+    public int Logged(int id) => Process.Log.Entries(id).Count;
+
+    public long Refused(SwimError reason) =>
+        Member.Telemetry.Statistics.PacketsRefused.GetValueOrDefault(reason);
+
+    public IReadOnlyList<SwimKey> GetKeys() => KeyFile ?? throw new FileNotFoundException();
+
+    public void SaveKeys(IReadOnlyList<SwimKey> keys) => KeyFile = keys;
+
+    public override string ToString() =>
+        !IsRunning
+            ? $"{number} does not run"
+            : $"{number} sees {Member.Snapshot.Members.Count}, accepts [{string.Join(' ', Keys.Accepted)}] of {Keys.Ring.Id}, awaits [{string.Join(' ', Parts.Keys.Awaited)}]. {string.Join(' ', Hints)}";
+}
