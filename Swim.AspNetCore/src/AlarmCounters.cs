@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Swim.Host;
 
 namespace Swim.AspNetCore;
@@ -27,13 +26,12 @@ internal static class AlarmCounters
             ("receive-queue-drops", figures.ReceiveQueueDrops),
             ("send-failures", figures.SendFailures),
             ("receive-failures", figures.ReceiveFailures),
-            .. figures.PacketsRefused.Select(entry => (Refused + Hyphenated(entry.Key), entry.Value)),
+            .. figures.PacketsRefused.Select(entry =>
+                (Refused + EnumNames.Hyphenated(entry.Key), entry.Value)
+            ),
         ];
 
         return all.Where(counter => counter.Count > 0)
             .ToDictionary(counter => counter.Name, counter => counter.Count);
     }
-
-    private static string Hyphenated(SwimError reason) =>
-        JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
 }

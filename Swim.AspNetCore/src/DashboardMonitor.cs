@@ -224,7 +224,7 @@ internal sealed partial class DashboardMonitor(
             cluster.LocalEndPoint.ToString(),
             snapshot.Identity.Generation,
             snapshot.Incarnation,
-            ViewConversion.NameOf(snapshot.ConnectionState),
+            EnumNames.Hyphenated(snapshot.ConnectionState),
             snapshot.LocalHealth,
             snapshot.IsImpaired,
             snapshot.HasLeft,
@@ -258,8 +258,8 @@ internal sealed partial class DashboardMonitor(
     {
         if (update.Event is { } occurred)
         {
-            _suspicions += occurred.Kind == ViewConversion.NameOf(SwimEventKind.MemberSuspected) ? 1 : 0;
-            _linkFaults += occurred.Kind == ViewConversion.NameOf(SwimEventKind.LinkImpaired) ? 1 : 0;
+            _suspicions += occurred.Kind == EnumNames.Hyphenated(SwimEventKind.MemberSuspected) ? 1 : 0;
+            _linkFaults += occurred.Kind == EnumNames.Hyphenated(SwimEventKind.LinkImpaired) ? 1 : 0;
             _lastTroubleAt = IsTrouble(occurred) ? occurred.Time : _lastTroubleAt;
             _events.Enqueue(occurred);
 

@@ -252,7 +252,7 @@ internal sealed class Roster(TimeProvider clock, Action<RosterUpdate> tell)
             occurred.Kind,
             occurred.Identity,
             occurred.HasBefore ? occurred.Before.Identity : null,
-            ViewConversion.NameOf(occurred.Cause)
+            EnumNames.Hyphenated(occurred.Cause)
         );
 
     private void Tell(
@@ -265,7 +265,7 @@ internal sealed class Roster(TimeProvider clock, Action<RosterUpdate> tell)
         var view = new EventView(
             ++_eventCount,
             clock.GetUtcNow().UtcDateTime,
-            ViewConversion.NameOf(kind),
+            EnumNames.Hyphenated(kind),
             identity.ToString(),
             before is { } previous && previous != identity ? previous.ToString() : null,
             cause

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Swim.Host;
+using static Swim.AspNetCore.EnumNames;
 
 namespace Swim.AspNetCore;
 
@@ -19,8 +21,13 @@ internal static class Why
 
         // The page shows the explanation alone, which is much shorter.
         var isShort = context.Request.Query["evidence"] == "none";
-        var view = new WhyView(
-            member.ToString(),
+        var view = ViewOf(explanation, isShort ? [] : evidence);
+        return Answer.JsonAsync(context, StatusCodes.Status200OK, view, DashboardJson.Default.WhyView);
+    }
+
+    public static WhyView ViewOf(SwimExplanation explanation, IEnumerable<SwimEvidence> evidence) =>
+        new(
+            explanation.Member.ToString(),
             Hyphenated(explanation.Cause),
             explanation.Summary,
             [.. explanation.Hints.Select(ViewOf)],
@@ -32,10 +39,8 @@ internal static class Why
                     step.Text
                 )),
             ],
-            isShort ? [] : [.. evidence.Select(ViewOf)]
+            [.. evidence.Select(ViewOf)]
         );
-        return Answer.JsonAsync(context, StatusCodes.Status200OK, view, DashboardJson.Default.WhyView);
-    }
 
     public static HintView ViewOf(SwimHint hint) =>
         new(hint.Since, hint.Observer.ToString(), Hyphenated(hint.Kind), hint.Text);
@@ -56,9 +61,37 @@ internal static class Why
             piece.HasAnswered
         );
 
-    /// <summary>As in <c>probe-failed</c>.</summary>
-    private static string Hyphenated<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+    /// <summary>The evidence of an answer, without the kinds that only a later release has.</summary>
+    public static IEnumerable<SwimEvidence> EvidenceOf(WhyView view) =>
+        from piece in view.Evidence
+        let kind = Parse<EvidenceKind>(piece.Kind)
+        where kind.HasValue
+        select new SwimEvidence(
+            piece.Time,
+            Identity(piece.Observer),
+            kind.Value,
+            Identity(piece.Member),
+            Identity(piece.Previous),
+            piece.Incarnation,
+            piece.ProbeNumber,
+            [.. piece.Witnesses.Select(Identity)],
+            [.. piece.Silent.Select(Identity)],
+            piece.Wanted,
+            TimeSpan.FromSeconds(piece.AllowedSeconds),
+            piece.HasAnswered
+        );
+
+    /// <summary>The hints of an answer about that member, without the kinds that only a later release has.</summary>
+    public static IEnumerable<SwimHint> HintsOf(WhyView view, IPEndPoint member) =>
+        from hint in view.Hints
+        let kind = Parse<SwimHintKind>(hint.Kind)
+        where kind.HasValue
+        select new SwimHint(kind.Value, hint.Since, Identity(hint.Observer), member, hint.Text);
+
+    private static NodeIdentity Identity(string text) =>
+        NodeIdentity.TryParse(text, out var identity)
+            ? identity
+            : throw new JsonException($"'{text}' is no identity.");
 
     private static IReadOnlyList<string> Names(IEnumerable<NodeIdentity> members) =>
         [.. members.Select(member => member.ToString())];
@@ -100,7 +133,7 @@ internal sealed record EvidenceView(
     string Kind,
     string Member,
     string Previous,
-    int Incarnation,
+    ushort Incarnation,
     uint ProbeNumber,
     IReadOnlyList<string> Witnesses,
     IReadOnlyList<string> Silent,

@@ -11,15 +11,20 @@ open Swim.Cli.Top
 open Swim.Cli.Tests.SwimProcess
 
 /// A message of the dashboard's stream: its time, how many pings were sent, and what only this message has.
+/// It has the fields of the first release, and must be readable without any that came later.
 let private message (second: int) (pings: int) (rest: string) =
     JsonDocument
         .Parse(
             $$"""
-            { "time": "2026-01-31T12:00:{{second}}Z",
+            { "time": "2026-01-31T12:00:{{second}}Z", "refreshSeconds": 1, "counters": [],
               "status": {
                 "identity": "10.0.0.1:7946#1", "endpoint": "10.0.0.1:7946", "connection": "active",
-                "localHealth": 1, "isImpaired": true,
+                "localHealth": 1, "isImpaired": true, "boundTo": "", "generation": 1, "incarnation": 0, "hasLeft": false,
+                "alive": 3, "suspect": 0, "down": 1, "left": 0, "updatesBacklog": 0, "customBroadcastBacklog": 0,
+                "allowsControl": false,
                 "statistics": {
+                  "packetsReceived": 0, "bytesReceived": 0, "packetsSent": 0, "bytesSent": 0,
+                  "probesAnswered": 0, "probesAnsweredIndirectly": 0,
                   "probesFailed": 2, "probeCyclesIncomplete": 0, "packetsRefused": { "wrong-key": 4, "malformed": 3 },
                   "receiveQueueDrops": 0, "sendFailures": 0, "receiveFailures": 0 } },
               "messages": [
@@ -33,29 +38,32 @@ let private snapshotOnly =
     """
     "members": [
       { "endpoint": "10.0.0.1:7946", "name": "web-1", "tags": {}, "status": "alive", "isSelf": true,
-        "changedAt": "2026-01-31T11:59:00Z" },
+        "changedAt": "2026-01-31T11:59:00Z", "identity": "", "generation": 1, "incarnation": 0 },
       { "endpoint": "10.0.0.2:7946", "name": "web-2", "tags": { "zone": "eu-1", "disk": "ssd" }, "status": "alive",
-        "isSelf": false, "changedAt": "2026-01-31T11:59:00Z" },
+        "isSelf": false, "changedAt": "2026-01-31T11:59:00Z", "identity": "", "generation": 1, "incarnation": 0 },
       { "endpoint": "10.0.0.3:7946", "name": null, "tags": {}, "status": "alive", "isSelf": false,
-        "changedAt": "2026-01-31T11:59:00Z" },
+        "changedAt": "2026-01-31T11:59:00Z", "identity": "", "generation": 1, "incarnation": 0 },
       { "endpoint": "10.0.0.4:7946", "name": null, "tags": {}, "status": "down", "isSelf": false,
-        "changedAt": "2026-01-31T11:59:00Z" } ],
-    "events": [ { "number": 1, "kind": "member-suspected", "identity": "10.0.0.2:7946#1" } ],
+        "changedAt": "2026-01-31T11:59:00Z", "identity": "", "generation": 1, "incarnation": 0 } ],
+    "events": [ { "number": 1, "kind": "member-suspected", "identity": "10.0.0.2:7946#1",
+        "time": "2026-01-31", "previous": null, "cause": null } ],
     "probes": [
-      { "target": "10.0.0.2:7946#1", "roundTripMilliseconds": 0.4 },
-      { "target": "10.0.0.3:7946#1", "roundTripMilliseconds": 1.52 } ]
+      { "target": "10.0.0.2:7946#1", "roundTripMilliseconds": 0.4, "startedAt": "2026-01-31", "wasIndirect": false },
+      { "target": "10.0.0.3:7946#1", "roundTripMilliseconds": 1.52, "startedAt": "2026-01-31", "wasIndirect": false } ]
     """
 
 let private updateOnly =
     """
     "members": [
       { "endpoint": "10.0.0.2:7946", "name": "web-2", "tags": { "zone": "eu-1", "disk": "ssd" }, "status": "suspect",
-        "isSelf": false, "changedAt": "2026-01-31T12:00:11Z" } ],
+        "isSelf": false, "changedAt": "2026-01-31T12:00:11Z", "identity": "", "generation": 1, "incarnation": 0 } ],
     "forgotten": [ "10.0.0.4:7946" ],
     "events": [
-      { "number": 1, "kind": "member-suspected", "identity": "10.0.0.2:7946#1" },
-      { "number": 2, "kind": "member-suspected", "identity": "10.0.0.2:7946#1" } ],
-    "probes": [ { "target": "10.0.0.2:7946#1", "roundTripMilliseconds": null } ]
+      { "number": 1, "kind": "member-suspected", "identity": "10.0.0.2:7946#1",
+        "time": "2026-01-31", "previous": null, "cause": null },
+      { "number": 2, "kind": "member-suspected", "identity": "10.0.0.2:7946#1",
+        "time": "2026-01-31", "previous": null, "cause": null } ],
+    "probes": [ { "target": "10.0.0.2:7946#1", "roundTripMilliseconds": null, "startedAt": "2026-01-31", "wasIndirect": false } ]
     """
 
 /// The last number of the addresses of these members, sorted by each column.
@@ -172,7 +180,10 @@ let tests =
 
             test "it shows the hints of the agent" {
                 let text = (message 10 3 snapshotOnly).GetRawText()
-                let hints = """ "hints": [ { "text": "It is cut off." } ], "localHealth" """
+
+                let hints =
+                    """ "hints": [ { "since": "2026-01-31", "observer": "", "kind": "cut-off", "text": "It is cut off." } ], "localHealth" """
+
                 let snapshot = JsonDocument.Parse(text.Replace("\"localHealth\"", hints)).RootElement
                 let view = ClusterView.apply "snapshot" snapshot None
                 Expect.contains (Overview.lines view) "hint      It is cut off." "above the table"

@@ -9,6 +9,7 @@ public sealed class InternalsTests
     // Between assemblies of production. An internal that many need belongs into the public API, or elsewhere.
     private static readonly string[] Production =
     [
+        "Swim.AspNetCore -> swim",
         "Swim.CSharp -> Swim.Host",
         "Swim.CSharp -> Swim.Partitioning",
         "Swim.CSharp -> Swim.Simulation",

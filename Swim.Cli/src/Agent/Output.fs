@@ -7,6 +7,7 @@ open System.Net
 open System.Text
 open System.Text.Json
 open Swim
+open Swim.AspNetCore
 open Swim.Cli
 open Swim.Host
 
@@ -63,10 +64,10 @@ module Output =
             member _.Event event =
                 match event.Previous with
                 | Some previous ->
-                    write $"{now ()} {EventText.name event.Kind} {event.Identity} previous {previous}"
+                    write $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} previous {previous}"
                 | None when event.Kind = SwimEventKind.MemberDown && event.Cause = Some ChangeCause.Leave ->
-                    write $"{now ()} {EventText.name event.Kind} {event.Identity} (left the cluster)"
-                | None -> write $"{now ()} {EventText.name event.Kind} {event.Identity}"
+                    write $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} (left the cluster)"
+                | None -> write $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity}"
 
             member _.Published(published, _) =
                 let text = Printable.text $"{published.Name} from {published.Publisher}: {payload published}"
@@ -130,7 +131,7 @@ module Output =
 
             member _.Event event =
                 writeObject
-                    (EventText.name event.Kind)
+                    (EnumNames.Hyphenated event.Kind)
                     event.Identity
                     event.Active.Count
                     event.Connection
@@ -140,7 +141,7 @@ module Output =
                         | None -> ()
 
                         match event.Cause with
-                        | Some cause -> writer.WriteString("cause", EventText.cause cause)
+                        | Some cause -> writer.WriteString("cause", EnumNames.Hyphenated cause)
                         | None -> ())
 
             member _.Published(published, snapshot) =

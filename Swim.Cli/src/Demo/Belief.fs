@@ -1,5 +1,6 @@
 namespace Swim.Cli.Demo
 
+open System.Text.Json
 open Swim
 open Swim.Cli
 open Swim.Host
@@ -73,4 +74,5 @@ module Belief =
         | SwimEventKind.AddressConflict -> $"{observer} shares its address with another process"
         | SwimEventKind.LinkImpaired -> $"{observer} reaches {subject} through others only"
         | SwimEventKind.LinkRestored -> $"{observer} reaches {subject} directly again"
-        | kind -> $"{observer}: {EventText.name kind} {subject}"
+        // The demo is also built without Swim.AspNetCore, which has EnumNames.
+        | kind -> $"{observer}: {JsonNamingPolicy.KebabCaseLower.ConvertName(string kind)} {subject}"

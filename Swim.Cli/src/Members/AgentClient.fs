@@ -5,6 +5,7 @@ open System.Net.Http
 open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
+open Swim.AspNetCore
 open Swim.Cli
 
 /// Sends requests to the dashboard of an agent. Every error is one line: a URL that cannot be used ends the command
@@ -51,12 +52,10 @@ type AgentClient(url: Uri, isNamed: bool) =
 
             try
                 use json = JsonDocument.Parse text
-                let reason = json.RootElement.GetProperty("error").GetString() |> string |> Printable.text
+                let reason = Printable.text (DashboardJson.Read<ErrorView> json.RootElement).Error
                 return Fail.runtime $"{url} refuses: {reason}"
-            with
-            | :? JsonException
-            | :? InvalidOperationException
-            | :? System.Collections.Generic.KeyNotFoundException -> return foreign ()
+            with :? JsonException ->
+                return foreign ()
         }
 
     // The page of the dashboard, once it is known.
@@ -144,6 +143,13 @@ type AgentClient(url: Uri, isNamed: bool) =
 
     /// The URL that it was given.
     member _.Url: string = string url
+
+    /// An answer as the view that it was written from. `--json` prints the answer itself, which keeps the fields of later releases.
+    member _.Read<'View>(answer: JsonElement) : 'View =
+        try
+            DashboardJson.Read<'View> answer
+        with :? JsonException ->
+            foreign ()
 
     /// The dashboard's answer to a GET request.
     member _.GetAsync(path: string, stop: CancellationToken) : Task<JsonElement> =

@@ -4,6 +4,7 @@ open System
 open System.Threading
 open System.Threading.Tasks
 open Argu
+open Swim.AspNetCore
 open Swim.Cli
 
 /// `swim event`: tells all members that something happened.
@@ -32,7 +33,7 @@ module EventCommand =
             if arguments.Contains EventArgument.Json then
                 Console.Out.WriteLine(answer.GetRawText())
             else
-                Console.Out.WriteLine $"""published {answer.GetProperty("published").GetString()}"""
+                Console.Out.WriteLine $"published {client.Read<PublishedView>(answer).Published}"
 
             return ExitCode.success
         }

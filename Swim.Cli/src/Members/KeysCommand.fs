@@ -3,44 +3,25 @@ namespace Swim.Cli.Members
 open System
 open System.Threading
 open System.Threading.Tasks
-open System.Text.Json
 open Argu
+open Swim.AspNetCore
 open Swim.Cli
-
-/// A key of a cluster, as an agent sees it.
-type private KeyUse = { Id: string; IsInstalled: bool; Accepting: int; Sending: int; Members: int }
 
 /// `swim keys`: shows the keys of a running cluster, and changes them.
 [<RequireQualifiedAccess>]
 module KeysCommand =
 
-    let private read (element: JsonElement) : KeyUse =
-        {
-            Id = element.GetProperty("id").GetString() |> string
-            IsInstalled = element.GetProperty("isInstalled").GetBoolean()
-            Accepting = element.GetProperty("accepting").GetInt32()
-            Sending = element.GetProperty("sending").GetInt32()
-            Members = element.GetProperty("members").GetInt32()
-        }
-
     let private stepAsync (client: AgentClient) step (parameters: (string * string) list) stop =
         task {
             let! answer = client.PostAsync($"keys/{step}", parameters, "", TimeSpan.Zero, stop)
-            return answer.GetProperty("key").GetString() |> string
+            return client.Read<KeyStepView>(answer).Key
         }
 
-    let private text (answer: JsonElement) =
-        let uses = [ for element in answer.GetProperty("keys").EnumerateArray() -> read element ]
-
-        let awaited =
-            [
-                for element in answer.GetProperty("awaited").EnumerateArray() -> string (element.GetString())
-            ]
-
+    let private text (answer: KeysView) : string =
         let row (id: string) (state: string) (accepting: string) (sending: string) =
             $"{id, -10}{state, -17}{accepting, -16}{sending}".TrimEnd()
 
-        match uses with
+        match List.ofSeq answer.Keys with
         | [] -> "the cluster has no keys: its packets are not encrypted"
         | uses ->
             [
@@ -57,8 +38,8 @@ module KeysCommand =
 
                     row key.Id state $"{key.Accepting} of {key.Members}" $"{key.Sending} of {key.Members}"
 
-                if not awaited.IsEmpty then
-                    let members = String.concat ", " awaited
+                if answer.Awaited.Count > 0 then
+                    let members = String.concat ", " answer.Awaited
                     $"the change of keys waits for {members}"
             ]
             |> String.concat Environment.NewLine
@@ -77,7 +58,7 @@ module KeysCommand =
             | []
             | [ "list" ] ->
                 let! answer = client.GetAsync("keys", stop)
-                print (answer.GetRawText()) (text answer)
+                print (answer.GetRawText()) (text (client.Read answer))
             | [ "rotate" ] ->
                 let! id = stepAsync client "rotate" [] stop
 

@@ -4,6 +4,7 @@ open System
 open System.Threading
 open System.Threading.Tasks
 open Argu
+open Swim.AspNetCore
 open Swim.Cli
 
 /// `swim leave`: makes an agent leave its cluster.
@@ -19,7 +20,7 @@ module LeaveCommand =
             if arguments.Contains LeaveArgument.Json then
                 Console.Out.WriteLine(answer.GetRawText())
             else
-                Console.Out.WriteLine $"""{answer.GetProperty("left").GetString()} left its cluster"""
+                Console.Out.WriteLine $"{client.Read<LeftView>(answer).Left} left its cluster"
 
             return ExitCode.success
         }

@@ -1,10 +1,12 @@
 namespace Swim.Cli.Members
 
 open System
+open System.Collections.Generic
 open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
 open Argu
+open Swim.AspNetCore
 open Swim.Cli
 
 /// `swim members`: what an agent knows of its cluster.
@@ -12,9 +14,8 @@ open Swim.Cli
 module MembersCommand =
 
     /// The number of the last of these events, or `otherwise` if there is none.
-    let private lastNumber (events: JsonElement) (otherwise: int64) =
-        events.EnumerateArray()
-        |> Seq.fold (fun _ event -> event.GetProperty("number").GetInt64()) otherwise
+    let private lastNumber (events: EventView seq) (otherwise: int64) : int64 =
+        events |> Seq.fold (fun _ event -> event.Number) otherwise
 
     /// Prints the members once, and each event after that. When events come too quickly, the dashboard sends a
     /// second snapshot, which may hold some that were not printed yet.
@@ -22,19 +23,17 @@ module MembersCommand =
         task {
             let mutable printed = None
 
-            let handle (_: string) (message: JsonElement) =
-                let events = message.GetProperty "events"
+            let handle (name: string) (json: JsonElement) =
+                let message = DashboardJson.ReadMessage(name, json)
 
                 match printed with
-                | None ->
-                    print (message.GetProperty "members")
-                    printed <- Some(lastNumber events 0L)
+                | None -> print message.Members (json.GetProperty "members")
                 | Some last ->
-                    for event in events.EnumerateArray() do
-                        if event.GetProperty("number").GetInt64() > last then
-                            Console.Out.WriteLine(if isJson then event.GetRawText() else Report.event event)
+                    for event, sent in Seq.zip message.Events (json.GetProperty("events").EnumerateArray()) do
+                        if event.Number > last then
+                            Console.Out.WriteLine(if isJson then sent.GetRawText() else Report.event event)
 
-                    printed <- Some(lastNumber events last)
+                printed <- Some(lastNumber message.Events (defaultArg printed 0L))
 
             try
                 do! client.FollowAsync(handle, stop)
@@ -51,8 +50,8 @@ module MembersCommand =
             let order = arguments.TryGetResult MembersArgument.Sort |> Report.order "--sort"
             let tags = arguments.GetResults MembersArgument.Tag |> Values.tags "--tag"
 
-            let print (members: JsonElement) =
-                let chosen = Report.choose order tags members
+            let print (members: IReadOnlyList<MemberView>) (json: JsonElement) =
+                let chosen = Report.choose order tags (Seq.zip members (json.EnumerateArray()))
                 Console.Out.WriteLine((if isJson then Report.json else Report.table) chosen)
 
             use client = AgentClient.Parse(arguments.TryGetResult MembersArgument.Agent)
@@ -61,6 +60,6 @@ module MembersCommand =
                 return! watchAsync client isJson print stop
             else
                 let! members = client.GetAsync("members", stop)
-                print members
+                print (client.Read members) members
                 return ExitCode.success
         }

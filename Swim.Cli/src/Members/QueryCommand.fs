@@ -4,6 +4,7 @@ open System
 open System.Threading
 open System.Threading.Tasks
 open Argu
+open Swim.AspNetCore
 open Swim.Cli
 
 /// `swim query`: asks the members, and prints their answers.
@@ -40,7 +41,7 @@ module QueryCommand =
             if arguments.Contains QueryArgument.Json then
                 Console.Out.WriteLine(answers.GetRawText())
             else
-                Console.Out.WriteLine(Report.answers answers)
+                Console.Out.WriteLine(Report.answers (client.Read answers))
 
             return if answers.GetArrayLength() > 0 then ExitCode.success else ExitCode.failed
         }

@@ -1,86 +1,72 @@
 namespace Swim.Cli.Members
 
 open System
+open System.Collections.Generic
 open System.Globalization
 open System.Text.Json
+open Swim.AspNetCore
 open Swim.Cli
 
 /// The members and events that a dashboard reports, as lines.
 [<RequireQualifiedAccess>]
-module Report =
-
-    let private text (name: string) (element: JsonElement) =
-        element.GetProperty(name).GetString() |> Option.ofObj |> Option.defaultValue ""
-
-    let private time (name: string) (element: JsonElement) =
-        Timestamp.text (element.GetProperty(name).GetDateTimeOffset())
+module internal Report =
 
     let private columns =
         [ "ENDPOINT"; "GENERATION"; "STATUS"; "INCARNATION"; "LAST CHANGE"; "NAME"; "TAGS" ]
 
-    /// The tags of a member, by key.
-    let private tags (element: JsonElement) : (string * string) list =
+    let private row (view: MemberView) : string list =
         [
-            for tag in element.GetProperty("tags").EnumerateObject() do
-                tag.Name, tag.Value.GetString() |> Option.ofObj |> Option.defaultValue ""
-        ]
-        |> List.sort
-
-    let private row (element: JsonElement) =
-        [
-            text "endpoint" element
-            string (element.GetProperty("generation").GetUInt64())
-            text "status" element
-            string (element.GetProperty("incarnation").GetInt32())
-            time "changedAt" element
-            text "name" element
-            tags element |> List.map (fun (key, value) -> $"{key}={value}") |> String.concat ","
+            view.EndPoint
+            string view.Generation
+            view.Status
+            string view.Incarnation
+            Timestamp.text (DateTimeOffset view.ChangedAt)
+            string view.Name
+            view.Tags
+            |> Seq.sortBy _.Key
+            |> Seq.map (fun tag -> $"{tag.Key}={tag.Value}")
+            |> String.concat ","
         ]
 
     /// The columns to sort by, each with the text that it is sorted by. Those of one text are sorted by address.
-    let private orders: (string * (JsonElement -> string)) list =
+    let private orders: (string * (MemberView -> string)) list =
         [
-            "endpoint", text "endpoint"
-            "name", text "name"
-            "status", text "status"
-            "generation", (fun element -> element.GetProperty("generation").GetRawText())
-            "incarnation", (fun element -> element.GetProperty("incarnation").GetRawText())
-            "change", (fun element -> string (element.GetProperty("changedAt").GetDateTimeOffset().UtcTicks))
+            "endpoint", _.EndPoint
+            "name", (fun view -> string view.Name)
+            "status", _.Status
+            "generation", (fun view -> string view.Generation)
+            "incarnation", (fun view -> string view.Incarnation)
+            "change", (fun view -> string view.ChangedAt.Ticks)
         ]
 
     // Without a column, the agent's own member is first.
-    let private ownFirst (element: JsonElement) =
-        if element.GetProperty("isSelf").GetBoolean() then
-            ""
-        else
-            text "endpoint" element
+    let private ownFirst (view: MemberView) : string = if view.IsSelf then "" else view.EndPoint
 
     /// Reads the column to sort by, the value of that option.
-    let order (option: string) (column: string option) : JsonElement -> string =
+    let order (option: string) (column: string option) : MemberView -> string =
         match column with
         | Some column -> Values.named option orders column
         | None -> ownFirst
 
-    /// The members with these tags, sorted.
+    /// The members with these tags, sorted; each with the JSON that it was read from.
     let choose
-        (order: JsonElement -> string)
+        (order: MemberView -> string)
         (wanted: Map<string, string>)
-        (members: JsonElement)
-        : JsonElement list =
-        members.EnumerateArray()
-        |> Seq.filter (fun element ->
-            let has = Map(tags element)
-            wanted |> Map.forall (fun key value -> Map.tryFind key has = Some value))
-        |> Seq.sortBy (fun element ->
-            TextTable.sortKey (order element), TextTable.sortKey (text "endpoint" element))
+        (members: (MemberView * JsonElement) seq)
+        : (MemberView * JsonElement) list =
+        members
+        |> Seq.filter (fun (view, _) ->
+            wanted
+            |> Map.forall (fun key value -> view.Tags.ContainsKey key && view.Tags[key] = value))
+        |> Seq.sortBy (fun (view, _) -> TextTable.sortKey (order view), TextTable.sortKey view.EndPoint)
         |> List.ofSeq
 
     /// How many members have that status.
-    let private count status members =
-        members |> List.filter (fun item -> text "status" item = status) |> List.length
+    let private count (status: string) (members: (MemberView * JsonElement) list) : int =
+        members |> List.filter (fun (view, _) -> view.Status = status) |> List.length
 
     /// A table of the members, and a line that sums it up.
-    let table (members: JsonElement list) : string =
+    let table (members: (MemberView * JsonElement) list) : string =
         let summary =
             [ "alive"; "suspect"; "down"; "left" ]
             |> List.map (fun status -> status, count status members)
@@ -91,12 +77,12 @@ module Report =
         (if members.IsEmpty then
              []
          else
-             TextTable.align (columns :: List.map row members))
+             TextTable.align (columns :: List.map (fst >> row) members))
         @ [ summary ]
         |> String.concat "\n"
 
     /// The same as one JSON object in one line.
-    let json (members: JsonElement list) : string =
+    let json (members: (MemberView * JsonElement) list) : string =
         use buffer = new IO.MemoryStream()
 
         using (new Utf8JsonWriter(buffer)) (fun writer ->
@@ -107,7 +93,7 @@ module Report =
 
             writer.WriteStartArray "members"
 
-            for item in members do
+            for _, item in members do
                 item.WriteTo writer
 
             writer.WriteEndArray()
@@ -116,19 +102,17 @@ module Report =
         Text.Encoding.UTF8.GetString(buffer.ToArray())
 
     /// The answers to a query as a table, the quickest first, and a line that counts them.
-    let answers (answers: JsonElement) : string =
+    let answers (answers: IReadOnlyList<AnswerView>) : string =
         let rows =
             [
-                for answer in answers.EnumerateArray() do
-                    let milliseconds = answer.GetProperty("milliseconds").GetDouble()
-
+                for answer in answers do
                     [
-                        text "identity" answer
-                        text "name" answer
-                        milliseconds.ToString("0.0", CultureInfo.InvariantCulture) + " ms"
-                        (match text "text" answer, text "payload" answer with
-                         | "", payload -> payload
-                         | text, _ -> text)
+                        answer.Identity
+                        string answer.Name
+                        answer.Milliseconds.ToString("0.0", CultureInfo.InvariantCulture) + " ms"
+                        (match answer.Text with
+                         | null -> Convert.ToBase64String answer.Payload
+                         | text -> text)
                     ]
             ]
 
@@ -142,12 +126,10 @@ module Report =
         |> String.concat "\n"
 
     /// An event in one line, as the agent itself prints it.
-    let event (element: JsonElement) : string =
-        let line = $"""{time "time" element} {text "kind" element} {text "identity" element}"""
+    let event (view: EventView) : string =
+        let line = $"{Timestamp.text (DateTimeOffset view.Time)} {view.Kind} {view.Identity}"
 
-        match element.TryGetProperty "previous" with
-        | true, previous when previous.ValueKind = JsonValueKind.String ->
-            $"{line} previous {previous.GetString()}"
-        | _ when text "kind" element = "member-down" && text "cause" element = "leave" ->
-            $"{line} (left the cluster)"
-        | _ -> line
+        match view.Previous with
+        | null when view.Kind = "member-down" && view.Cause = "leave" -> $"{line} (left the cluster)"
+        | null -> line
+        | previous -> $"{line} previous {previous}"

@@ -2,6 +2,7 @@ namespace Swim.Cli.Top
 
 open System
 open System.Text.Json
+open Swim.AspNetCore
 
 /// A member, as an agent sees it.
 type MemberRow =
@@ -31,19 +32,20 @@ type Traffic =
 
 /// What an agent sees of its cluster at some time, put together from the messages of its dashboard.
 type ClusterView =
-    {
-        /// By the clock of the agent.
-        Time: DateTimeOffset
-        /// The agent's own member, as the dashboard writes it.
-        Own: JsonElement
-        /// By endpoint.
-        Members: Map<string, MemberRow>
-        /// How often an event of that kind happened to the member at that endpoint, of those that the agent remembers.
-        Events: Map<string * string, int>
-        LastEvent: int64
-        /// What was counted in the last seconds, by kind of message, the latest first.
-        Counted: (DateTimeOffset * Map<string, Traffic>) list
-    }
+    internal
+        {
+            /// By the clock of the agent.
+            Time: DateTimeOffset
+            /// The agent's own member, as the dashboard writes it.
+            Own: StatusView
+            /// By endpoint.
+            Members: Map<string, MemberRow>
+            /// How often an event of that kind happened to the member at that endpoint, of those that the agent remembers.
+            Events: Map<string * string, int>
+            LastEvent: int64
+            /// What was counted in the last seconds, by kind of message, the latest first.
+            Counted: (DateTimeOffset * Map<string, Traffic>) list
+        }
 
 [<RequireQualifiedAccess>]
 module ClusterView =
@@ -51,63 +53,45 @@ module ClusterView =
     /// Rates are those of this time: a member with the configuration for a LAN probes five times in it.
     let private averagedOver = TimeSpan.FromSeconds 5.0
 
-    let private text (name: string) (element: JsonElement) =
-        element.GetProperty(name).GetString() |> Option.ofObj |> Option.defaultValue ""
-
-    let private time (name: string) (element: JsonElement) = element.GetProperty(name).GetDateTimeOffset()
-
-    let private items (name: string) (element: JsonElement) = element.GetProperty(name).EnumerateArray()
-
-    let private tags (element: JsonElement) =
-        [
-            for tag in element.GetProperty("tags").EnumerateObject() -> $"{tag.Name}={tag.Value.GetString()}"
-        ]
-        |> List.sort
-        |> String.concat ","
+    let private tags (view: MemberView) : string =
+        [ for tag in view.Tags -> $"{tag.Key}={tag.Value}" ] |> List.sort |> String.concat ","
 
     /// The row, which changes also when the status stays as it is.
-    let private row (known: Map<string, MemberRow>) (element: JsonElement) =
-        let endPoint = text "endpoint" element
-        let status = text "status" element
-        let before = Map.tryFind endPoint known
+    let private row (known: Map<string, MemberRow>) (view: MemberView) : MemberRow =
+        let before = Map.tryFind view.EndPoint known
 
         {
-            EndPoint = endPoint
-            Name = text "name" element
-            Tags = tags element
-            Status = status
+            EndPoint = view.EndPoint
+            Name = string view.Name
+            Tags = tags view
+            Status = view.Status
             Since =
                 match before with
-                | Some before when before.Status = status -> before.Since
-                | _ -> time "changedAt" element
+                | Some before when before.Status = view.Status -> before.Since
+                | _ -> DateTimeOffset view.ChangedAt
             RoundTrip = before |> Option.bind _.RoundTrip
-            IsSelf = element.GetProperty("isSelf").GetBoolean()
+            IsSelf = view.IsSelf
         }
 
     /// The rows after a probe of one of them.
-    let private probe (rows: Map<string, MemberRow>) (element: JsonElement) =
-        let endPoint = (text "target" element).Split('#')[0]
-        let time = element.GetProperty "roundTripMilliseconds"
-
-        let roundTrip = if time.ValueKind = JsonValueKind.Null then None else Some(time.GetDouble())
-
+    let private probe (rows: Map<string, MemberRow>) (view: ProbeView) : Map<string, MemberRow> =
+        let endPoint = view.Target.Split('#')[0]
+        let roundTrip = Option.ofNullable view.RoundTripMilliseconds
         Map.change endPoint (Option.map (fun row -> { row with RoundTrip = roundTrip })) rows
 
-    let private traffic (element: JsonElement) =
-        let number (name: string) = element.GetProperty(name).GetDouble()
-
+    let private traffic (view: MessageView) : Traffic =
         {
-            PacketsSent = number "packetsSent"
-            BytesSent = number "bytesSent"
-            PacketsReceived = number "packetsReceived"
-            BytesReceived = number "bytesReceived"
+            PacketsSent = float view.PacketsSent
+            BytesSent = float view.BytesSent
+            PacketsReceived = float view.PacketsReceived
+            BytesReceived = float view.BytesReceived
         }
 
     /// A view that knows nothing yet.
-    let private empty =
+    let private empty (own: StatusView) : ClusterView =
         {
             Time = DateTimeOffset.MinValue
-            Own = JsonElement()
+            Own = own
             Members = Map.empty
             Events = Map.empty
             LastEvent = 0L
@@ -115,49 +99,49 @@ module ClusterView =
         }
 
     /// Counts the event, unless an earlier message had it.
-    let private count (view: ClusterView) (event: JsonElement) =
-        let number = event.GetProperty("number").GetInt64()
-
-        if number <= view.LastEvent then
+    let private count (view: ClusterView) (event: EventView) : ClusterView =
+        if event.Number <= view.LastEvent then
             view
         else
-            let key = text "kind" event, (text "identity" event).Split('#')[0]
+            let key = event.Kind, event.Identity.Split('#')[0]
             let before = Map.tryFind key view.Events |> Option.defaultValue 0
-            { view with Events = Map.add key (before + 1) view.Events; LastEvent = number }
+
+            { view with
+                Events = Map.add key (before + 1) view.Events
+                LastEvent = event.Number
+            }
 
     /// The view after a message of the stream: `snapshot`, which has all members, or `update`, which has those that
     /// changed.
-    let apply (name: string) (message: JsonElement) (before: ClusterView option) : ClusterView =
-        let before = Option.defaultValue empty before
-        let now = time "time" message
+    let apply (name: string) (json: JsonElement) (before: ClusterView option) : ClusterView =
+        let message = DashboardJson.ReadMessage(name, json)
+        let before = Option.defaultValue (empty message.Status) before
+        let now = DateTimeOffset message.Time
 
         let kept =
             if name = "snapshot" then
                 Map.empty
             else
-                items "forgotten" message
-                |> Seq.fold
-                    (fun members endPoint -> Map.remove (string (endPoint.GetString())) members)
-                    before.Members
+                Seq.foldBack Map.remove message.Forgotten before.Members
 
         let members =
-            items "members" message
+            message.Members
             |> Seq.map (row before.Members)
             |> Seq.fold (fun members row -> Map.add row.EndPoint row members) kept
 
-        let counted = Map [ for kind in items "messages" message -> text "kind" kind, traffic kind ]
+        let counted = Map [ for kind in message.Messages -> kind.Kind, traffic kind ]
 
         let view =
             { before with
                 Time = now
-                Own = message.GetProperty("status").Clone()
-                Members = items "probes" message |> Seq.fold probe members
+                Own = message.Status
+                Members = message.Probes |> Seq.fold probe members
                 Counted =
                     (now, counted)
                     :: List.takeWhile (fun (time, _) -> now - time <= averagedOver) before.Counted
             }
 
-        items "events" message |> Seq.fold count view
+        message.Events |> Seq.fold count view
 
     /// The time over which the rates are averages; zero after the first message.
     let span (view: ClusterView) : TimeSpan =

@@ -42,10 +42,10 @@ module JsonReport =
         using (new Utf8JsonWriter(buffer)) (fun writer ->
             writer.WriteStartObject()
             writer.WriteString("time", view.Time)
-
-            for name in [ "identity"; "connection"; "localHealth"; "isImpaired" ] do
-                writer.WritePropertyName name
-                view.Own.GetProperty(name).WriteTo writer
+            writer.WriteString("identity", view.Own.Identity)
+            writer.WriteString("connection", view.Own.Connection)
+            writer.WriteNumber("localHealth", view.Own.LocalHealth)
+            writer.WriteBoolean("isImpaired", view.Own.IsImpaired)
 
             for status in [ "alive"; "suspect"; "down"; "left" ] do
                 writer.WriteNumber(status, Overview.count status view)

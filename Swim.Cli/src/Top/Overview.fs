@@ -1,7 +1,6 @@
 namespace Swim.Cli.Top
 
 open System.Globalization
-open System.Text.Json
 open Swim.Cli
 
 /// Something that should stay at zero, counted since the agent started.
@@ -18,40 +17,33 @@ type Alarm =
 [<RequireQualifiedAccess>]
 module Overview =
 
-    let private text (name: string) (element: JsonElement) = string (element.GetProperty(name).GetString())
-
     /// How many members have that status.
     let count (status: string) (view: ClusterView) : int =
         view.Members.Values |> Seq.filter (fun row -> row.Status = status) |> Seq.length
 
     /// All alarms, also those that are zero.
     let alarms (view: ClusterView) : Alarm list =
-        let statistics = view.Own.GetProperty "statistics"
-        let number (name: string) = statistics.GetProperty(name).GetInt64()
-
-        let refused =
-            statistics.GetProperty("packetsRefused").EnumerateObject() |> Seq.sumBy _.Value.GetInt64()
-
+        let statistics = view.Own.Statistics
         let events kind = int64 (ClusterView.countOf kind view)
 
         [
-            "probesFailed", "failed probes", number "probesFailed"
-            "probeCyclesIncomplete", "probes cut short", number "probeCyclesIncomplete"
+            "probesFailed", "failed probes", statistics.ProbesFailed
+            "probeCyclesIncomplete", "probes cut short", statistics.ProbeCyclesIncomplete
             "ownRefutations", "suspicions of this member", events "self-refuted"
             "linksImpaired", "impaired links", events "link-impaired"
             "addressConflicts", "address conflicts", events "address-conflict"
-            "packetsRefused", "refused packets", refused
-            "receiveQueueDrops", "dropped packets", number "receiveQueueDrops"
-            "sendFailures", "failed sends", number "sendFailures"
-            "receiveFailures", "failed receives", number "receiveFailures"
+            "packetsRefused", "refused packets", Seq.sum statistics.PacketsRefused.Values
+            "receiveQueueDrops", "dropped packets", statistics.ReceiveQueueDrops
+            "sendFailures", "failed sends", statistics.SendFailures
+            "receiveFailures", "failed receives", statistics.ReceiveFailures
         ]
         |> List.map (fun (name, words, count) -> { Name = name; Words = words; Count = count })
 
     /// What the agent says is wrong with it. One of the first release does not say.
     let hints (view: ClusterView) : string list =
-        match view.Own.TryGetProperty "hints" with
-        | true, hints -> [ for hint in hints.EnumerateArray() -> text "text" hint ]
-        | _ -> []
+        match view.Own.Hints with
+        | null -> []
+        | hints -> [ for hint in hints -> hint.Text ]
 
     let private rate (value: float) = value.ToString("0.0", CultureInfo.InvariantCulture)
 
@@ -72,15 +64,14 @@ module Overview =
     /// The lines above the table, the most important first, as a low terminal has room for only some.
     let lines (view: ClusterView) : string list =
         let own = view.Own
-        let endPoint = text "endpoint" own
+        let endPoint = own.EndPoint
 
         let name =
             match Map.tryFind endPoint view.Members with
             | Some row when row.Name <> "" -> $"{row.Name} "
             | _ -> ""
 
-        let late = if own.GetProperty("isImpaired").GetBoolean() then ", runs late" else ""
-        let health = own.GetProperty("localHealth").GetInt32()
+        let late = if own.IsImpaired then ", runs late" else ""
 
         let counts =
             [ "alive"; "suspect"; "down"; "left" ]
@@ -98,7 +89,7 @@ module Overview =
             [ for row in (Map.remove endPoint view.Members).Values -> row.EndPoint, row.Name ]
 
         [
-            $"""{Timestamp.text view.Time}  {name}{endPoint}  {text "connection" own}, local health {health} (0 is good){late}"""
+            $"{Timestamp.text view.Time}  {name}{endPoint}  {own.Connection}, local health {own.LocalHealth} (0 is good){late}"
             for hint in hints view do
                 $"hint      {MemberNames.insert true others hint}"
             $"members   {counts}"

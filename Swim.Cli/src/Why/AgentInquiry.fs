@@ -1,22 +1,22 @@
 namespace Swim.Cli.Why
 
 open System
-open System.Collections.Generic
 open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
+open Swim.AspNetCore
 open Swim.Cli
 open Swim.Cli.Members
 
 /// Asks one of several agents, of which some may not answer.
 [<RequireQualifiedAccess>]
-module AgentInquiry =
+module internal AgentInquiry =
 
     /// What `read` makes of the dashboard's answer to a GET request; the reason if the agent cannot be asked.
     let askAsync
         (url: string)
         (path: string)
-        (read: JsonElement -> 'T)
+        (read: 'View -> 'T)
         (stop: CancellationToken)
         : Task<Result<'T, string>> =
         task {
@@ -24,12 +24,11 @@ module AgentInquiry =
 
             try
                 let! answer = client.GetAsync(path, stop)
-                return Ok(read answer)
+                return Ok(read (DashboardJson.Read<'View> answer))
             with
             | CommandFailure(code, reason) when code = ExitCode.failed -> return Error reason
             // Another service may answer with JSON of its own.
             | :? JsonException
-            | :? KeyNotFoundException
-            | :? InvalidOperationException
+            | :? OverflowException
             | :? FormatException -> return Error(AgentClient.NoDashboard url)
         }

@@ -3,12 +3,11 @@ namespace Swim.Cli.Why
 open System
 open System.Collections.Generic
 open System.Net
-open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
 open Swim
+open Swim.AspNetCore
 open Swim.Cli
-open Swim.Cli.Members
 open Swim.Cli.Replay
 open Swim.Host
 
@@ -16,69 +15,16 @@ open Swim.Host
 [<RequireQualifiedAccess>]
 module Evidence =
 
-    let private text (name: string) (element: JsonElement) = element.GetProperty(name).GetString() |> string
-
-    let private identity (text: string) : NodeIdentity =
-        match NodeIdentity.TryParse text with
-        | true, identity -> identity
-        | _ -> raise (JsonException $"'{text}' is no identity")
-
-    let private identities (name: string) (element: JsonElement) : NodeIdentity list =
-        [
-            for item in element.GetProperty(name).EnumerateArray() -> identity (string (item.GetString()))
-        ]
-
-    /// A kind as the dashboard writes it, in lower case with hyphens; none if a newer version wrote it.
-    let private kind<'Kind when 'Kind: struct and 'Kind: (new: unit -> 'Kind) and 'Kind :> ValueType>
-        (text: string)
-        : 'Kind option =
-        match Enum.TryParse<'Kind>(text.Replace("-", ""), true) with
-        | true, kind -> Some kind
-        | _ -> None
-
-    let private ofJson (element: JsonElement) : SwimEvidence option =
-        kind (text "kind" element)
-        |> Option.map (fun kind ->
-            SwimEvidence(
-                element.GetProperty("time").GetDateTimeOffset(),
-                identity (text "observer" element),
-                kind,
-                identity (text "member" element),
-                identity (text "previous" element),
-                element.GetProperty("incarnation").GetUInt16(),
-                element.GetProperty("probeNumber").GetUInt32(),
-                identities "witnesses" element,
-                identities "silent" element,
-                element.GetProperty("wanted").GetInt32(),
-                TimeSpan.FromSeconds(element.GetProperty("allowedSeconds").GetDouble()),
-                element.GetProperty("hasAnswered").GetBoolean()
-            ))
-
-    let private hint (member': IPEndPoint) (element: JsonElement) : SwimHint option =
-        kind (text "kind" element)
-        |> Option.map (fun kind ->
-            SwimHint(
-                kind,
-                element.GetProperty("since").GetDateTimeOffset(),
-                identity (text "observer" element),
-                member',
-                text "text" element
-            ))
-
-    /// What an agent noticed of late, and its hints of that member; the reason if it cannot be asked.
-    let ofAgentAsync
+    /// The answer of an agent about that member, with the evidence and the hints in it; the reason if it cannot be asked.
+    let internal ofAgentAsync
         (url: string)
         (member': IPEndPoint)
         (stop: CancellationToken)
-        : Task<Result<SwimEvidence list * SwimHint list, string>> =
-        let read (name: string) parse (answer: JsonElement) =
-            answer.GetProperty(name).EnumerateArray() |> Seq.choose parse |> List.ofSeq
+        : Task<Result<WhyView * SwimEvidence list * SwimHint list, string>> =
+        let read (view: WhyView) =
+            view, List.ofSeq (Why.EvidenceOf view), List.ofSeq (Why.HintsOf(view, member'))
 
-        AgentInquiry.askAsync
-            url
-            $"why/{member'}"
-            (fun answer -> read "evidence" ofJson answer, read "hints" (hint member') answer)
-            stop
+        AgentInquiry.askAsync url $"why/{member'}" read stop
 
     /// What the members of a recording noticed, by taking each of their steps again, in view of the rules that changed since.
     let ofRecording (changes: RuleChange list) (path: string) : SwimEvidence list =

@@ -1,10 +1,11 @@
 namespace Swim.Cli.Why
 
 open System
+open System.Collections.Generic
 open System.Net
-open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
+open Swim.AspNetCore
 open Swim.Cli
 
 /// A member that an agent knows. Its name is empty if it has none.
@@ -20,16 +21,14 @@ type KnownMember =
 [<RequireQualifiedAccess>]
 module KnownMember =
 
-    let private read (answer: JsonElement) : KnownMember list =
+    let private read (answer: IReadOnlyList<MemberView>) : KnownMember list =
         [
-            for element in answer.EnumerateArray() do
-                let text (name: string) : string = string (element.GetProperty(name).GetString())
-
+            for view in answer do
                 {
-                    EndPoint = IPEndPoint.Parse(text "endpoint")
-                    Name = text "name"
-                    Status = text "status"
-                    ChangedAt = element.GetProperty("changedAt").GetDateTimeOffset()
+                    EndPoint = IPEndPoint.Parse view.EndPoint
+                    Name = string view.Name
+                    Status = view.Status
+                    ChangedAt = DateTimeOffset view.ChangedAt
                 }
         ]
 

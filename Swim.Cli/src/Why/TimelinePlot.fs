@@ -5,11 +5,11 @@ open System.Globalization
 open System.IO
 open System.Net
 open Swim
-open Swim.Host
+open Swim.AspNetCore
 
 /// Draws an explanation: a lane for each member that noticed something, and a mark for each step.
 [<RequireQualifiedAccess>]
-module TimelinePlot =
+module internal TimelinePlot =
 
     let private width = 960.0
     let private laneHeight = 34.0
@@ -17,20 +17,20 @@ module TimelinePlot =
     let private top = 70.0
 
     // Readable on white, and distinct for colour-blind readers.
-    let private colour kind =
-        match kind with
-        | EvidenceKind.Expired
-        | EvidenceKind.OwnIsolation
-        | EvidenceKind.ToldDown -> "#D55E00"
-        | EvidenceKind.Suspected
-        | EvidenceKind.Confirmed
-        | EvidenceKind.ProbeFailed
-        | EvidenceKind.ProbedThroughHelpers -> "#E69F00"
-        | EvidenceKind.Joined
-        | EvidenceKind.OwnContact
-        | EvidenceKind.Refuted
-        | EvidenceKind.OwnRefutation
-        | EvidenceKind.OwnRecovery -> "#009E73"
+    let private colour (kind: string) : string =
+        match Option.ofNullable (EnumNames.Parse<EvidenceKind> kind) with
+        | Some EvidenceKind.Expired
+        | Some EvidenceKind.OwnIsolation
+        | Some EvidenceKind.ToldDown -> "#D55E00"
+        | Some EvidenceKind.Suspected
+        | Some EvidenceKind.Confirmed
+        | Some EvidenceKind.ProbeFailed
+        | Some EvidenceKind.ProbedThroughHelpers -> "#E69F00"
+        | Some EvidenceKind.Joined
+        | Some EvidenceKind.OwnContact
+        | Some EvidenceKind.Refuted
+        | Some EvidenceKind.OwnRefutation
+        | Some EvidenceKind.OwnRecovery -> "#009E73"
         | _ -> "#0072B2"
 
     let private number (value: float) = value.ToString("0.#", CultureInfo.InvariantCulture)
@@ -40,15 +40,13 @@ module TimelinePlot =
         $"""<text x="{number x}" y="{number y}" font-size="{size}">{escape text}</text>"""
 
     /// The picture as SVG.
-    let draw (explanation: SwimExplanation) : string =
+    let draw (explanation: WhyView) : string =
         let steps = List.ofSeq explanation.Steps
-
-        let lanes =
-            steps |> List.map (fun step -> step.Observers[0].EndPoint.ToString()) |> List.distinct
-
+        let laneOf (step: StepView) : string = step.Observers[0].Split('#')[0]
+        let lanes = steps |> List.map laneOf |> List.distinct
         let first = steps |> List.map _.Time |> List.min
         let span = max 1.0 ((steps |> List.map _.Time |> List.max) - first).TotalSeconds
-        let x (time: DateTimeOffset) = left + (time - first).TotalSeconds / span * (width - left - 30.0)
+        let x (time: DateTime) = left + (time - first).TotalSeconds / span * (width - left - 30.0)
         let y (lane: int) = top + laneHeight * float lane
         let height = y lanes.Length + 30.0
 
@@ -63,7 +61,7 @@ module TimelinePlot =
                 $"""<path d="M{number left} {number (y index)}H{number (width - 20.0)}" stroke="#ddd"/>"""
 
             for step in steps do
-                let lane = List.findIndex ((=) (step.Observers[0].EndPoint.ToString())) lanes
+                let lane = List.findIndex ((=) (laneOf step)) lanes
 
                 $"""<circle cx="{number (x step.Time)}" cy="{number (y lane)}" r="6" fill="{colour step.Kind}"><title>{escape step.Text}</title></circle>"""
 
@@ -79,4 +77,4 @@ module TimelinePlot =
         |> String.concat "\n"
 
     /// Writes the picture into a new file.
-    let write (path: string) (explanation: SwimExplanation) : unit = File.WriteAllText(path, draw explanation)
+    let write (path: string) (explanation: WhyView) : unit = File.WriteAllText(path, draw explanation)

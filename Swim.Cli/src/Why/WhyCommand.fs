@@ -10,6 +10,7 @@ open System.Threading
 open System.Threading.Tasks
 open Argu
 open Swim
+open Swim.AspNetCore
 open Swim.Cli
 open Swim.Cli.Members
 open Swim.Cli.Replay
@@ -19,9 +20,6 @@ open Swim.Host
 [<RequireQualifiedAccess>]
 module WhyCommand =
 
-    /// A name as the dashboard writes it.
-    let private hyphenated (name: string) : string = JsonNamingPolicy.KebabCaseLower.ConvertName name
-
     /// The time of a step; in a simulation that began at zero, its seconds.
     let private time (time: DateTimeOffset) : string =
         if time.Year > 1970 then
@@ -30,7 +28,7 @@ module WhyCommand =
             (time - DateTimeOffset.UnixEpoch).TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture)
             + " s"
 
-    let private text (names: (string * string) list) (explanation: SwimExplanation) : string =
+    let private text (names: (string * string) list) (explanation: WhyView) : string =
         [
             Printable.text (MemberNames.insert true names explanation.Summary)
 
@@ -42,23 +40,20 @@ module WhyCommand =
                 ""
 
             for step in explanation.Steps do
-                $"{time step.Time}  {Printable.text (MemberNames.insert false names step.Text)}"
+                $"{time (DateTimeOffset step.Time)}  {Printable.text (MemberNames.insert false names step.Text)}"
         ]
         |> String.concat Environment.NewLine
 
-    let private json (names: (string * string) list) (explanation: SwimExplanation) : string =
+    let private json (names: (string * string) list) (explanation: WhyView) : string =
         use buffer = new MemoryStream()
 
         using (new Utf8JsonWriter(buffer)) (fun writer ->
             writer.WriteStartObject()
-            writer.WriteString("member", string explanation.Member)
+            writer.WriteString("member", explanation.Member)
 
-            writer.WriteString(
-                "name",
-                Map names |> Map.tryFind (string explanation.Member) |> Option.defaultValue ""
-            )
+            writer.WriteString("name", Map names |> Map.tryFind explanation.Member |> Option.defaultValue "")
 
-            writer.WriteString("cause", hyphenated (string explanation.Cause))
+            writer.WriteString("cause", explanation.Cause)
             writer.WriteString("summary", explanation.Summary)
             writer.WriteStartArray "hints"
 
@@ -70,12 +65,12 @@ module WhyCommand =
 
             for step in explanation.Steps do
                 writer.WriteStartObject()
-                writer.WriteString("time", Timestamp.text step.Time)
-                writer.WriteString("kind", hyphenated (string step.Kind))
+                writer.WriteString("time", Timestamp.text (DateTimeOffset step.Time))
+                writer.WriteString("kind", step.Kind)
                 writer.WriteStartArray "observers"
 
                 for observer in step.Observers do
-                    writer.WriteStringValue(string observer)
+                    writer.WriteStringValue observer
 
                 writer.WriteEndArray()
                 writer.WriteString("text", step.Text)
@@ -86,14 +81,18 @@ module WhyCommand =
 
         Encoding.UTF8.GetString(buffer.ToArray())
 
-    /// What all sources know. An agent that cannot be asked is named on stderr and left out; if there is no other source,
-    /// that is a failure.
-    let private evidenceAsync
+    /// Whether the agent explains as well as this tool. One of the first release, whose status has no hints, knows fewer causes.
+    let private explainsWellAsync (agent: string) (stop: CancellationToken) : Task<Result<bool, string>> =
+        AgentInquiry.askAsync agent "status" (fun (status: StatusView) -> not (isNull status.Hints)) stop
+
+    /// The explanation from all sources. An agent that cannot be asked is named on stderr and left out; if there is no other
+    /// source, that is a failure.
+    let private explanationAsync
         (agents: string list)
         (recordings: string list)
         (member': IPEndPoint)
         (stop: CancellationToken)
-        =
+        : Task<WhyView> =
         task {
             let! answers =
                 agents |> List.map (fun agent -> Evidence.ofAgentAsync agent member' stop) |> Task.WhenAll
@@ -117,12 +116,19 @@ module WhyCommand =
                 Fail.runtime
                     "no agent can be asked; type the URL of one that runs, or --recording member.swimrec"
 
-            let noticed, hints = answers |> Seq.choose Result.toOption |> List.ofSeq |> List.unzip
+            let views, noticed, hints = answers |> Seq.choose Result.toOption |> List.ofSeq |> List.unzip3
+            let all = List.concat noticed @ List.collect (Evidence.ofRecording RuleChanges.all) recordings
+            let evidence = Evidence.join all
 
-            return
-                List.concat noticed @ List.collect (Evidence.ofRecording RuleChanges.all) recordings
-                |> Evidence.join,
-                List.concat hints
+            // With nothing added to its evidence or taken from it, the explanation of an agent stands.
+            let! stands =
+                match agents, recordings with
+                | [ agent ], [] when evidence.Length = all.Length -> explainsWellAsync agent stop
+                | _ -> Task.FromResult(Ok false)
+
+            match stands with
+            | Ok true -> return views.Head
+            | _ -> return Why.ViewOf(SwimExplanation.Of(member', evidence, List.concat hints), [])
         }
 
     let private explainAsync
@@ -137,12 +143,11 @@ module WhyCommand =
             // Beside the evidence, so that an agent that does not answer is waited for once.
             let asking = KnownMember.allAsync agents stop
             let! member' = KnownMember.findAsync agents asking wanted
-            let! evidence, hints = evidenceAsync agents recordings member' stop
+            let! explanation = explanationAsync agents recordings member' stop
             let! answered = asking
             let known = Result.defaultValue [] answered
-            let explanation = SwimExplanation.Of(member', evidence, hints)
 
-            if explanation.Cause = SwimCause.None && explanation.Hints.Count = 0 && recordings.IsEmpty then
+            if explanation.Cause = "none" && explanation.Hints.Count = 0 && recordings.IsEmpty then
                 KnownMember.require agents known member'
 
             let names = known |> List.map (fun one -> string one.EndPoint, one.Name)

@@ -1,7 +1,7 @@
 using System.Net;
-using System.Text.Json;
 using Swim.AspNetCore;
 using Swim.Host;
+using static Swim.AspNetCore.EnumNames;
 
 namespace Swim.Compatibility.Tests.Lists;
 
@@ -15,10 +15,10 @@ public sealed class NameListTests
         ReleasedList.AssertKept(
             "names",
             [
-                .. All<SwimEventKind>("event", ViewConversion.NameOf),
-                .. All<SwimEventKind>("event of swim agent", EventNameOfTool),
-                .. All<ChangeCause>("cause", ViewConversion.NameOf),
-                .. All<ConnectionState>("connection", ViewConversion.NameOf),
+                .. All<SwimEventKind>("event", Hyphenated),
+                .. All<SwimEventKind>("event of swim agent", Hyphenated),
+                .. All<ChangeCause>("cause", Hyphenated),
+                .. All<ConnectionState>("connection", Hyphenated),
                 .. All<MemberStatus>("status", status => StatusOf(status, 0)),
                 $"status {StatusOf(MemberStatus.Down, ushort.MaxValue)}",
                 .. All<MessageKind>("message", NameOf),
@@ -38,12 +38,6 @@ public sealed class NameListTests
 
     private static string NameOf(MessageKind kind) =>
         ViewConversion.Convert([new SwimMessageCount(kind, 0, 0, 0, 0)]).Single().Kind;
-
-    private static string Hyphenated<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
-
-    private static string EventNameOfTool(SwimEventKind kind) =>
-        (string)OwnAssemblies.Tool.GetType("Swim.Cli.EventText")!.GetMethod("name")!.Invoke(null, [kind])!;
 
     /// <summary>The figures of a member to which everything happened.</summary>
     private static SwimNodeStatistics Alarming() =>
