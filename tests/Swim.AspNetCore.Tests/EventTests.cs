@@ -120,7 +120,7 @@ public sealed class EventTests
 
     /// <summary>It never reads, while its stream would be many times what any buffer takes.</summary>
     [Fact]
-    public async Task A_browser_that_is_stuck_holds_up_nobody_and_no_memory()
+    public async Task A_browser_that_is_stuck_delays_no_other_and_holds_no_memory()
     {
         const int Count = 10_000;
         await using var server = await DashboardServer.StartAsync(_cluster);

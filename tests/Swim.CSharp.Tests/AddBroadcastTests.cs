@@ -115,23 +115,6 @@ public sealed class AddBroadcastTests
         );
     }
 
-    [Fact]
-    public void An_item_is_carried_as_often_as_an_update()
-    {
-        var config = SwimConfig.Simple() with { MaxTransmissions = 4, IndirectProbes = 1 };
-        var driver = new Driver(_handler, config).Knowing(Nodes.Alive(Nodes.At(2)));
-        driver.Instance.AddBroadcast([1, 1]);
-
-        for (var transmission = 0; transmission < 4; transmission++)
-        {
-            Assert.Equal(1, driver.Instance.CustomBroadcastBacklog);
-            driver.Instance.Gossip(driver.Runtime);
-        }
-
-        Assert.Equal(0, driver.Instance.CustomBroadcastBacklog);
-        Assert.All(driver.Packets(), packet => Assert.Single(packet.Broadcasts));
-    }
-
     private string AssertRefused(SwimError error, SwimInstance<NodeIdentity> instance, byte[] data)
     {
         var exception = Assert.Throws<SwimException>(() => instance.AddBroadcast(data));

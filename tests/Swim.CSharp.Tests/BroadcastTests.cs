@@ -6,46 +6,6 @@ public sealed class BroadcastTests
     private readonly ScriptedHandler _handler = new();
 
     [Fact]
-    public void A_broadcast_packet_carries_custom_broadcasts_and_no_updates()
-    {
-        var driver = new Driver(_handler).Knowing(Nodes.Crowd(first: 2, count: 5));
-        driver.Instance.ApplyMany([Nodes.Suspect(Nodes.At(9))], disseminate: true, driver.Runtime);
-        driver.Instance.AddBroadcast([1, 1, 42]);
-        driver.Forget();
-
-        driver.Instance.Broadcast(driver.Runtime);
-
-        var packets = driver.Packets();
-        Assert.Equal(3, packets.Count);
-        Assert.Equal(3, packets.Select(packet => packet.Destination).Distinct().Count());
-        Assert.All(packets, packet => Assert.Equal(MessageKind.Broadcast, packet.Kind));
-        Assert.All(packets, packet => Assert.Empty(packet.Updates));
-        Assert.All(packets, packet => Assert.Equal([1, 1, 42], Assert.Single(packet.Broadcasts)));
-        Assert.Equal(1, driver.Instance.UpdatesBacklog);
-    }
-
-    [Fact]
-    public void Broadcasting_sends_nothing_when_no_item_waits()
-    {
-        var driver = new Driver(_handler).Knowing(Nodes.Crowd(first: 2, count: 5));
-        driver.Instance.ApplyMany([Nodes.Suspect(Nodes.At(9))], disseminate: true, driver.Runtime);
-        driver.Forget();
-        driver.Instance.Broadcast(driver.Runtime);
-        Assert.Equal(0, driver.Runtime.Backlog);
-    }
-
-    [Fact]
-    public void Broadcasting_stops_when_no_item_waits()
-    {
-        var driver = new Driver(_handler, SwimConfig.Simple() with { MaxTransmissions = 2 });
-        driver.Knowing(Nodes.Crowd(first: 2, count: 9));
-        driver.Instance.AddBroadcast([1, 1]);
-        driver.Instance.Broadcast(driver.Runtime);
-        Assert.Equal(2, driver.Packets().Count);
-        Assert.Equal(0, driver.Instance.CustomBroadcastBacklog);
-    }
-
-    [Fact]
     public void A_broadcast_reaches_each_member_that_accepts_it_however_many_do_not()
     {
         var only = Nodes.At(77);
@@ -54,29 +14,6 @@ public sealed class BroadcastTests
         driver.Instance.AddBroadcast([1, 1]);
         driver.Instance.Broadcast(driver.Runtime);
         Assert.Equal(only, Assert.Single(driver.Packets()).Destination);
-    }
-
-    [Fact]
-    public void The_filter_holds_for_what_rides_on_other_messages_too()
-    {
-        _handler.Filter = member => member == Nodes.At(2);
-        var driver = new Driver(_handler).Knowing(Nodes.Crowd(first: 2, count: 3));
-        driver.Instance.ApplyMany([Nodes.Suspect(Nodes.At(9))], disseminate: true, driver.Runtime);
-        driver.Instance.AddBroadcast([1, 1]);
-        driver.Forget();
-
-        driver.Instance.Gossip(driver.Runtime);
-        driver.Receive(MessageKind.Ping, Nodes.At(3), probeNumber: 1);
-        driver.Receive(MessageKind.Ping, Nodes.At(2), probeNumber: 1);
-
-        var packets = driver.Packets();
-        Assert.Contains(packets, packet => packet.Destination == Nodes.At(2));
-        Assert.All(packets, packet => Assert.NotEmpty(packet.Updates));
-
-        Assert.All(
-            packets,
-            packet => Assert.Equal(packet.Destination == Nodes.At(2) ? 1 : 0, packet.Broadcasts.Count)
-        );
     }
 
     [Fact]

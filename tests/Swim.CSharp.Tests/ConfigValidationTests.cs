@@ -29,6 +29,7 @@ public sealed class ConfigValidationTests
             { "SuspectToDownAfter", Duration, Good with { SuspectToDownAfter = Longest + Tick } },
             { "RemoveDownAfter", Duration, Good with { RemoveDownAfter = -Tick } },
             { "RemoveDownAfter", Duration, Good with { RemoveDownAfter = TimeSpan.MaxValue } },
+            { "MaxMembers", "must be", Good with { MaxMembers = 0 } },
             { "MaxPacketSize", Size, Good with { MaxPacketSize = 127 } },
             { "MaxPacketSize", Size, Good with { MaxPacketSize = 65_508 } },
             {
@@ -57,65 +58,27 @@ public sealed class ConfigValidationTests
         [
             Good with
             {
-                ProbePeriod = Longest,
-                ProbeRtt = Longest - Tick,
-            },
-            Good with
-            {
                 ProbePeriod = 2 * Tick,
                 ProbeRtt = Tick,
-            },
-            Good with
-            {
                 IndirectProbes = 1,
-            },
-            Good with
-            {
-                IndirectProbes = 255,
-            },
-            Good with
-            {
                 MaxTransmissions = 1,
-            },
-            Good with
-            {
-                MaxTransmissions = 255,
-            },
-            Good with
-            {
                 SuspectToDownAfter = Tick,
-            },
-            Good with
-            {
-                SuspectToDownAfter = Longest,
-            },
-            Good with
-            {
                 RemoveDownAfter = Tick,
-            },
-            Good with
-            {
-                RemoveDownAfter = Longest,
-            },
-            Good with
-            {
+                MaxMembers = 1,
                 MaxPacketSize = 128,
-            },
-            Good with
-            {
-                MaxPacketSize = 65_507,
-            },
-            Good with
-            {
                 PeriodicAnnounce = new(Tick, 1),
-            },
-            Good with
-            {
-                PeriodicAnnounceToDown = new(Longest, 255),
-            },
-            Good with
-            {
                 PeriodicGossip = null,
+            },
+            Good with
+            {
+                ProbePeriod = Longest,
+                ProbeRtt = Longest - Tick,
+                IndirectProbes = 255,
+                MaxTransmissions = 255,
+                SuspectToDownAfter = Longest,
+                RemoveDownAfter = Longest,
+                MaxPacketSize = 65_507,
+                PeriodicAnnounceToDown = new(Longest, 255),
             },
         ];
 

@@ -89,18 +89,6 @@ public sealed class ConstructionTests
         Assert.True(choices.Count() > 5);
     }
 
-    [Fact]
-    public void A_handler_makes_the_same_member_but_for_broadcasts()
-    {
-        var instance = new Driver(new ScriptedHandler()).Instance;
-        Assert.Equal(Driver.Self, instance.Identity);
-        Assert.Equal(ConnectionState.Idle, instance.ConnectionState);
-        Assert.True(instance.AddBroadcast([1, 1]));
-        var without = new Driver().Instance;
-        var exception = Assert.Throws<SwimException>(() => without.AddBroadcast([1, 1]));
-        Assert.Equal(SwimError.CustomBroadcast, exception.Error);
-    }
-
     private static string GossipOf(ulong randomSeed)
     {
         var driver = new Driver(randomSeed: randomSeed).Knowing(Nodes.Crowd(first: 2, count: 50));

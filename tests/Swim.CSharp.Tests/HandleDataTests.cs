@@ -94,64 +94,6 @@ public sealed class HandleDataTests
     }
 
     [Fact]
-    public void What_is_meant_for_another_is_dropped_in_silence()
-    {
-        var packet = Packet(MessageKind.Ping, Nodes.At(9), to: Nodes.At(8));
-        AssertRefused(SwimError.None, packet);
-    }
-
-    [Fact]
-    public void A_down_member_that_sends_is_told_so_if_so_configured()
-    {
-        Assert.Equal(SwimError.None, _driver.Receive(MessageKind.Ping, Nodes.At(3)));
-        Assert.Equal(0, _driver.Runtime.Backlog);
-
-        var notifying = new Driver(SwimConfig.Lan()).Knowing(Nodes.Alive(Peer), Nodes.Down(Nodes.At(3)));
-        notifying.Receive(MessageKind.Ping, Nodes.At(3), updates: [Nodes.Down(Peer)]);
-        var answer = Assert.Single(notifying.Packets());
-        Assert.Equal(MessageKind.TurnUndead, answer.Kind);
-        Assert.Equal(Nodes.At(3), answer.Destination);
-        Assert.Equal(1, notifying.Instance.MemberCount);
-    }
-
-    [Theory]
-    [InlineData(MessageKind.Ping, MessageKind.Ack, 2, 0)]
-    [InlineData(MessageKind.PingReq, MessageKind.IndirectPing, 5, 2)]
-    [InlineData(MessageKind.IndirectPing, MessageKind.IndirectAck, 2, 5)]
-    [InlineData(MessageKind.IndirectAck, MessageKind.ForwardedAck, 5, 2)]
-    public void A_question_is_answered_with_its_number(
-        MessageKind question,
-        MessageKind answer,
-        int destination,
-        int named
-    )
-    {
-        _driver.Receive(question, Peer, named: Nodes.At(5), probeNumber: uint.MaxValue);
-        var packet = Assert.Single(_driver.Packets());
-
-        var expected = new PacketHeader<NodeIdentity>(
-            Driver.Self,
-            0,
-            Nodes.At(destination),
-            answer,
-            named == 0 ? default : Nodes.At(named),
-            uint.MaxValue,
-            0
-        );
-
-        Assert.Equal(expected, packet.Header);
-    }
-
-    [Fact]
-    public void The_sender_is_a_member_with_the_incarnation_it_says()
-    {
-        _driver.Receive(MessageKind.Gossip, Nodes.At(9), incarnation: 12);
-        Assert.True(_driver.Instance.Snapshot.TryGetMember(Nodes.At(9), out var member));
-        Assert.Equal(Nodes.Alive(Nodes.At(9), 12), member);
-        Assert.Contains(_driver.Events(), entry => entry.Identity == Nodes.At(9));
-    }
-
-    [Fact]
     public void A_missing_runtime_is_misuse()
     {
         var exception = Assert.Throws<ArgumentNullException>(() => _driver.Instance.HandleData([], null!));

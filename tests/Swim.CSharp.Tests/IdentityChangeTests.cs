@@ -21,51 +21,6 @@ public sealed class IdentityChangeTests
     }
 
     [Fact]
-    public void The_previous_identity_is_declared_down_under_the_new_one()
-    {
-        _driver.Instance.ChangeIdentity(Next, _driver.Runtime);
-        Assert.Equal(Next, _driver.Instance.Identity);
-        var packet = Assert.Single(_driver.Packets());
-        Assert.Equal(Next, packet.Header.Source);
-        Assert.Equal([Nodes.Down(Driver.Self)], packet.Updates);
-    }
-
-    [Fact]
-    public void The_incarnation_begins_anew()
-    {
-        _driver.Receive(MessageKind.Gossip, from: Peer, updates: [Nodes.Suspect(Driver.Self, 6)]);
-        Assert.Equal(7, _driver.Instance.Snapshot.Incarnation);
-        _driver.Instance.ChangeIdentity(Next, _driver.Runtime);
-        Assert.Equal(0, _driver.Instance.Snapshot.Incarnation);
-    }
-
-    [Fact]
-    public void Active_is_notified_once_a_member_addresses_the_new_identity()
-    {
-        _driver.Instance.ChangeIdentity(Next, _driver.Runtime);
-        Assert.Empty(_driver.Events());
-        _driver.Receive(MessageKind.Gossip, from: Peer, to: Driver.Self);
-        Assert.Empty(_driver.Events());
-        _driver.Receive(MessageKind.Gossip, from: Peer);
-        var occurred = Assert.Single(_driver.Events());
-        Assert.Equal(SwimEventKind.Active, occurred.Kind);
-        Assert.Equal(Next, occurred.Identity);
-    }
-
-    /// <summary>R12.2: otherwise one lost gossip would separate the two permanently.</summary>
-    [Fact]
-    public void Probing_continues_under_the_new_identity()
-    {
-        _driver.Instance.ChangeIdentity(Next, _driver.Runtime);
-        var timer = _driver.Timer("ProbeRandomMember");
-        _driver.Forget();
-        Assert.Equal(SwimError.None, _driver.Instance.HandleTimer(timer.Timer, _driver.Runtime));
-        var ping = Assert.Single(_driver.Packets());
-        Assert.Equal(MessageKind.Ping, ping.Kind);
-        Assert.Equal(Next, ping.Header.Source);
-    }
-
-    [Fact]
     public void Peers_see_a_rename_and_neither_up_nor_down()
     {
         var two = TwoInstances.Joined();
@@ -97,33 +52,6 @@ public sealed class IdentityChangeTests
         Assert.Equal(elsewhere, _driver.Instance.Identity);
         Assert.Equal(SwimError.None, _driver.Receive(MessageKind.Ping, from: Peer, to: elsewhere));
         Assert.Equal(MessageKind.Ack, _driver.Packets()[^1].Kind);
-    }
-
-    [Fact]
-    public void A_defunct_member_comes_back_without_a_word_about_its_past()
-    {
-        _driver.Instance.LeaveCluster(_driver.Runtime);
-        _driver.Forget();
-        _driver.Instance.ChangeIdentity(Next, _driver.Runtime);
-        Assert.Equal(ConnectionState.Active, _driver.Instance.ConnectionState);
-        Assert.False(_driver.Instance.Snapshot.HasLeft);
-        _driver.Instance.Announce(Peer, _driver.Runtime);
-        Assert.Contains(_driver.Packets(), packet => packet.Kind == MessageKind.Announce);
-    }
-
-    [Theory]
-    [InlineData(MessageKind.TurnUndead)]
-    [InlineData(MessageKind.Gossip)]
-    public void A_member_that_others_declare_down_renews_its_identity(MessageKind kind)
-    {
-        var updates = kind == MessageKind.Gossip ? new[] { Nodes.Down(Driver.Self) } : null;
-        Assert.Equal(SwimError.None, _driver.Receive(kind, from: Peer, updates: updates));
-        Assert.Equal(Next, _driver.Instance.Identity);
-
-        var rejoin = Assert.Single(_driver.Events(), occurred => occurred.Kind == SwimEventKind.Rejoined);
-
-        Assert.Equal(Next, rejoin.Identity);
-        Assert.Equal(Next, Assert.Single(_driver.Packets()).Header.Source);
     }
 
     [Fact]

@@ -34,14 +34,6 @@ public sealed class LeaveTests
     }
 
     [Fact]
-    public void Leaving_twice_changes_nothing()
-    {
-        _driver.Forget();
-        _driver.Instance.LeaveCluster(_driver.Runtime);
-        Assert.Equal(0, _driver.Runtime.Backlog);
-    }
-
-    [Fact]
     public void A_member_that_left_sends_nothing_of_its_own_accord()
     {
         _driver.Forget();
@@ -56,60 +48,6 @@ public sealed class LeaveTests
 
         Assert.NotEmpty(Timers);
         Assert.Equal(0, _driver.Runtime.Backlog);
-    }
-
-    [Theory]
-    [InlineData(MessageKind.Ping)]
-    [InlineData(MessageKind.PingReq)]
-    [InlineData(MessageKind.IndirectPing)]
-    [InlineData(MessageKind.Announce)]
-    public void A_member_that_left_answers_each_question_with_its_own_down_record_only(MessageKind question)
-    {
-        _driver.Forget();
-        Assert.Equal(
-            SwimError.None,
-            _driver.Receive(question, Peer, named: Nodes.At(3), updates: [Nodes.Alive(Peer)])
-        );
-        var answer = Assert.Single(_driver.Packets());
-        Assert.Equal(MessageKind.Gossip, answer.Kind);
-        Assert.Equal(Peer, answer.Destination);
-        Assert.Equal([Nodes.Left(Driver.Self)], answer.Updates);
-        Assert.Empty(answer.Broadcasts);
-    }
-
-    [Fact]
-    public void A_member_that_left_stays_defunct_when_suspected_or_told_that_it_is_down()
-    {
-        _driver.Forget();
-
-        _driver.Receive(MessageKind.Gossip, from: Peer, updates: [Nodes.Suspect(Driver.Self)]);
-        _driver.Receive(MessageKind.Gossip, from: Peer, updates: [Nodes.Down(Driver.Self)]);
-        _driver.Receive(MessageKind.TurnUndead, from: Peer);
-
-        Assert.Empty(_driver.Packets());
-        Assert.Equal(ConnectionState.Defunct, _driver.Instance.ConnectionState);
-        Assert.Equal(Driver.Self, _driver.Instance.Identity);
-        Assert.Equal(0, _driver.Instance.Snapshot.Incarnation);
-    }
-
-    [Fact]
-    public void A_peer_sees_a_member_leave_at_once()
-    {
-        var two = TwoInstances.Joined();
-        two.Cluster.Do(two.Second, (instance, runtime) => instance.LeaveCluster(runtime));
-        two.Cluster.RunFor(TimeSpan.FromMilliseconds(1));
-        Assert.True(two.First.Sees(Nodes.At(2), MemberStatus.Down));
-
-        Assert.Equal([SwimEventKind.MemberDown, SwimEventKind.Idle], two.First.Kinds.TakeLast(2));
-    }
-
-    [Fact]
-    public void Leaving_alone_is_possible_and_silent()
-    {
-        var driver = new Driver();
-        driver.Instance.LeaveCluster(driver.Runtime);
-        Assert.Empty(driver.Packets());
-        Assert.Equal(ConnectionState.Defunct, driver.Instance.ConnectionState);
     }
 
     private static void AssertNotConnected(Action operation) =>

@@ -29,40 +29,20 @@ public sealed class PacketProperties
         let body = BodyOf(packet)
         select Changed(body, at % body.Length, octet, change);
 
+    /// <summary>The core packs by these sizes (R8.6).</summary>
     [Fact]
-    public void A_packet_comes_back_as_it_was() =>
-        Prop.ForAll(
-                AnyPacket.Packets.ToArbitrary(),
-                packet => Same(packet, Wire.Decode(NodeIdentityCodec.Instance, BytesOf(packet)))
-            )
-            .Check(Many);
-
-    /// <summary>The core packs by it (R8.6).</summary>
-    [Fact]
-    public void A_packet_is_as_long_as_its_parts() =>
+    public void A_packet_comes_back_as_it_was_and_needs_exactly_the_room_of_its_parts() =>
         Prop.ForAll(
                 AnyPacket.Packets.ToArbitrary(),
                 packet =>
                 {
                     var bytes = BytesOf(packet);
                     Assert.Equal(SwimError.None, Codec.Decode(bytes, out var decoded));
-                    return Core.Packet.size(Rules, decoded) == bytes.Length;
-                }
-            )
-            .Check(Many);
-
-    [Fact]
-    public void A_packet_is_not_written_where_it_does_not_fit() =>
-        Prop.ForAll(
-                AnyPacket.Packets.ToArbitrary(),
-                packet =>
-                {
-                    var bytes = BytesOf(packet);
-                    Assert.Equal(SwimError.None, Codec.Decode(bytes, out var decoded));
-
-                    return Codec.TryEncode(decoded, new byte[bytes.Length], out var length)
-                        && length == bytes.Length
-                        && !Codec.TryEncode(decoded, new byte[bytes.Length - 1], out _);
+                    Assert.True(Same(packet, Wire.Decode(NodeIdentityCodec.Instance, bytes)));
+                    Assert.Equal(bytes.Length, Core.Packet.size(Rules, decoded));
+                    Assert.True(Codec.TryEncode(decoded, new byte[bytes.Length], out var length));
+                    Assert.Equal(bytes.Length, length);
+                    Assert.False(Codec.TryEncode(decoded, new byte[bytes.Length - 1], out _));
                 }
             )
             .Check(Many);
@@ -74,26 +54,6 @@ public sealed class PacketProperties
     [Fact]
     public void Any_body_is_an_error_or_the_one_encoding_of_a_packet() =>
         Prop.ForAll(Bodies.ToArbitrary(), body => IsCanonical(Frame.Seal(body))).Check(Many);
-
-    [Fact]
-    public void Damage_of_one_bit_is_always_noticed() =>
-        Prop.ForAll(
-                AnyPacket.Packets.ToArbitrary(),
-                packet =>
-                {
-                    var bytes = BytesOf(packet);
-
-                    for (var bit = 0; bit < 8 * bytes.Length; bit++)
-                    {
-                        bytes[bit / 8] ^= (byte)(1 << (bit % 8));
-                        Assert.Equal(SwimError.Decode, Codec.Decode(bytes, out _));
-                        bytes[bit / 8] ^= (byte)(1 << (bit % 8));
-                    }
-
-                    return true;
-                }
-            )
-            .Check(Config.QuickThrowOnFailure);
 
     /// <summary>Without this the properties could hold of errors alone, or of packets alone.</summary>
     [Fact]

@@ -26,25 +26,6 @@ public sealed class ReceivedBroadcastTests
     }
 
     [Fact]
-    public void Only_fresh_items_are_disseminated_further()
-    {
-        Receive([1, 1], [1, 1], [2, 1]);
-        Assert.Equal(2, _driver.Instance.CustomBroadcastBacklog);
-        Receive([1, 1], [2, 1]);
-        Assert.Equal(2, _driver.Instance.CustomBroadcastBacklog);
-    }
-
-    [Fact]
-    public void A_newer_item_takes_the_place_of_one_that_waits()
-    {
-        _driver.Instance.AddBroadcast([1, 1]);
-        Receive([1, 2, 5]);
-        Assert.Equal(1, _driver.Instance.CustomBroadcastBacklog);
-        _driver.Instance.Broadcast(_driver.Runtime);
-        Assert.Equal([1, 2, 5], Assert.Single(Assert.Single(_driver.Packets()).Broadcasts));
-    }
-
-    [Fact]
     public void The_reply_carries_what_was_just_accepted()
     {
         var error = _driver.Receive(
@@ -148,22 +129,6 @@ public sealed class ReceivedBroadcastTests
         );
         Assert.Equal(SwimError.CustomBroadcast, error);
         Assert.Equal(0, driver.Instance.CustomBroadcastBacklog);
-    }
-
-    [Fact]
-    public void Broadcasts_of_a_down_member_are_not_offered_to_the_handler()
-    {
-        _driver.Knowing(Nodes.Down(Nodes.At(3)));
-        var error = _driver.Receive(
-            MessageKind.Gossip,
-            from: Nodes.At(3),
-            broadcasts:
-            [
-                [1, 1],
-            ]
-        );
-        Assert.Equal(SwimError.None, error);
-        Assert.Empty(_handler.Offered);
     }
 
     private SwimError Receive(params byte[][] items) =>

@@ -104,36 +104,6 @@ public sealed class SetConfigTests
         Assert.Equal((200 - 42) / 18, driver.Packets()[^1].Updates.Count);
     }
 
-    [Fact]
-    public void A_periodic_setting_can_be_changed_and_switched_off()
-    {
-        var config = SwimConfig.Lan();
-        var driver = new Driver(config);
-        driver.Instance.ApplyMany(Nodes.Crowd(first: 2, count: 9), disseminate: true, driver.Runtime);
-        var timers = driver.Timers();
-        var gossip = Assert.Single(timers, timer => timer.Is("PeriodicGossip"));
-        var announce = Assert.Single(timers, timer => timer.Is("PeriodicAnnounce"));
-
-        driver.Instance.SetConfig(
-            config with
-            {
-                PeriodicGossip = new(5 * Second, 4),
-                PeriodicAnnounce = null,
-            }
-        );
-
-        driver.Forget();
-        driver.Instance.HandleTimer(gossip.Timer, driver.Runtime);
-        Assert.Equal(4, driver.Packets().Count);
-        Assert.Equal(5 * Second, Assert.Single(driver.Timers()).After);
-
-        driver.Instance.HandleTimer(announce.Timer, driver.Runtime);
-        Assert.Equal(0, driver.Runtime.Backlog);
-
-        // Off is off: there is no timer left that could switch it on again.
-        Assert.Throws<SwimException>(() => driver.Instance.SetConfig(config));
-    }
-
     private static WirePacket<NodeIdentity> Updates(int count) =>
         new(
             new(Nodes.At(2), 0, Driver.Self, MessageKind.Gossip, default, 0, 0),

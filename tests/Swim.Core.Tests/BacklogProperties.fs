@@ -184,9 +184,7 @@ let tests =
         [
             property
                 "R8.6 each item rides on as many packets as it may, unless it is replaced, and no packet leaves out what fits"
-                (fun run operations -> List.iter (perform run) operations)
-
-            property "R8.6 an entry leaves the backlog after it was sent often enough" (fun run operations ->
+            <| fun run operations ->
                 List.iter (perform run) operations
 
                 // Each of at most thirteen items goes three times at most, and each packet takes one or more.
@@ -194,5 +192,5 @@ let tests =
                     run.Gossip()
                     run.Spread()
 
-                Expect.equal (run.Left) (0, 0) "nothing waits without end")
+                Expect.equal (run.Left) (0, 0) "nothing waits without end"
         ]

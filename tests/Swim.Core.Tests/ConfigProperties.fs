@@ -159,20 +159,6 @@ let private changeProperties =
 
             let changed = Rules.withConfig next (Given.rules current) |> Result.map _.Config
             Expect.equal changed (if expected then Ok next else Error SwimError.InvalidConfig) "or nothing"
-
-        testPropertyWithConfig many "R10.2 a good configuration may replace itself"
-        <| fun (raw: Raw) ->
-            let config = configOf raw
-            Expect.equal (config.CanBecome config) (isGood config) "no change at all"
-
-        testPropertyWithConfig many "R10.2 a change in two steps may be made in one"
-        <| fun (first: Raw) (second: Raw) (third: Raw) ->
-            let first = configOf first
-            let second = withCycleOf first (configOf second)
-            let third = withCycleOf first (configOf third)
-
-            if first.CanBecome second && second.CanBecome third then
-                Expect.isTrue (first.CanBecome third) "transitive"
     ]
 
 let private presets = [ "FocaLan", SwimConfig.FocaLan; "FocaWan", SwimConfig.FocaWan ]

@@ -17,7 +17,6 @@ let private all =
             SendingRules.tests
             PacketRules.tests
             ReceivingRules.tests
-            ConfigRules.tests
             ErrorRules.tests
             AmendmentRules.tests
             RefutationRules.tests

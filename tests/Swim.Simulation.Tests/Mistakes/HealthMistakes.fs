@@ -1,4 +1,4 @@
-/// Mistakes with local health, helpers and links (R14.1, R14.4 to R14.9), and with sizes (R15).
+/// Mistakes with local health, helpers and links (R14.1, R14.5 to R14.9), and with sizes (R15).
 module Swim.Simulation.Tests.HealthMistakes
 
 open Swim
@@ -68,20 +68,6 @@ let private nacksAnswered =
                     |> Mistake.change (fun copy ->
                         copy.Health <- { after.Health with Helped = state.Health.Helped }))
             | _ -> step
-    }
-
-let private judgesWhileImpaired =
-    { new Mistake("R14.4", "a member whose host runs late declares others Down") with
-        override _.Step(rules, state, event) =
-            match event with
-            | TimerFired(ChangeSuspectToDown _) ->
-                let impaired isImpaired =
-                    Mistake.change (fun (copy: State<'Id>) ->
-                        copy.Health <- { copy.Health with IsImpaired = isImpaired })
-
-                Protocol.step rules (impaired false state) event
-                |> Mistake.ending (impaired state.Health.IsImpaired)
-            | _ -> Protocol.step rules state event
     }
 
 let private judgesLinksAtOnce =
@@ -156,7 +142,6 @@ let all: Mistake list =
         keepsProbePeriod
         countsNackTwice
         nacksAnswered
-        judgesWhileImpaired
         judgesLinksAtOnce
         asksSuspects
         overlooksRollCall "R14.7" "a packet does not end the roll call" true

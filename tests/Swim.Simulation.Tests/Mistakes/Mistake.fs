@@ -87,39 +87,6 @@ module Mistake =
             let members = MemberTable.setRow (Owner()) position &changed state.Members
             state |> change (fun copy -> copy.Members <- members)
 
-    /// After a step, replaces the record of the same address if `mayReplace known record`, even where the rules
-    /// do not allow it, and tells the event.
-    let replacing
-        (rules: Rules<'Id>)
-        (mayReplace: MemberRecord<'Id> -> MemberRecord<'Id> -> bool)
-        (struct (after: State<'Id>, before: Effects<'Id>))
-        (record: MemberRecord<'Id>)
-        : struct (State<'Id> * Effects<'Id>) =
-        match known rules record.Identity after with
-        | ValueSome known when mayReplace known record ->
-            let position = MemberTable.find rules.Identities record.Identity after.Members
-            let isSame = rules.Identities.SameIdentity(known.Identity, record.Identity)
-            let mutable random = after.Random
-            let row = Row.create record -1 null
-
-            let members =
-                MemberTable.replace rules.Identities (Owner()) &random position isSame &row after.Members
-
-            let told = Notify(SwimEvent.changed isSame &known &record ChangeCause.Gossip)
-
-            struct (after |> change (fun copy -> copy.Members <- members),
-                    effects (Seq.append before [ told ]))
-        | _ -> struct (after, before)
-
-    /// The records that an event brings, including the sender's.
-    let recordsOf (event: Event<'Id>) : MemberRecord<'Id> list =
-        match event with
-        | PacketReceived packet ->
-            MemberRecord.alive packet.Header.Source packet.Header.SourceIncarnation
-            :: List.ofSeq packet.Updates
-        | ApplyMany(updates, _) -> List.ofSeq updates
-        | _ -> []
-
     /// A packet from this member.
     let packet (state: State<'Id>) (destination: 'Id) (message: Message<'Id>) : Packet<'Id> =
         Packet.create

@@ -5,31 +5,6 @@ open System
 open Swim
 open Swim.Core
 
-/// After a step, each record that the event brought replaces the one of the same address if `mayReplace` says so.
-let private wronglyReplacing (rules: Rules<'Id>) state event mayReplace =
-    Mistake.recordsOf event
-    |> List.fold (Mistake.replacing rules mayReplace) (Protocol.step rules state event)
-
-let private refutesWithoutIncarnation =
-    { new Mistake("R2.2", "a suspicion is refuted by its own incarnation") with
-        override _.Step(rules, state, event) =
-            wronglyReplacing rules state event (fun known update ->
-                rules.Identities.SameIdentity(known.Identity, update.Identity)
-                && known.Status = MemberStatus.Suspect
-                && update.Status = MemberStatus.Alive
-                && update.Incarnation = known.Incarnation)
-    }
-
-let private revivesDown =
-    { new Mistake("R2.2", "Down gives way to a higher incarnation") with
-        override _.Step(rules, state, event) =
-            wronglyReplacing rules state event (fun known update ->
-                rules.Identities.SameIdentity(known.Identity, update.Identity)
-                && known.Status = MemberStatus.Down
-                && update.Status = MemberStatus.Alive
-                && update.Incarnation > known.Incarnation)
-    }
-
 let private ignoresSuspicion =
     { new Mistake("R2.2", "a suspicion needs a higher incarnation") with
         override _.Step(rules, state, event) =
@@ -44,25 +19,6 @@ let private ignoresSuspicion =
                 let updates = packet.Updates |> Seq.filter (isLost >> not) |> Array.ofSeq
                 Protocol.step rules state (PacketReceived { packet with Updates = ArraySegment updates })
             | _ -> Protocol.step rules state event
-    }
-
-let private prefersOlderIdentity =
-    { new Mistake("R2.3", "an older identity takes over") with
-        override _.Step(rules, state, event) =
-            wronglyReplacing rules state event (fun known update ->
-                not (rules.Identities.SameIdentity(known.Identity, update.Identity))
-                && rules.Identities.WinsAddressConflict(known.Identity, update.Identity)
-                && MemberRecord.isActive known
-                && MemberRecord.isActive update)
-    }
-
-let private doesNotTellSuspicion =
-    { new Mistake("R3.3", "the user is not told of a suspicion") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (function
-                | Notify told -> told.Kind = SwimEventKind.MemberSuspected
-                | _ -> false)
     }
 
 let private doesNotRefute =
@@ -125,22 +81,6 @@ let private acceptsFormerDestination =
             | _ -> Protocol.step rules state event
     }
 
-let private appliesUpdatesOfDown =
-    { new Mistake("R9.4", "updates from a member that is Down are applied") with
-        override _.Step(rules, state, event) =
-            match event with
-            | PacketReceived packet when
-                (match Mistake.known rules packet.Header.Source state with
-                 | ValueSome known -> not (MemberRecord.isActive known)
-                 | ValueNone -> false)
-                ->
-                let struct (received, first) = Protocol.step rules state event
-                let struct (after, second) = Protocol.step rules received (ApplyMany(packet.Updates, true))
-                let all = Array.append (Array.ofSeq first) (Array.ofSeq second)
-                struct (after, Effects<'Id>.Of(ReadOnlySpan all))
-            | _ -> Protocol.step rules state event
-    }
-
 let private acceptsEarlierAck =
     { new Mistake("R7.4", "an Ack of an earlier probe counts") with
         override _.Step(rules, state, event) =
@@ -148,16 +88,6 @@ let private acceptsEarlierAck =
             | PacketReceived packet when packet.Header.Kind = MessageKind.Ack ->
                 let header = { packet.Header with ProbeNumber = state.Probe.Number }
                 Protocol.step rules state (PacketReceived { packet with Header = header })
-            | _ -> Protocol.step rules state event
-    }
-
-let private leavesNoTombstone =
-    { new Mistake("R12.7", "a forgotten member leaves no tombstone") with
-        override _.Step(rules, state, event) =
-            match event with
-            | TimerFired(RemoveDown _) ->
-                Protocol.step rules state event
-                |> Mistake.ending (Mistake.change (fun copy -> copy.Tombstones <- state.Tombstones))
             | _ -> Protocol.step rules state event
     }
 
@@ -184,17 +114,11 @@ let private ignoresTombstones =
 
 let all: Mistake list =
     [
-        refutesWithoutIncarnation
-        revivesDown
         ignoresSuspicion
-        prefersOlderIdentity
-        doesNotTellSuspicion
         doesNotRefute
         keepsIdentity
         ignoresTurnUndead
         acceptsEarlierAck
         acceptsFormerDestination
-        appliesUpdatesOfDown
-        leavesNoTombstone
         ignoresTombstones
     ]

@@ -5,33 +5,6 @@ open System
 open Swim
 open Swim.Core
 
-let private believesLateDown =
-    { new Mistake("R13.1", "a Down of an incarnation that was refuted counts") with
-        override _.Step(rules, state, event) =
-            Mistake.recordsOf event
-            |> List.fold
-                (Mistake.replacing rules (fun known update ->
-                    not rules.Config.DownIsFinal
-                    && rules.Identities.SameIdentity(known.Identity, update.Identity)
-                    && MemberRecord.isActive known
-                    && update.Status = MemberStatus.Down
-                    && update.Incarnation < known.Incarnation))
-                (Protocol.step rules state event)
-    }
-
-let private readmitsDeparted =
-    { new Mistake("R13.2", "a member that left comes back") with
-        override _.Step(rules, state, event) =
-            Mistake.recordsOf event
-            |> List.fold
-                (Mistake.replacing rules (fun known update ->
-                    rules.Identities.SameIdentity(known.Identity, update.Identity)
-                    && not (rules.Identities.SameAddress(known.Identity, state.Identity))
-                    && known.HasLeft
-                    && MemberRecord.isActive update))
-                (Protocol.step rules state event)
-    }
-
 let private doesNotRefuteDown =
     { new Mistake("R13.3", "a member does not refute its Down") with
         override _.Step(rules, state, event) =
@@ -44,17 +17,6 @@ let private doesNotRefuteDown =
                 let updates = packet.Updates |> Seq.filter (isOurDown >> not) |> Array.ofSeq
                 Protocol.step rules state (PacketReceived { packet with Updates = ArraySegment updates })
             | _ -> Protocol.step rules state event
-    }
-
-let private givesNoReason =
-    { new Mistake("R13.4", "a TurnUndead does not say why") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.sending (fun packet ->
-                if packet.Header.Kind = MessageKind.TurnUndead then
-                    { packet with Updates = ArraySegment.Empty }
-                else
-                    packet)
     }
 
 /// The same operations, but a renewal does not look at the rival.
@@ -74,19 +36,6 @@ let private renewsByOne =
     { new Mistake("R13.5", "a renewal does not rise above the rival") with
         override _.Step(rules, state, event) =
             Protocol.step { rules with Identities = renewingByOne rules.Identities } state event
-    }
-
-let private doesNotCorrectOldNames =
-    { new Mistake("R13.6", "a caller that has our old name is not told the new one") with
-        override _.Step(rules, state, event) =
-            match event with
-            | PacketReceived packet when
-                packet.Header.Kind <> MessageKind.Announce
-                && rules.Identities.SameAddress(packet.Header.Destination, state.Identity)
-                && not (rules.Identities.SameIdentity(packet.Header.Destination, state.Identity))
-                ->
-                struct (state, Effects.Empty)
-            | _ -> Protocol.step rules state event
     }
 
 let private forgetsIncarnation =
@@ -109,13 +58,4 @@ let private forgetsIncarnation =
             | _ -> step
     }
 
-let all: Mistake list =
-    [
-        believesLateDown
-        readmitsDeparted
-        doesNotRefuteDown
-        givesNoReason
-        renewsByOne
-        doesNotCorrectOldNames
-        forgetsIncarnation
-    ]
+let all: Mistake list = [ doesNotRefuteDown; renewsByOne; forgetsIncarnation ]

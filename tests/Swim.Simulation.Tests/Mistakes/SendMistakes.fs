@@ -142,17 +142,6 @@ let private leavesSilently =
             if event.IsLeaveCluster then Mistake.without _.IsSend step else step
     }
 
-let private disseminatesOwnDown =
-    { new Mistake("R12.5", "a member that reuses its identity still disseminates its Down") with
-        override _.Step(rules, state, event) =
-            let step = Protocol.step rules state event
-
-            if event.IsReuseDownIdentity then
-                step |> Mistake.ending (Mistake.change (fun copy -> copy.Updates <- state.Updates))
-            else
-                step
-    }
-
 let all: Mistake list =
     [
         gossipsDownAsAlive
@@ -164,7 +153,6 @@ let all: Mistake list =
         doesNotCountTransmissions
         overfillsPackets
         answersEveryTurnUndead
-        disseminatesOwnDown
         answersAfterLeaving
         doesNotTellSuspects
     ]

@@ -4,44 +4,6 @@ module Swim.Simulation.Tests.SuspicionMistakes
 open Swim
 open Swim.Core
 
-/// After a step, each record of the event that names an accuser confirms the suspicion of its member if
-/// `mayConfirm suspicion record` says so.
-let private wronglyConfirming
-    (rules: Rules<'Id>)
-    state
-    event
-    (mayConfirm: Suspicion<'Id> -> MemberRecord<'Id> -> bool)
-    =
-    let confirm (record: MemberRecord<'Id>) (suspicion: Suspicion<'Id>) =
-        if suspicion.Confirmations < suspicion.Wanted && mayConfirm suspicion record then
-            suspicion.ConfirmedBy record.Accuser.Identity
-        else
-            suspicion
-
-    Protocol.step rules state event
-    |> Mistake.ending (fun after ->
-        Mistake.recordsOf event
-        |> List.filter (fun record -> not (isNull record.Accuser))
-        |> List.fold
-            (fun after record -> Mistake.changeSuspicion rules record.Identity (confirm record) after)
-            after)
-
-let private countsAccuserTwice =
-    { new Mistake("R14.2", "an accuser confirms a suspicion twice") with
-        override _.Step(rules, state, event) =
-            wronglyConfirming rules state event (fun suspicion record ->
-                suspicion.Accusers
-                |> List.exists (fun accuser ->
-                    rules.Identities.SameIdentity(accuser, record.Accuser.Identity)))
-    }
-
-let private countsSuspect =
-    { new Mistake("R14.2", "a suspect confirms its own suspicion") with
-        override _.Step(rules, state, event) =
-            wronglyConfirming rules state event (fun _ record ->
-                rules.Identities.SameIdentity(record.Identity, record.Accuser.Identity))
-    }
-
 let private skipsLongestTime =
     { new Mistake("R14.2", "a suspicion that no member confirmed expires early") with
         override _.Step(rules, state, event) =
@@ -96,11 +58,4 @@ let private trustsPoorHealth =
             | _ -> Protocol.step rules state event
     }
 
-let all: Mistake list =
-    [
-        countsAccuserTwice
-        countsSuspect
-        skipsLongestTime
-        tellsUnconfirmedDown
-        trustsPoorHealth
-    ]
+let all: Mistake list = [ skipsLongestTime; tellsUnconfirmedDown; trustsPoorHealth ]

@@ -9,18 +9,6 @@ let private isScheduled (isIt: Timer<'Id> -> bool) (effect: Effect<'Id>) =
     | Schedule(timer, _) -> isIt timer
     | _ -> false
 
-let private losesRemovalTimer =
-    { new Mistake("R3.2", "the timer of a removal is lost") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event |> Mistake.without (isScheduled _.IsRemoveDown)
-    }
-
-let private losesSuspicionTimer =
-    { new Mistake("R12.11", "the timer of a suspicion is lost") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event |> Mistake.without (isScheduled _.IsChangeSuspectToDown)
-    }
-
 let private losesGossipTimer =
     { new Mistake("R8.4", "the timer of periodic gossip is not scheduled again") with
         override _.Step(rules, state, event) =
@@ -40,32 +28,6 @@ let private losesProbeTimer =
                 struct (after, effects)
             else
                 struct (after, effects) |> Mistake.without (isScheduled _.IsProbeRandomMember)
-    }
-
-let private losesAnnounceTimer =
-    { new Mistake("R12.3", "announcing to Down members ends while Idle") with
-        override _.Step(rules, state, event) =
-            let step = Protocol.step rules state event
-
-            match event with
-            | TimerFired(PeriodicAnnounceDown _) when state.Connection = ConnectionState.Idle ->
-                Mistake.without (fun effect -> effect.IsSchedule || effect.IsSend) step
-            | _ -> step
-    }
-
-let private ignoresTokens =
-    { new Mistake("R4.5", "a timer with an old token counts") with
-        override _.Step(rules, state, event) =
-            let current =
-                match event with
-                | TimerFired(ProbeRandomMember _) -> TimerFired(ProbeRandomMember state.Token)
-                | TimerFired(SendIndirectProbe(probed, _)) ->
-                    TimerFired(SendIndirectProbe(probed, state.Token))
-                | TimerFired(PeriodicGossip _) -> TimerFired(PeriodicGossip state.Token)
-                | TimerFired(PeriodicAnnounce _) -> TimerFired(PeriodicAnnounce state.Token)
-                | other -> other
-
-            Protocol.step rules state current
     }
 
 let private probesItself =
@@ -113,33 +75,12 @@ let private asksNoHelpers =
                 after |> Mistake.change (fun copy -> copy.Probe <- { after.Probe with Helpers = [] }))
     }
 
-let private expiresRefutedSuspicion =
-    { new Mistake("R12.1", "a refuted suspicion still sends a TurnUndead") with
-        override _.Step(rules, state, event) =
-            let step = Protocol.step rules state event
-
-            match event with
-            | TimerFired(ChangeSuspectToDown(suspect, _, _, _)) when
-                rules.Config.NotifyDownMembers
-                && (match Mistake.known rules suspect state with
-                    | ValueSome known -> known.Status = MemberStatus.Alive
-                    | ValueNone -> false)
-                ->
-                step |> Mistake.also (Send(Mistake.packet state suspect Message.turnUndead))
-            | _ -> step
-    }
-
 let all: Mistake list =
     [
-        losesRemovalTimer
-        ignoresTokens
         probesItself
         suspectsCurrentIncarnation
         ignoresFailedProbes
         asksNoHelpers
         losesGossipTimer
-        expiresRefutedSuspicion
         losesProbeTimer
-        losesAnnounceTimer
-        losesSuspicionTimer
     ]

@@ -3,7 +3,7 @@ using Swim.Core;
 namespace Swim.Foca.Tests;
 
 /// <summary>R19: what holds for every codec of foca, with every identity.</summary>
-public sealed class CodecLawTests
+public sealed class CodecProperties
 {
     private const int Packets = 2_000;
 
