@@ -8,12 +8,15 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>The page of <c>swim agent</c> in a real browser, with members that are processes.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly List<AgentProcess> _agents = [];
 
     public async ValueTask DisposeAsync()
     {
+        await browser.ClosePagesAsync();
+
         foreach (var agent in _agents)
         {
             await agent.DisposeAsync();

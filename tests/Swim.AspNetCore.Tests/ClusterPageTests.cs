@@ -6,7 +6,8 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>What several members believe, side by side: as JSON, and in a real browser.</summary>
 [Collection(nameof(Alone))]
-public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
+[Trait("Tier", "Long")]
+public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly FakeCluster _cluster = new();
 
@@ -34,6 +35,8 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
             new(Three, 0, true, [Alive(Two), Alive(Four), Alive(_cluster.Identity)], true, [Two]),
         ];
     }
+
+    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     [Fact]
     public async Task The_json_says_where_members_disagree_and_who_cannot_reach_whom()

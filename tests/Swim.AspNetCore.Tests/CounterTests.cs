@@ -4,6 +4,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>Message rates from the beginning, and counters that are alarms only while they move.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly FakeCluster _cluster = new();

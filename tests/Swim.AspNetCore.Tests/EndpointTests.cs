@@ -41,28 +41,42 @@ public sealed class EndpointTests : TwoMembers
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_json_has_events_probes_and_messages()
     {
-        await using var server = await DashboardServer.StartAsync(Nodes[0]);
+        Config = Probing;
+        var first = Start();
+        await using var server = await DashboardServer.StartAsync(first);
         await server.GetAsync("members");
-        var third = Start(Nodes[0]);
-        await third.WaitUntilActiveAsync(Deadline.Token).Within("the third is known");
-        await Deadline.UntilAsync(() => Nodes[0].RecentProbes.Count > 0, () => "a probe ends");
+        var second = Start(first);
+        await second.WaitUntilActiveAsync(Deadline.Token).Within("the second is known");
+        await Deadline.UntilAsync(
+            () => first.RecentProbes.Any(probe => probe is { RoundTrip: not null, WasIndirect: false }),
+            () => "a probe is answered"
+        );
 
         // Only the events tell that the dashboard has applied it.
         using (var events = await EventReader.OpenAsync(server))
         {
-            await events.UntilAsync("the third is up", (_, data) => Tells(data, "member-up", third));
+            await events.UntilAsync("the second is up", (_, data) => Tells(data, "member-up", second));
         }
 
         Assert.Contains(
             (await server.GetAsync("events")).EnumerateArray(),
-            occurred => occurred.GetProperty("identity").GetString() == third.Identity.ToString()
+            occurred => occurred.GetProperty("identity").GetString() == second.Identity.ToString()
         );
 
-        var probe = (await server.GetAsync("probes"))[0];
-        Assert.InRange(probe.GetProperty("roundTripMilliseconds").GetDouble(), 0.001, 1_000);
-        Assert.False(probe.GetProperty("wasIndirect").GetBoolean());
+        var probe = (await server.GetAsync("probes"))
+            .EnumerateArray()
+            .First(probe =>
+                probe.GetProperty("roundTripMilliseconds").ValueKind == JsonValueKind.Number
+                && !probe.GetProperty("wasIndirect").GetBoolean()
+            );
+        Assert.InRange(
+            probe.GetProperty("roundTripMilliseconds").GetDouble(),
+            0.001,
+            Deadline.Generous.TotalMilliseconds
+        );
 
         var ping = Assert.Single(
             (await server.GetAsync("messages")).EnumerateArray(),

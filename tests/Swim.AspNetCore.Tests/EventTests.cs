@@ -110,6 +110,7 @@ public sealed class EventTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_server_that_stops_does_not_wait_for_those_who_follow()
     {
         await using var server = await DashboardServer.StartAsync(_cluster);
@@ -120,6 +121,7 @@ public sealed class EventTests
 
     /// <summary>It never reads, while its stream would be many times what any buffer takes.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_browser_that_is_stuck_delays_no_other_and_holds_no_memory()
     {
         const int Count = 10_000;
@@ -161,6 +163,5 @@ public sealed class EventTests
             () => (grown = GC.GetTotalMemory(forceFullCollection: true) - before) <= Most,
             () => $"at most {Most} bytes more than before, not {grown}"
         );
-        Assert.InRange(grown, 0, Most);
     }
 }

@@ -4,7 +4,7 @@ using System.Text;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>R18.3: the keys of a cluster, over HTTP.</summary>
-public sealed class KeyTests() : TwoMembers(options => options with { Keys = [First] })
+public sealed class KeyTests() : TwoMembers(options => options with { Keys = [First], Config = Probing })
 {
     private const int Requests = 1000;
 
@@ -48,6 +48,7 @@ public sealed class KeyTests() : TwoMembers(options => options with { Keys = [Fi
 
     /// <summary>Random steps with random keys, some of which exist: each has an answer, and none cuts a member off.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Random_steps_are_taken_or_refused_with_a_reason()
     {
         await using var server = await DashboardServer.StartAsync(Nodes[0], new() { AllowControl = true });

@@ -5,7 +5,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>The table in a real browser: many members, and the keyboard.</summary>
 [Collection(nameof(Alone))]
-public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>
+public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private const int Count = 5_000;
 
@@ -13,7 +13,10 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>
 
     private readonly FakeCluster _cluster = new();
 
+    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
+
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Five_thousand_members_do_not_freeze_it()
     {
         _cluster.Learn(
@@ -57,6 +60,7 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_table_is_used_by_the_keyboard()
     {
         foreach (var number in new[] { 1, 2, 9, 10 })
@@ -104,6 +108,7 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>
 
     /// <summary>A user who cannot see the page hears what happened.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Events_are_announced_to_a_screen_reader()
     {
         _cluster.Learn(FakeCluster.IdentityOf(1), MemberStatus.Alive);

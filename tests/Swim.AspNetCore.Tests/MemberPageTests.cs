@@ -5,6 +5,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>The page of one member, in a real browser.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private static readonly NodeIdentity Web = FakeCluster.IdentityOf(1, generation: 77);

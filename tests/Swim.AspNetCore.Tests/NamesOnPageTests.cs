@@ -4,6 +4,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>Names and tags on the page, in a real browser.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class NamesOnPageTests(Chromium browser) : IClassFixture<Chromium>
 {
     [Fact]

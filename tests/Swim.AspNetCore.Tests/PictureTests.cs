@@ -4,6 +4,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>Screenshots for people to look at. What a machine can tell is that they have content, and that nothing sticks out.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class PictureTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private const int MaxPictureBytes = 150_000;

@@ -160,6 +160,7 @@ public sealed class RosterTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Tier", "Long")]
     public void The_rows_are_what_the_member_knows_after_any_events_and_losses(int randomSeed)
     {
         var random = new Random(randomSeed);

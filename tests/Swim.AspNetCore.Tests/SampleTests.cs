@@ -6,6 +6,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>The samples do what the documents say of them.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class SampleTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>The dashboards of members that are services.</summary>
+[Trait("Tier", "Long")]
 public sealed class ServiceTests
 {
     /// <summary>The one without a name by itself, another by its key; each follows its own member.</summary>

@@ -4,9 +4,12 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>The table of members in a real browser: names, tags, and members that left.</summary>
 [Collection(nameof(Alone))]
-public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>
+[Trait("Tier", "Long")]
+public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly FakeCluster _cluster = new();
+
+    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     [Fact]
     public async Task A_member_that_left_is_told_from_one_that_is_down()

@@ -2,6 +2,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>What is wrong is the first that a reader sees, in a real browser.</summary>
 [Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
 public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();

@@ -1,9 +1,9 @@
 namespace Swim.CSharp.Tests;
 
 /// <summary>
-/// Whatever arrives: an error code comes back, nothing is thrown, and what the member knows stays sane. Eight
-/// random seeds of 25,000 inputs.
+/// Whatever arrives: an error code comes back, nothing is thrown, and what the member knows stays sane.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class HandleDataFuzzTests
 {
     private const int Inputs = 25_000;
@@ -18,15 +18,10 @@ public sealed class HandleDataFuzzTests
         SwimError.IndirectForOurselves,
     ];
 
+    public static TheoryData<int> RandomSeeds => [.. Seeds.UpTo(2)];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
-    [InlineData(7)]
-    [InlineData(8)]
+    [MemberData(nameof(RandomSeeds))]
     public void Nothing_that_arrives_is_an_exception(int randomSeed)
     {
         var random = new Random(randomSeed);

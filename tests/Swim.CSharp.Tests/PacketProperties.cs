@@ -8,6 +8,7 @@ namespace Swim.CSharp.Tests;
 /// What holds of whole packets (R9.1, R8.6), by FsCheck: each has exactly one encoding, and anything else is
 /// refused. A failure prints the random seed that replays it.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class PacketProperties
 {
     private static readonly Config Many = Config.QuickThrowOnFailure.WithMaxTest(2_000);

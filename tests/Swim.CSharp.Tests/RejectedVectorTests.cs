@@ -70,6 +70,7 @@ public sealed class RejectedVectorTests
     /// </summary>
     [Theory]
     [MemberData(nameof(GoodNames))]
+    [Trait("Tier", "Long")]
     public void What_is_not_refused_is_canonical(string name)
     {
         var body = Convert.FromHexString(PacketVector.All[name].Hex).AsSpan(Frame.Size);

@@ -10,6 +10,7 @@ public sealed class RemovalTests
     [InlineData("set", "old", "old")]
     [InlineData("a", "new", "old")]
     [InlineData("*", "new", "new")]
+    [Trait("Tier", "Long")]
     public async Task A_removal_reaches_the_other_instance(string how, string sameTag, string otherTag)
     {
         await using var first = await Instance.StartAsync();
@@ -32,6 +33,7 @@ public sealed class RemovalTests
     [InlineData("key")]
     [InlineData("a")]
     [InlineData("*")]
+    [Trait("Tier", "Long")]
     public async Task The_receiver_does_not_repeat_a_removal_in_the_second_level(string how)
     {
         var shared = new SharedLevel();

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Swim.Caching.Tests;
 
 /// <summary>Three processes of the sample, with the defaults, while a price changes ten times a second.</summary>
+[Trait("Tier", "Long")]
 public sealed class SampleTests : IAsyncDisposable
 {
     private static readonly TimeSpan Stated = new ClusterCacheOptions().MaxStaleTime;

@@ -11,7 +11,8 @@ let tests =
     testList
         "simulate, experiments"
         [
-            testCase
+            long
+                testCase
                 "an experiment prints the same tables on one thread and on two, and in text, JSON and Markdown"
             <| fun () ->
                 let text = Tool.succeed $"{few} --threads 1"
@@ -26,7 +27,7 @@ let tests =
                     Expect.stringContains text.Output title "the same tables"
                     Expect.stringContains markdown.Output $"### {title}\n" "the same tables"
 
-            Tool.testInFolder "an interrupted experiment continues from its results file"
+            long Tool.testInFolder "an interrupted experiment continues from its results file"
             <| fun folder ->
                 let path = folder.File "results.jsonl"
                 let whole = Tool.succeed $"{few} --results {path}"

@@ -32,7 +32,7 @@ let tests =
     testList
         "keys"
         [
-            Tool.testInFolder "two agents get keys from keygen, and all steps of a rotation by hand"
+            long Tool.testInFolder "two agents get keys from keygen, and all steps of a rotation by hand"
             <| fun folder ->
                 let key = (Tool.succeed "keygen").Lines |> List.exactlyOne
                 let files = [ folder.File "first.keys"; folder.File "second.keys" ]

@@ -33,4 +33,4 @@ let private tests =
     )
 
 [<EntryPoint>]
-let main arguments = runTestsWithCLIArgs [] arguments tests
+let main arguments = runTier arguments tests

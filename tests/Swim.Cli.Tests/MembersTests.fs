@@ -60,7 +60,7 @@ let tests =
                 for words, reason in refused do
                     Tool.refuses words reason
 
-            testCase "swim members shows who joined and who was killed"
+            long testCase "swim members shows who joined and who was killed"
             <| fun () ->
                 use first = new Agent("")
                 use second = new Agent($"--join {first.EndPoint}")
@@ -84,10 +84,11 @@ let tests =
                     first.Identity
                     "the asked one is first"
 
-            testCase "swim leave makes an agent leave its cluster and exit with 0"
+            long testCase "swim leave makes an agent leave its cluster and exit with 0"
             <| fun () ->
                 use first = new Agent("")
                 use second = new Agent($"--join {first.EndPoint}")
+                second.Reaches first
                 let printed = Tool.succeed $"leave --agent {second.Url}"
                 Expect.equal printed.Lines [ $"{second.Identity} left its cluster" ] "who left"
                 Expect.equal (second.Run.Exit()) 0 "it ends well"
@@ -101,7 +102,7 @@ let tests =
                     $"no agent answers at {second.Url} ("
                     "); type the URL that a running swim agent printed"
 
-            testCase "swim members --watch prints the members, then each event, until a signal"
+            long testCase "swim members --watch prints the members, then each event, until a signal"
             <| fun () ->
                 use first = new Agent("")
                 use watch = new Run($"members --watch --agent {first.Url}")
@@ -121,7 +122,8 @@ let tests =
                 Expect.equal (lost.Exit()) 1 "not as asked"
                 Expect.stringContains (Seq.exactlyOne lost.Errors) "the connection to it broke" "why"
 
-            testCase
+            long
+                testCase
                 "a dashboard that is not on loopback shows the members, but refuses to make the agent leave"
             <| fun () ->
                 use agent = new Agent("--dashboard 0.0.0.0:0")
@@ -131,7 +133,7 @@ let tests =
                 Expect.equal printed.Code 1 "refused"
                 Expect.stringStarts printed.Error $"swim: {url} refuses: this dashboard is read-only" "why"
 
-            testCase "with SWIM_CONTROL_TOKEN an agent can be controlled from anywhere, by who has it"
+            long testCase "with SWIM_CONTROL_TOKEN an agent can be controlled from anywhere, by who has it"
             <| fun () ->
                 let token = "correct-horse-battery"
                 use agent = new Agent("--dashboard 0.0.0.0:0", token)
@@ -147,8 +149,7 @@ let tests =
                 Expect.equal (misused.Exit()) 2 "misused"
                 Expect.stringContains (Seq.exactlyOne misused.Errors) "at least 16 characters" "what is wrong"
 
-            testCase
-                "an agent reports a dashboard port that is taken, and serves no dashboard with --no-dashboard"
+            long testCase "an agent reports a dashboard port that is taken"
             <| fun () ->
                 use taker = new TcpListener(IPAddress.Loopback, 0)
                 taker.Start()
@@ -159,6 +160,8 @@ let tests =
                 Expect.stringContains error $"the dashboard cannot listen on {taken}" "what"
                 Expect.stringContains error "type --dashboard 127.0.0.1:0 for a free port" "what to type"
 
+            testCase "an agent serves no dashboard with --no-dashboard, and a signal ends it"
+            <| fun () ->
                 use quiet = new Run("agent --bind 127.0.0.1:0 --no-dashboard")
                 quiet.Until("that it listens", (fun line -> line.Contains " listening ")) |> ignore
                 quiet.Signal "TERM"
@@ -173,7 +176,7 @@ let tests =
                     "type --dashboard 127.0.0.1:0 for a free port, or --no-dashboard"
                     "--cluster \"\"", "ClusterName must have", "; type --cluster orders"
                 ] do
-                testCase $"an agent that cannot run with {words} says what to type instead"
+                long testCase $"an agent that cannot run with {words} says what to type instead"
                 <| fun () ->
                     use agent = new Run($"agent --bind 127.0.0.1:0 {words}")
                     Expect.equal (agent.Exit()) 2 "misused"
@@ -181,7 +184,7 @@ let tests =
                     Expect.stringStarts error $"swim: {what}" "what"
                     Expect.stringEnds error advice "what to type"
 
-            testCase "who types https for an agent is told to type http"
+            long testCase "who types https for an agent is told to type http"
             <| fun () ->
                 use agent = new Agent("")
                 let secure = agent.Url.Replace("http:", "https:")
@@ -207,7 +210,7 @@ let tests =
                         $"the server at {url} is not a swim dashboard"
                         "type the URL that a running swim agent printed"
 
-            testCase "swim members does not wait for a server that sends headers and nothing more"
+            long testCase "swim members does not wait for a server that sends headers and nothing more"
             <| fun () ->
                 use listener = new TcpListener(IPAddress.Loopback, 0)
                 listener.Start()

@@ -42,7 +42,7 @@ let tests =
                     Expect.stringStarts printed.Error $"swim: {reason}" line
                     Expect.equal (printed.Error.TrimEnd('\n').Split('\n').Length) 1 "one line"
 
-            testCase "swim members shows names and tags, filters by tags and sorts by a column"
+            long testCase "swim members shows names and tags, filters by tags and sorts by a column"
             <| fun () ->
                 use first = new Agent("--name web-10 --tag zone=eu role=web")
                 use _second = new Agent($"--join {first.EndPoint} --name web-9 --tag zone=us")
@@ -66,7 +66,7 @@ let tests =
                     "us"
                     "the JSON has tags"
 
-            testCase "swim query lists the answers, and swim event publishes"
+            long testCase "swim query lists the answers, and swim event publishes"
             <| fun () ->
                 use first = new Agent("--name web-1")
                 use second = new Agent($"--join {first.EndPoint} --name web-2")

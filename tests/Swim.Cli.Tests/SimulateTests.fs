@@ -53,7 +53,7 @@ let tests =
                     (File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "small-run.txt")))
                     "all of it"
 
-            testCase "the same random seeds give the same bytes, on one thread and on two"
+            long testCase "the same random seeds give the same bytes, on one thread and on two"
             <| fun () ->
                 let one = Tool.succeed $"{eventful} --json --threads 1"
                 let again = Tool.succeed $"{eventful} --json --threads 1"

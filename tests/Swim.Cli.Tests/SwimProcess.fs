@@ -4,6 +4,10 @@ module Swim.Cli.Tests.SwimProcess
 open System
 open System.Diagnostics
 open System.IO
+open System.Net
+open System.Net.Http
+open System.Net.Sockets
+open System.Text.Json
 open System.Threading
 open Expecto
 
@@ -17,7 +21,13 @@ let eventually what (holds: unit -> bool) : unit =
         if since.Elapsed > patience then
             failtest $"not within {patience.TotalSeconds} s: {what}"
 
-        Thread.Yield() |> ignore
+        Thread.Sleep 50
+
+/// A port that refuses connections, and that no other process gets meanwhile.
+let closedPort () : Socket =
+    let socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
+    socket.Bind(IPEndPoint(IPAddress.Loopback, 0))
+    socket
 
 /// A running `swim`, with a control token if one is given. Disposing kills it, unless it exited before.
 type Run(words: string, ?token: string) =
@@ -110,6 +120,18 @@ type Agent(words: string, ?token: string) =
     member _.Identity = identity
     member _.EndPoint = identity.Split('#')[0]
     member _.Url = url
+
+    /// Waits until the other answered a probe. One that is killed before looks like one that cannot be reached.
+    member _.Reaches(other: Agent) : unit =
+        use client = new HttpClient(BaseAddress = Uri url)
+
+        eventually "a probe is answered" (fun () ->
+            use probes = JsonDocument.Parse(client.GetStringAsync("probes").Result)
+
+            probes.RootElement.EnumerateArray()
+            |> Seq.exists (fun probe ->
+                probe.GetProperty("target").ValueEquals(other.Identity: string)
+                && probe.GetProperty("roundTripMilliseconds").ValueKind = JsonValueKind.Number))
 
     interface IDisposable with
         member _.Dispose() = (run :> IDisposable).Dispose()

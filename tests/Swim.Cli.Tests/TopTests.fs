@@ -190,7 +190,7 @@ let tests =
                 Expect.stringContains (JsonReport.write view []) ""","hints":["It is cut off."]""" "in JSON"
             }
 
-            testCase "it asks a running agent"
+            long testCase "it asks a running agent"
             <| fun () ->
                 use first = new Agent("--name web-1 --tag zone=eu-1")
                 use second = new Agent($"--join {first.EndPoint} --name web-2")
@@ -241,7 +241,7 @@ let tests =
                 Expect.equal (press "/web\rq" initial) None "the end"
             }
 
-            testCase "it takes the whole terminal, and leaves it as it was"
+            long testCase "it takes the whole terminal, and leaves it as it was"
             <| fun () ->
                 use agent = new Agent("--name web-1")
 
@@ -266,7 +266,9 @@ let tests =
                     "top --agent http://127.0.0.1:1/ --sort adress"
                     "--sort takes one of status, name, endpoint, for, round-trip, suspected, not 'adress'; type --sort status"
 
-                let printed = Tool.run "top --agent http://127.0.0.1:1/"
+                use closed = closedPort ()
+                let url = $"http://{closed.LocalEndPoint}/"
+                let printed = Tool.run $"top --agent {url}"
                 Expect.equal (printed.Code, printed.Output) (1, "") "no agent"
-                Expect.stringStarts printed.Error "swim: no agent answers at http://127.0.0.1:1/" "why"
+                Expect.stringStarts printed.Error $"swim: no agent answers at {url}" "why"
         ]

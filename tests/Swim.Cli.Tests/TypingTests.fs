@@ -55,7 +55,7 @@ let private words =
 
 let private agents =
     [
-        testCase "the agent of the environment says who went, and why, by name"
+        long testCase "the agent of the environment says who went, and why, by name"
         <| fun () ->
             use first = new Agent("--name web-1")
 
@@ -74,7 +74,7 @@ let private agents =
                 Expect.stringContains (Tool.succeed "why WEB-2").Output "web-1 hears that web-2 left" "names"
                 Expect.stringContains (Tool.run "why wbe-2").Error "the nearest is web-2" "a typing error"
 
-        testCase "the dashboard of a service is found at any path"
+        long testCase "the dashboard of a service is found at any path"
         <| fun () ->
             let builder =
                 WebApplication.CreateSlimBuilder

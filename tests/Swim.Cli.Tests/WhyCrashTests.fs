@@ -16,7 +16,7 @@ let private at (seconds: int) = DateTimeOffset.UnixEpoch.AddSeconds(float second
 
 /// Checks what the members noticed in each of several runs.
 let private testRuns (name: string) (nodes: int) (happens: string) (check: SwimEvidence list -> unit) =
-    Tool.testInFolder $"{name}: {nodes} members, {happens}"
+    long Tool.testInFolder $"{name}: {nodes} members, {happens}"
     <| fun folder ->
         let scenario = folder.File "trouble.txt"
         let lines = happens.Replace("; ", "\n")

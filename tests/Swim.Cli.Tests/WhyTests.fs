@@ -74,7 +74,8 @@ let tests =
                         "who noticed what"
 
             for earlier in [ "restart-behind 3"; "restart 3"; "cut 1 -> 3\nat 9s heal" ] do
-                Tool.testInFolder
+                long
+                    Tool.testInFolder
                     $"""a crash is not explained by "{earlier.Split('\n')[0]}" ten minutes before"""
                 <| fun folder ->
                     let trace = recordFor "640s" folder "twice" $"at 5s {earlier}\nat 600s crash 3"
@@ -122,14 +123,12 @@ let tests =
                     "Nothing is known that went wrong with 10.0.0.1:2. There was trouble with 10.0.0.1:3.\n"
                     "and which ones those are"
 
-            testCase "an agent says why another one went down"
+            long testCase "an agent says why another one went down"
             <| fun () ->
                 use first = new Agent("")
                 use second = new Agent($"--join {first.EndPoint}")
 
-                let isUp () = (Tool.succeed $"members --agent {first.Url}").Output.Contains "2 alive"
-
-                eventually "they know each other" isUp
+                first.Reaches second
                 second.Run.Signal "KILL"
 
                 let explain () = Tool.succeed $"why {second.EndPoint} --agent {first.Url}"
@@ -137,7 +136,8 @@ let tests =
                 eventually "it is known why" (fun () ->
                     explain().Output.Contains $"{second.EndPoint} crashed")
 
-            Tool.testInFolder
+            long
+                Tool.testInFolder
                 "several agents and recordings explain together, without those that cannot be reached"
             <| fun folder ->
                 let recorded = folder.File "second.swimrec"
@@ -192,7 +192,7 @@ let tests =
                     (why $"--recording {trace}")
                     "all steps"
 
-            testCase "an agent says why it is alone"
+            long testCase "an agent says why it is alone"
             <| fun () ->
                 use agent = new Agent("--join [::1]:7946")
                 let explain () = (Tool.succeed $"why {agent.EndPoint} --agent {agent.Url}").Output
@@ -239,7 +239,7 @@ let tests =
                     ("why --recording member.swimrec " + String.replicate 100000 "9")
                     $"'{quoted}...' is not ADDRESS:PORT; type swim why 127.0.0.1:7946"
 
-            Tool.testInFolder "a member is found by its name, and one that is not known is refused"
+            long Tool.testInFolder "a member is found by its name, and one that is not known is refused"
             <| fun folder ->
                 let trace = record folder "crash" "at 5s crash 3"
 

@@ -8,7 +8,8 @@ let tests =
     testList
         "wire"
         [
-            Tool.testInFolder
+            long
+                Tool.testInFolder
                 "agents over foca's wire know each other, say why one is down, and can be replayed"
             <| fun folder ->
                 let recording = folder.File "first.swimrec"
@@ -19,6 +20,7 @@ let tests =
                 eventually "they know each other" (fun () ->
                     [ first; second ] |> List.forall (fun agent -> (members agent).Contains "2 alive"))
 
+                first.Reaches second
                 second.Run.Signal "KILL"
 
                 eventually "it is known why the second one is down" (fun () ->

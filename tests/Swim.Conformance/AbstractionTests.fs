@@ -12,7 +12,8 @@ let private backAndForth (state: ModelState) =
     |> Abstraction.stateOf id state.Susp state.Rem
 
 let tests (tables: (string * Lazy<Transition list>) list) =
-    testList
+    long
+        testList
         "Abstraction"
         [
             for name, table in tables do

@@ -21,4 +21,4 @@ let main arguments =
     | [| "traces"; folder; recordings |] ->
         RecordedTrace.writeAll recordings folder
         0
-    | _ -> runTestsWithCLIArgs [] arguments all
+    | _ -> runTier arguments all

@@ -50,7 +50,7 @@ let private countBy (names: Transition -> string list) (tables: (string * Lazy<T
     |> Map.ofSeq
 
 let private coverage (tables: (string * Lazy<Transition list>) list) =
-    testCase "the tables have steps of every operator and every rule of the model"
+    long testCase "the tables have steps of every operator and every rule of the model"
     <| fun () ->
         let operators = tables |> countBy (fun step -> [ step.Operator ])
         let rules = tables |> countBy Coverage.rulesOf

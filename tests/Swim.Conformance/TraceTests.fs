@@ -55,7 +55,7 @@ let tests (tables: (string * Lazy<Transition list>) list) =
     testList
         "Traces"
         [
-            testCase "every traced step that the tables know ends as the model says"
+            long testCase "every traced step that the tables know ends as the model says"
             <| fun () ->
                 let mutable all = 0
                 let mutable known = 0
@@ -89,7 +89,7 @@ let tests (tables: (string * Lazy<Transition list>) list) =
                             $"line {at + 1} was\n{expected[at]}\nand is\n{actual[at]}\nIf it should be: spec/vectors/README.md says how to follow the new trace and keep it"
                     | None -> Expect.equal actual.Length expected.Length "lines"
 
-            testCase "a trace that is wrong in one field is noticed"
+            long testCase "a trace that is wrong in one field is noticed"
             <| fun () ->
                 let trace = Encoding.UTF8.GetString(Harness.traceOf "two-kill")
                 let good = trace |> TraceReader.lines |> TraceReader.transitions

@@ -179,7 +179,8 @@ let private property name (run: Run -> (byte * byte) list -> unit) =
         run (Run(1 + int budget % 3, 48 + int room % 40, 1 + int fanOut % 3)) operations
 
 let tests =
-    testList
+    long
+        testList
         "Backlog properties"
         [
             property

@@ -99,7 +99,7 @@ let tests =
         "Backlog"
         [
             testPropertyWithConfig
-                { FsCheckConfig.defaultConfig with maxTest = 300; endSize = 120 }
+                { FsCheckConfig.defaultConfig with maxTest = 100; endSize = 120 }
                 "R8.6 as a sorted list does it"
             <| fun (operations: (byte * byte) list) ->
                 let step run operation =

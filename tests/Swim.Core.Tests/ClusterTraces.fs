@@ -122,7 +122,7 @@ let tests =
     testList
         "Cluster traces"
         [
-            testCase test
+            long testCase test
             <| fun () ->
                 for randomSeed in Seeds.upTo 60UL do
                     run randomSeed

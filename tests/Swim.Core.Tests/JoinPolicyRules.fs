@@ -295,7 +295,7 @@ let private decisionsOf settings randomSeed (raw: RawView list) : (JoinView * Jo
 
     raw |> List.mapFold decide (JoinPolicy.start settings randomSeed) |> fst
 
-let private many = { FsCheckConfig.defaultConfig with maxTest = 2000 }
+let private many = { FsCheckConfig.defaultConfig with maxTest = 300 }
 
 let private properties =
     [

@@ -60,4 +60,4 @@ let main arguments =
     if Array.contains AmendmentTranscripts.WriteArgument arguments then
         AmendmentTranscripts.write ()
     else
-        runTestsWithCLIArgs [] arguments all
+        runTier arguments all

@@ -94,7 +94,7 @@ let tests =
                 core.Step(Given.apply records) |> ignore
                 Expect.equal (Seen.records core) records "all of them"
 
-            testCase "R2.4 a new member takes a random place in the probe order"
+            long testCase "R2.4 a new member takes a random place in the probe order"
             <| fun () ->
                 let places = [ 1UL .. 600UL ] |> List.countBy placeOfLatecomer |> Map.ofList
 

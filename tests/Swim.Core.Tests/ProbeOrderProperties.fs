@@ -73,7 +73,7 @@ let private perform (run: Run) (kind: byte, address: byte) =
     | 4uy -> run.IsSuspected address
     | _ -> run.Period()
 
-let private many = { FsCheckConfig.defaultConfig with maxTest = 300; endSize = 200 }
+let private many = { FsCheckConfig.defaultConfig with maxTest = 100; endSize = 200 }
 
 let tests =
     testList

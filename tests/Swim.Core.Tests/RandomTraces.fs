@@ -76,7 +76,7 @@ let tests =
     testList
         "Random traces"
         [
-            testCase test
+            long testCase test
             <| fun () ->
                 for randomSeed in Seeds.upTo 200UL do
                     run (Seeds.replay test randomSeed) 150 randomSeed |> ignore

@@ -54,7 +54,7 @@ let private tableTests =
             Expect.contains effects (Report SwimError.NoRoom) "an error"
             Expect.equal (known core) [ 2; 3 ] "who is known"
 
-        testCase "R18.4 in a probe period strangers introduce a thousand members, themselves included"
+        long testCase "R18.4 in a probe period strangers introduce a thousand members, themselves included"
         <| fun () ->
             let core = Given.heardBy Given.me careful [ Given.alive 2 ]
             answerProbes core 1

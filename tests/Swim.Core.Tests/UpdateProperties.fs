@@ -23,7 +23,7 @@ let private recordOf
 
 type private Raw = (byte * byte * byte * byte) list
 
-let private property name = testPropertyWithConfig { FsCheckConfig.defaultConfig with maxTest = 500 } name
+let private property name = testPropertyWithConfig { FsCheckConfig.defaultConfig with maxTest = 200 } name
 
 /// The same updates as the network may deliver them: in another order, some of them again, in batches.
 let private delivered

@@ -11,6 +11,7 @@ public sealed class CodecProperties
 
     [Theory]
     [MemberData(nameof(Formats))]
+    [Trait("Tier", "Long")]
     public void What_is_written_is_read_again_and_damage_is_no_exception(FocaFormat format)
     {
         Check(FocaProtocol.Create(format), RandomPackets.Identity);

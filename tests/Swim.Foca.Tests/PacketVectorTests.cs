@@ -23,6 +23,7 @@ public sealed class PacketVectorTests
 
     /// <summary>With the identities of nodes too, which are stricter.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public void Each_packet_may_end_anywhere_and_have_any_bit_flipped()
     {
         foreach (var ofCodec in FocaVector.Read("packets.jsonl").GroupBy(vector => vector.Format))

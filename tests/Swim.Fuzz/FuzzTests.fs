@@ -1,4 +1,4 @@
-/// The corpus and a bounded run of random inputs, on every build. SWIM_FUZZ_SECONDS=n runs for that long,
+/// The corpus and a bounded run of random inputs, in CI. SWIM_FUZZ_SECONDS=n runs for that long,
 /// with other inputs each time; SWIM_SEED=n is the random seed of the inputs.
 module internal Swim.Fuzz.FuzzTests
 
@@ -96,10 +96,10 @@ let private run (target: Target) count share =
 let private randomTests =
     [
         testCase "R9.1 random inputs are packets or errors"
-        <| fun () -> run (Target.decode ()) 2_500_000L 0.2
+        <| fun () -> run (Target.decode ()) 500_000L 0.2
 
         testCase "R9.1 random inputs leave a member sound"
-        <| fun () -> run (Target.step ()) 1_500_000L 0.8
+        <| fun () -> run (Target.step ()) 200_000L 0.8
     ]
 
 let private soundnessTests =

@@ -26,4 +26,4 @@ let private tests =
 let main arguments =
     match CommandLine.run (List.ofArray arguments) with
     | Some exitCode -> exitCode
-    | None -> runTestsWithCLIArgs [] arguments tests
+    | None -> runTier arguments tests

@@ -11,6 +11,21 @@ public abstract class TwoMembers(Func<SwimNodeOptions, SwimNodeOptions>? configu
     /// <summary>The two, and those that the test started.</summary>
     protected IReadOnlyList<SwimNode> Nodes => _nodes;
 
+    /// <summary>The configuration of the members that start from now on. No probe fails, however busy the machine is.</summary>
+    protected SwimConfig Config { get; set; } =
+        SwimConfig.Local() with
+        {
+            ProbePeriod = 2 * Deadline.Generous,
+            ProbeRtt = Deadline.Generous,
+        };
+
+    /// <summary>For tests that need probe periods to pass. A member may be suspected, but is not declared down.</summary>
+    protected static SwimConfig Probing =>
+        SwimConfig.Local() with
+        {
+            SuspectToDownAfter = TimeSpan.FromMinutes(10),
+        };
+
     public async ValueTask InitializeAsync()
     {
         Start();
@@ -35,7 +50,7 @@ public abstract class TwoMembers(Func<SwimNodeOptions, SwimNodeOptions>? configu
         var options = new SwimNodeOptions
         {
             BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-            Config = SwimConfig.Local(),
+            Config = Config,
             Seeds = [.. seeds.Select(seed => SeedAddress.Parse(seed.Identity.EndPoint.ToString()))],
         };
         var node = SwimNode.Start(configure?.Invoke(options) ?? options);

@@ -10,10 +10,11 @@ namespace Swim.CSharp.Tests.Recording;
 public sealed class CheckpointTests
 {
     public static TheoryData<int, int> RandomSeedsAndIntervals =>
-        [.. Enumerable.Range(1, 12).Select(randomSeed => (randomSeed, randomSeed % 3 == 0 ? 5 : 1_500))];
+        [.. Seeds.UpTo(3).Select(randomSeed => (randomSeed, randomSeed % 3 == 0 ? 5 : 1_500))];
 
     [Theory]
     [MemberData(nameof(RandomSeedsAndIntervals))]
+    [Trait("Tier", "Long")]
     public void A_member_continues_from_a_checkpoint_as_if_it_had_never_been_taken(
         int randomSeed,
         int interval
@@ -59,6 +60,7 @@ public sealed class CheckpointTests
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
+    [Trait("Tier", "Long")]
     public void A_checkpoint_of_what_was_made_again_is_the_same(int randomSeed, bool keepsPayloads)
     {
         var options = new RecordingOptions { KeepsPayloads = keepsPayloads };

@@ -20,6 +20,7 @@ public sealed class ForgedCheckpointTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public void A_checkpoint_with_any_byte_changed_is_refused_or_continued_from()
     {
         var outcomes = new List<Outcome>();

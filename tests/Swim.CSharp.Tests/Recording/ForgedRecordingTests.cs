@@ -9,12 +9,12 @@ public sealed class ForgedRecordingTests
     private static readonly byte[] Good = SmallRecording.Bytes;
     private static readonly List<int> Boundaries = SmallRecording.Boundaries;
 
+    public static TheoryData<int> RandomSeeds => [.. Seeds.UpTo(1)];
+
     /// <summary>Payloads that no writer wrote, with checksums that are right.</summary>
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [MemberData(nameof(RandomSeeds))]
+    [Trait("Tier", "Long")]
     public void Noise_with_a_good_checksum_is_damage_or_reads_well(int randomSeed)
     {
         var random = new Random(randomSeed);

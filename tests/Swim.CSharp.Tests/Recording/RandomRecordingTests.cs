@@ -9,7 +9,7 @@ namespace Swim.CSharp.Tests.Recording;
 public sealed class RandomRecordingTests
 {
     public static TheoryData<int, bool> RandomSeeds =>
-        [.. Enumerable.Range(1, 8).Select(randomSeed => (randomSeed, randomSeed % 2 == 0))];
+        [.. Seeds.UpTo(2).Select(randomSeed => (randomSeed, randomSeed % 2 == 0))];
 
     [Theory]
     [MemberData(nameof(RandomSeeds))]

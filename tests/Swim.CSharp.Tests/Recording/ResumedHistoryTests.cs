@@ -7,10 +7,11 @@ namespace Swim.CSharp.Tests.Recording;
 /// Who begins to observe a member at a checkpoint finds the same invariants to hold, and the same ones broken, as who
 /// was there from the beginning. The random seed is in the name of the test.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class ResumedHistoryTests
 {
     public static TheoryData<int, int> RandomSeedsAndIntervals =>
-        [.. Enumerable.Range(1, 8).Select(randomSeed => (randomSeed, randomSeed % 2 == 0 ? 25 : 400))];
+        [.. Seeds.UpTo(2).Select(randomSeed => (randomSeed, randomSeed % 2 == 0 ? 25 : 400))];
 
     [Theory]
     [MemberData(nameof(RandomSeedsAndIntervals))]

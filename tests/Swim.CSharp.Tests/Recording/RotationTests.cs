@@ -20,6 +20,7 @@ public sealed class RotationTests
     [InlineData(1, false)]
     [InlineData(2, true)]
     [InlineData(3, false)]
+    [Trait("Tier", "Long")]
     public void Each_file_replays_by_itself_and_all_together_have_every_step(
         int randomSeed,
         bool keepsPayloads

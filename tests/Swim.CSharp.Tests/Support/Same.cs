@@ -12,24 +12,24 @@ internal static class Same
 {
     public static void States<TIdentity>(State<TIdentity> expected, State<TIdentity> actual)
     {
-        Assert.Equal(expected.Identity, actual.Identity);
-        Assert.Equal(expected.Incarnation, actual.Incarnation);
-        Assert.Equal(expected.Connection, actual.Connection);
-        Assert.Equal(expected.HasLeft, actual.HasLeft);
-        Assert.Equal(expected.AwaitingActive, actual.AwaitingActive);
-        Assert.Equal(expected.AnnouncesToDown, actual.AnnouncesToDown);
-        Assert.Equal(expected.Token, actual.Token);
-        Assert.Equal(expected.Members.Cursor, actual.Members.Cursor);
-        Assert.Equal(expected.Members.ActiveCount, actual.Members.ActiveCount);
-        Assert.Equal(State.allMembers(expected), State.allMembers(actual));
-        Assert.Equal(expected.Tombstones.Count, actual.Tombstones.Count);
-        Assert.Equal(State.updatesBacklog(expected), State.updatesBacklog(actual));
-        Assert.Equal(expected.Broadcasts.Count, actual.Broadcasts.Count);
-        Assert.Equal(expected.Probe, actual.Probe);
-        Assert.Equal(expected.PendingReply, actual.PendingReply);
-        Assert.Equal(expected.Random, actual.Random);
-        Assert.Equal(expected.Members.Digest.Total, actual.Members.Digest.Total);
-        Assert.Equal(Progress(expected.Sync), Progress(actual.Sync));
+        Values(expected.Identity, actual.Identity);
+        Values(expected.Incarnation, actual.Incarnation);
+        Values(expected.Connection, actual.Connection);
+        Values(expected.HasLeft, actual.HasLeft);
+        Values(expected.AwaitingActive, actual.AwaitingActive);
+        Values(expected.AnnouncesToDown, actual.AnnouncesToDown);
+        Values(expected.Token, actual.Token);
+        Values(expected.Members.Cursor, actual.Members.Cursor);
+        Values(expected.Members.ActiveCount, actual.Members.ActiveCount);
+        Sequences(State.allMembers(expected), State.allMembers(actual));
+        Values(expected.Tombstones.Count, actual.Tombstones.Count);
+        Sequences(State.updatesBacklog(expected), State.updatesBacklog(actual));
+        Values(expected.Broadcasts.Count, actual.Broadcasts.Count);
+        Values(expected.Probe, actual.Probe);
+        Values(expected.PendingReply, actual.PendingReply);
+        Values(expected.Random, actual.Random);
+        Values(expected.Members.Digest.Total, actual.Members.Digest.Total);
+        Values(Progress(expected.Sync), Progress(actual.Sync));
         Shared(expected.Shared, actual.Shared);
     }
 
@@ -40,7 +40,7 @@ internal static class Same
         bool withPayloads = true
     )
     {
-        Assert.Equal(EventKinds.Of(expected), EventKinds.Of(actual));
+        Values(EventKinds.Of(expected), EventKinds.Of(actual));
 
         switch (EventKinds.Of(expected))
         {
@@ -49,22 +49,22 @@ internal static class Same
                 Packets(expected.packet, actual.packet, withPayloads);
                 break;
             case EventKind.ApplyMany:
-                Assert.Equal(expected.updates.ToArray(), actual.updates.ToArray());
-                Assert.Equal(expected.disseminate, actual.disseminate);
+                Sequences(expected.updates.ToArray(), actual.updates.ToArray());
+                Values(expected.disseminate, actual.disseminate);
                 break;
             case EventKind.BroadcastAccepted:
                 Payloads(expected.payload, actual.payload, withPayloads);
                 break;
             case EventKind.Share:
-                Assert.Equal((expected.itemKind, expected.name), (actual.itemKind, actual.name));
+                Values((expected.itemKind, expected.name), (actual.itemKind, actual.name));
                 Payloads(expected.content, actual.content, withPayloads);
                 break;
             case EventKind.AnswerEvent:
-                Assert.Equal(Subject(expected.asked!), Subject(actual.asked!));
+                Values(Subject(expected.asked!), Subject(actual.asked!));
                 Payloads(expected.content, actual.content, withPayloads);
                 break;
             default:
-                Assert.Equal(expected, actual);
+                Values(expected, actual);
                 break;
         }
     }
@@ -76,7 +76,7 @@ internal static class Same
         bool withPayloads
     )
     {
-        Assert.Equal(expected.Count, actual.Count);
+        Values(expected.Count, actual.Count);
 
         foreach (var pair in expected.Zip(actual))
         {
@@ -86,14 +86,14 @@ internal static class Same
                     Packets(left.Item, right.Item, withPayloads);
                     break;
                 case (Effect<TIdentity>.OfferBroadcast left, Effect<TIdentity>.OfferBroadcast right):
-                    Assert.Equal(left.sender, right.sender);
+                    Values(left.sender, right.sender);
                     Payloads(left.payload, right.payload, withPayloads);
                     break;
                 case (Effect<TIdentity>.Deliver left, Effect<TIdentity>.Deliver right):
                     Items([left.Item], [right.Item], withPayloads);
                     break;
                 default:
-                    Assert.Equal(pair.First, pair.Second);
+                    Values(pair.First, pair.Second);
                     break;
             }
         }
@@ -115,11 +115,11 @@ internal static class Same
         SharedKnowledge<TIdentity> actual
     )
     {
-        Assert.Equal(expected.Clock, actual.Clock);
-        Assert.Equal(expected.Metadata.IsSome, actual.Metadata.IsSome);
-        Assert.Equal(expected.Items.Digest.Total, actual.Items.Digest.Total);
-        Assert.Equal(Items(expected), Items(actual));
-        Assert.Equal(expected.Queue.Count, actual.Queue.Count);
+        Values(expected.Clock, actual.Clock);
+        Values(expected.Metadata.IsSome, actual.Metadata.IsSome);
+        Values(expected.Items.Digest.Total, actual.Items.Digest.Total);
+        Sequences(Items(expected), Items(actual));
+        Values(expected.Queue.Count, actual.Queue.Count);
     }
 
     private static IEnumerable<object> Items<TIdentity>(SharedKnowledge<TIdentity> shared) =>
@@ -134,11 +134,11 @@ internal static class Same
         bool withPayloads
     )
     {
-        Assert.Equal(expected.Select(Subject), actual.Select(Subject));
+        Sequences(expected.Select(Subject), actual.Select(Subject));
 
         foreach (var (left, right) in expected.Zip(actual))
         {
-            Assert.Equal(left.Length, right.Length);
+            Values(left.Length, right.Length);
             Payloads(left.Content, right.Content, withPayloads);
         }
     }
@@ -149,13 +149,13 @@ internal static class Same
         bool withPayloads
     )
     {
-        Assert.Equal(expected.Header, actual.Header);
-        Assert.Equal(expected.Updates.ToArray(), actual.Updates.ToArray());
-        Assert.Equal(expected.Digest, actual.Digest);
-        Assert.Equal(expected.Sync, actual.Sync);
-        Assert.Equal(expected.Channel, actual.Channel);
+        Values(expected.Header, actual.Header);
+        Sequences(expected.Updates.ToArray(), actual.Updates.ToArray());
+        Values(expected.Digest, actual.Digest);
+        Values(expected.Sync, actual.Sync);
+        Values(expected.Channel, actual.Channel);
         Items(expected.Items, actual.Items, withPayloads);
-        Assert.Equal(expected.Broadcasts.Count, actual.Broadcasts.Count);
+        Values(expected.Broadcasts.Count, actual.Broadcasts.Count);
 
         foreach (var (left, right) in expected.Broadcasts.Zip(actual.Broadcasts))
         {
@@ -168,5 +168,22 @@ internal static class Same
         ReadOnlyMemory<byte> expected,
         ReadOnlyMemory<byte> actual,
         bool withPayloads
-    ) => Assert.Equal(withPayloads ? expected.ToArray() : new byte[expected.Length], actual.ToArray());
+    ) => Sequences(withPayloads ? expected.ToArray() : new byte[expected.Length], actual.ToArray());
+
+    // Assert.Equal compares by reflection, which takes longer than the steps that are compared.
+    private static void Values<T>(T expected, T actual)
+    {
+        if (!EqualityComparer<T>.Default.Equals(expected, actual))
+        {
+            Assert.Equal(expected, actual);
+        }
+    }
+
+    private static void Sequences<T>(IEnumerable<T> expected, IEnumerable<T> actual)
+    {
+        if (!expected.SequenceEqual(actual))
+        {
+            Assert.Equal(expected, actual);
+        }
+    }
 }

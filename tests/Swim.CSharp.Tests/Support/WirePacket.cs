@@ -30,6 +30,9 @@ internal static class Wire
     // More than any packet has, so that tests can make one that is too long.
     private const int Room = 140_000;
 
+    [ThreadStatic]
+    private static byte[]? _buffer;
+
     public static byte[] Encode<TIdentity>(ICodec<TIdentity> codec, WirePacket<TIdentity> packet)
         where TIdentity : IIdentity<TIdentity>
     {
@@ -42,7 +45,7 @@ internal static class Wire
             PacketChannel.Datagram
         );
 
-        var buffer = new byte[Room];
+        var buffer = _buffer ??= new byte[Room];
         Assert.True(new PacketCodec<TIdentity>(codec).TryEncode(value, buffer, out var length));
         return buffer[..length];
     }

@@ -21,13 +21,16 @@ let private one (durations: TimeSpan[]) =
 
 let private joining =
     [
-        testCase "R16.4 a member that joins 999 others knows all of them within a second of its first answer"
+        long
+            testCase
+            "R16.4 a member that joins 999 others knows all of them within a second of its first answer"
         <| fun () ->
             for outcome in outcomes "one/calm/n1000" 1 do
                 Expect.isLessThan (one outcome.KnowsAll) (TimeSpan.FromSeconds 1.0) "knows all"
                 Expect.isLessThan (one outcome.KnownToAll) (TimeSpan.FromSeconds 3.0) "known to all"
 
-        testCase
+        long
+            testCase
             "R16.4 a member that joins knows all even if 30% of all packets are lost, or half of the gossip"
         <| fun () ->
             for trouble in [ "loss"; "gossip-loss" ] do
@@ -35,7 +38,7 @@ let private joining =
                     Expect.isLessThan (one outcome.KnowsAll) (TimeSpan.FromSeconds 3.0) trouble
                     Expect.hasLength outcome.KnownToAll 1 $"{trouble}: known to all"
 
-        testCase "R16.4 100 members that start at once know each other within a minute, whatever is lost"
+        long testCase "R16.4 100 members that start at once know each other within a minute, whatever is lost"
         <| fun () ->
             for trouble in [ "calm"; "loss"; "gossip-loss" ] do
                 for outcome in outcomes $"all/{trouble}/n100" 1 do
@@ -86,7 +89,7 @@ let private sharing =
                         { Shared = 200; ToldToAll = 200; ToldAgain = 0 }
                         (ValueText.percent loss)
 
-        testCase "R17.2 a member that joins has all of 1,000 states with its first sync"
+        long testCase "R17.2 a member that joins has all of 1,000 states with its first sync"
         <| fun () ->
             for outcome in outcomes "state/n16" 5 do
                 Expect.isLessThan (one outcome.KnowsAll) (TimeSpan.FromSeconds 1.0) "how soon"

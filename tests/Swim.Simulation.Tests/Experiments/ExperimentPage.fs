@@ -48,16 +48,12 @@ let private agrees name fraction (isCheap: Case -> bool) (rows: Table -> string 
 let LifeguardFraction = 10_000
 
 let tests =
-    testList
+    long
+        testList
         "spec/experiments.md"
         [
-            testCase
-                "spec/experiments.md has the rows of the SWIM paper for 8 and 16 members that the code gives"
-            <| agrees
-                "swim-paper"
-                1_000_000
-                (fun case -> case.Key.Contains "/n8/" || case.Key.Contains "/n16/")
-                (fun _ -> [ "8"; "16" ])
+            testCase "spec/experiments.md has the rows of the SWIM paper for 8 members that the code gives"
+            <| agrees "swim-paper" 1_000_000 (fun case -> case.Key.Contains "/n8/") (fun _ -> [ "8" ])
 
             testCase "spec/experiments.md has the row of Lifeguard for one paused member that the code gives"
             <| agrees

@@ -115,7 +115,8 @@ let private part =
                 Expect.notEqual (keys 1UL) (keys 2UL) "which"
                 Expect.equal (keys 1UL) (keys 1UL) "but the same for the same"
 
-            testCase
+            long
+                testCase
                 "each case of an experiment has a key of its own, and each scenario a random seed of its own"
             <| fun () ->
                 for experiment in Experiment.all do
@@ -228,7 +229,8 @@ let private outcomeFile =
         ]
 
 let private small =
-    testList
+    long
+        testList
         "experiments"
         [
             testCase "experiments give the same tables on one thread and on two"

@@ -9,7 +9,7 @@ open Swim.Core
 open Swim.Simulation
 open Swim.TestKit
 
-let private randomSeeds = [ 1UL .. 8UL ]
+let private randomSeeds = Search.randomSeeds 3UL
 
 let private scenario (name: string) : Scenario =
     let text = File.ReadAllText(RepositoryFiles.PathOf("spec", "scenarios", name + ".txt"))
@@ -37,7 +37,7 @@ let private isWholeAt (seconds: float) (scenario: Scenario) (randomSeed: uint64)
     Array.forall (fun node -> Array.forall (knows node) running) running
 
 let private isLeftInPeace name isFound =
-    testCase $"{name}.txt: no healthy member is declared Down at a healthy one or changes its identity"
+    long testCase $"{name}.txt: no healthy member is declared Down at a healthy one or changes its identity"
     <| fun () ->
         for randomSeed in randomSeeds do
             let positives = (measure (scenario name) randomSeed).FalsePositives
@@ -65,10 +65,11 @@ let private downs (scenario: Scenario) (randomSeed: uint64) : (int * int * float
     ]
 
 let private areKnownWithin (seconds: float) (name: string) (scenario: Scenario) =
-    testCase
+    long
+        testCase
         $"{name}: the rest know of a crash within {seconds} s in the median, and of all within twice that"
     <| fun () ->
-        let results = List.map (measure scenario) randomSeeds
+        let results = List.map (measure scenario) [ 1UL .. 8UL ]
 
         let times =
             List.sort
@@ -112,7 +113,8 @@ let private manyGoTests =
                     (isWholeAt 45.0 (scenario "alone") randomSeed)
                     $"whole with random seed {randomSeed}"
 
-        testCase
+        long
+            testCase
             "zone-lost.txt: the members that stayed do not declare each other Down, and all are back within 5 s"
         <| fun () ->
             let scenario = scenario "zone-lost"
@@ -140,7 +142,7 @@ let tests =
             isLeftInPeace "loses-four-of-five" false
 
             // In about one run of twenty it refutes every suspicion in time.
-            testCase "loses-four-of-five.txt: the sick member is found in at least 50 of 60 runs"
+            long testCase "loses-four-of-five.txt: the sick member is found in at least 50 of 60 runs"
             <| fun () ->
                 let run = Measure.run (Measure.options IdentityScheme.node) (scenario "loses-four-of-five")
                 let positives = [ for randomSeed in 1UL .. 60UL -> (run randomSeed).FalsePositives ]
@@ -153,7 +155,8 @@ let tests =
             isLeftInPeace "starved" false
             yield! manyGoTests
 
-            testCase
+            long
+                testCase
                 "partition-heals.txt: five seconds later all know all, under the identities that they had"
             <| fun () ->
                 let scenario = scenario "partition-heals"
@@ -186,9 +189,9 @@ let tests =
                         $"random seed {randomSeed}"
 
             for name, members, seconds in [ "started-together", 300, 5.0; "joins-many", 400, 12.0 ] do
-                testCase $"{name}.txt: all {members} members know all others after {seconds} s"
+                long testCase $"{name}.txt: all {members} members know all others after {seconds} s"
                 <| fun () ->
-                    for randomSeed in randomSeeds[..1] do
+                    for randomSeed in Search.randomSeeds 1UL do
                         let isWhole = isWholeAt seconds (scenario name) randomSeed
                         Expect.isTrue isWhole $"random seed {randomSeed}"
 

@@ -157,10 +157,7 @@ type private ScenarioDraw() =
         }
         |> Scenario.withActions [ for _ in 1 .. draw.From(0, 12) -> time (), draw.ScenarioAction nodes ]
 
-let private randomSeeds =
-    match Environment.GetEnvironmentVariable "SWIM_SEED" |> Option.ofObj with
-    | Some randomSeed -> [ UInt64.Parse randomSeed ]
-    | None -> [ 1UL .. 3_000UL ]
+let private randomSeeds = Search.randomSeeds 500UL
 
 let private replay randomSeed =
     $"SWIM_SEED={randomSeed} dotnet run --project tests/Swim.Simulation.Tests -- --filter-test-list \"scenario text\""
@@ -197,7 +194,7 @@ let tests =
                                 ActionText.print action |> ScenarioText.words |> List.head
                     ]
 
-                if randomSeeds.Length > 1 then
+                if randomSeeds.Length >= 500 then
                     Expect.equal (set drawn) (set (List.map fst ActionText.examples)) "all of them were tried"
 
                 for word, example in ActionText.examples do

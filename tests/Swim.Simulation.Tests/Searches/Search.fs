@@ -38,13 +38,13 @@ module Search =
         | "" -> None
         | text -> Some(UInt64.Parse text)
 
-    /// The random seeds of each search: always the same, so that each run of the suite is the same.
+    /// So many random seeds: always the same, so that each run of the suite is the same.
     /// SWIM_SEED=n selects a single one, SWIM_SEEDS=n those from 1 to n.
-    let randomSeeds: uint64 list =
+    let randomSeeds (usual: uint64) : uint64 list =
         match variable "SWIM_SEED", variable "SWIM_SEEDS" with
         | Some randomSeed, _ -> [ randomSeed ]
         | None, Some count -> [ 1UL .. count ]
-        | None, None -> [ 1UL ]
+        | None, None -> [ 1UL .. usual ]
 
     /// The command that replays a case.
     let command (name: string) (recheck: string) : string =
@@ -110,8 +110,8 @@ module Search =
         let report = property search |> Property.reportWith config
         { Cases = int report.Tests; Failure = describe search randomSeed report }
 
-    /// The number of the first failing case among so many of one random seed, if any. It is not shrunk.
-    let first (search: Search<'Case>) (cases: int) (randomSeed: uint64) : int option =
+    /// Whether a case fails among so many of one random seed. It is not shrunk.
+    let finds (search: Search<'Case>) (cases: int) (randomSeed: uint64) : bool =
         let config =
             PropertyConfig.defaults
             |> PropertyConfig.withTests (cases * 1<tests>)
@@ -121,8 +121,8 @@ module Search =
         let report = property search |> Property.reportWith config
 
         match report.Status with
-        | Failed _ -> Some(int report.Tests)
-        | _ -> None
+        | Failed _ -> true
+        | _ -> false
 
     /// Replays one case: the case and its failure, in words, if it fails.
     let replay (search: Search<'Case>) (recheck: string) : string option =

@@ -3,13 +3,12 @@ module Swim.Simulation.Tests.SearchTests
 
 open Expecto
 
-let private findsNoFailure (name: string) (search: Search<'Case>) (cases: int) =
-    testCase name
-    <| fun () ->
-        for randomSeed in Search.randomSeeds do
-            match (Search.run search cases randomSeed).Failure with
-            | None -> ()
-            | Some failure -> failtest failure
+let private findsNoFailure (name: string) (search: Search<'Case>) (few: int) (many: int) =
+    let tries cases () =
+        for randomSeed in Search.randomSeeds 1UL do
+            (Search.run search cases randomSeed).Failure |> Option.iter failtest
+
+    TestList([ testCase name (tries few); long testCase name (tries many) ], Normal)
 
 let tests =
     testList
@@ -18,9 +17,11 @@ let tests =
             findsNoFailure
                 "no trace of arbitrary events makes a check of a single member fail"
                 (Traces.search (RealProtocol()) ignore)
-                2000
+                60
+                1000
             findsNoFailure
                 "no scenario of faults makes a check of a cluster of two to nine members fail"
                 (Scenarios.search (RealProtocol()) ignore)
-                600
+                15
+                200
         ]

@@ -8,7 +8,7 @@ open Expecto
 open Swim.Simulation
 
 // A little of everything: the trials of one random seed.
-let private trials: Trial list =
+let private drawTrials () : Trial list =
     let search = ResizeArray<Trial>()
 
     let collecting =
@@ -25,16 +25,17 @@ let private trials: Trial list =
     Search.run collecting 40 5UL |> ignore
     List.ofSeq search
 
+let private trials = lazy drawTrials ()
+
 let private outcome (trial: Trial) =
     let result = Scenarios.run (RealProtocol()) trial
     result.Trace, result.Steps, result.Delivered, result.Faults
 
+let private outcomes = lazy List.map outcome trials.Value
+
 /// A hash of these runs.
 let fingerprint () : uint64 =
-    (0UL, trials)
-    ||> List.fold (fun hash trial ->
-        let trace, _, _, _ = outcome trial
-        hash * 31UL + trace)
+    outcomes.Value |> List.fold (fun hash (trace, _, _, _) -> hash * 31UL + trace) 0UL
 
 let private inAnotherProcess () =
     let program = nonNull Environment.ProcessPath
@@ -54,19 +55,15 @@ let private inAnotherProcess () =
     UInt64.Parse output
 
 let tests =
-    testList
+    long
+        testList
         "Determinism"
         [
-            testCase "the same random seed gives the same run twice"
+            testCase "the same random seed gives the same run again, also on two threads"
             <| fun () ->
-                for trial in trials do
-                    Expect.equal (outcome trial) (outcome trial) $"{AnyScenario.print trial}"
-
-            testCase "runs on two threads are the same as on one"
-            <| fun () ->
-                let one = trials |> List.map outcome |> Array.ofList
+                let one = Array.ofList outcomes.Value
                 let two = Array.zeroCreate one.Length
-                let trials = Array.ofList trials
+                let trials = Array.ofList trials.Value
 
                 Parallel.For(
                     0,
@@ -83,7 +80,7 @@ let tests =
 
             testCase "another random seed gives another run"
             <| fun () ->
-                let trial = trials |> List.maxBy _.Scenario.Nodes
+                let trial = trials.Value |> List.maxBy _.Scenario.Nodes
                 let other = { trial with RandomSeed = trial.RandomSeed + 1UL }
                 Expect.notEqual (outcome other) (outcome trial) "of the same scenario"
         ]
