@@ -35,13 +35,18 @@ let private parse (head: string) (place: string) (by: string) : Mutant =
         }
     | _ -> failwith $"mutants.txt: '{head}' has no rule, file and name"
 
-/// All of them, from `mutants.txt` in that folder. A mutant's number is its place, from 1.
-let read (folder: string) : Mutant list =
-    File.ReadAllLines(Path.Combine(folder, "mutants.txt"))
-    |> Array.skipWhile (fun line -> not (line.StartsWith "R"))
+/// All of a list, after its introduction.
+let readList (path: string) : Mutant list =
+    let lines = File.ReadAllLines path
+    let first = lines |> Array.findIndex (fun line -> line.StartsWith "    in ")
+
+    lines[first - 1 ..]
     |> Array.filter (fun line -> line <> "")
     |> Array.chunkBySize 3
     |> Array.map (function
         | [| head; place; by |] -> parse head place by
         | rest -> failwith $"mutants.txt ends with %A{rest}")
     |> List.ofArray
+
+/// Those of the core, from `mutants.txt` in that folder. A mutant's number is its place, from 1.
+let read (folder: string) : Mutant list = readList (Path.Combine(folder, "mutants.txt"))

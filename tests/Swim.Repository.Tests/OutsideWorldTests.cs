@@ -9,12 +9,28 @@ public sealed class OutsideWorldTests
         ["System.Net.Sockets.Socket"] = ["Swim.Host/Sockets"],
         // The others only name families of addresses, and causes of failures.
         ["System.Net.Sockets"] =
-        ["Swim.Aspire.Hosting/.", "Swim.CSharp/Identity", "Swim.Cli/Agent", "Swim.Host/Options", "Swim.Host/Sockets"],
+        [
+            "Swim.Aspire.Hosting/.",
+            "Swim.CSharp/Identity",
+            "Swim.Cli/Agent",
+            "Swim.Host/Options",
+            "Swim.Host/Sockets",
+        ],
         ["DnsClient"] = ["Swim.Host/Sockets"],
         ["System.Net.Dns"] = ["Swim.Host/Sockets"],
         ["System.Net.Http"] = ["Swim.Cli/Members"],
         ["System.IO.File"] =
-        ["Swim.Aspire.Hosting/.", "Swim.Cli/Agent", "Swim.Cli/Replay", "Swim.Cli/Simulate", "Swim.Cli/Why", "Swim.Host/Hosting", "Swim.Host/Sockets", "Swim.Partitioning/Jobs", "Swim.Simulation/Experiments"],
+        [
+            "Swim.Aspire.Hosting/.",
+            "Swim.Cli/Agent",
+            "Swim.Cli/Replay",
+            "Swim.Cli/Simulate",
+            "Swim.Cli/Why",
+            "Swim.Host/Hosting",
+            "Swim.Host/Sockets",
+            "Swim.Partitioning/Jobs",
+            "Swim.Simulation/Experiments",
+        ],
         ["System.IO.FileSystemWatcher"] = ["Swim.Host/Sockets"],
         ["System.Diagnostics.ActivitySource"] = ["Swim.Host/Telemetry"],
         ["System.Diagnostics.Metrics.Meter"] = ["Swim.Host/Telemetry"],
@@ -58,7 +74,10 @@ public sealed class OutsideWorldTests
     [InlineData("System.Threading.Channels")]
     [InlineData("System.Runtime.CompilerServices.IAsyncStateMachine")]
     public void The_hosted_member_and_its_features_wait_for_nothing(string outside) =>
-        Offenders.AssertNone(UsersOf(outside).Where(room => room.Split('/') is ["Swim.Host", not ("Sockets" or "Node" or "Hosting")]));
+        Offenders.AssertNone(
+            UsersOf(outside)
+                .Where(room => room.Split('/') is ["Swim.Host", not ("Sockets" or "Node" or "Hosting")])
+        );
 
     private static IEnumerable<string> UsersOf(string outside) =>
         (

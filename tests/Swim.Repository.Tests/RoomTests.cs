@@ -39,8 +39,33 @@ public sealed class RoomTests
         ["Sharing"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Signing"] = ["Member", "Options", "Wire"],
         ["Sockets"] = ["Joining", "Keys", "Member", "Options", "Remembering", "Sharing", "Telemetry", "Wire"],
-        ["Node"] = ["Diagnosis", "Joining", "Keys", "Member", "Options", "Recording", "Remembering", "Sharing", "Signing", "Sockets", "Telemetry", "Wire"],
-        ["Hosting"] = ["Diagnosis", "Joining", "Keys", "Node", "Options", "Sharing", "Sockets", "Telemetry", "Wire"],
+        ["Node"] =
+        [
+            "Diagnosis",
+            "Joining",
+            "Keys",
+            "Member",
+            "Options",
+            "Recording",
+            "Remembering",
+            "Sharing",
+            "Signing",
+            "Sockets",
+            "Telemetry",
+            "Wire",
+        ],
+        ["Hosting"] =
+        [
+            "Diagnosis",
+            "Joining",
+            "Keys",
+            "Node",
+            "Options",
+            "Sharing",
+            "Sockets",
+            "Telemetry",
+            "Wire",
+        ],
     };
 
     // Who owns a key is computed without any cluster.
@@ -135,7 +160,13 @@ public sealed class RoomTests
     [Theory]
     [MemberData(nameof(Projects))]
     public void A_room_uses_only_rooms_before_it_in_the_table_so_there_is_no_circle(string name) =>
-        Offenders.AssertNone(Tables[name].SelectMany((room, at) => room.Value.Select(used => used.Split('.')[0]).Except(Tables[name].Keys.Take(at))));
+        Offenders.AssertNone(
+            Tables[name]
+                .SelectMany(
+                    (room, at) =>
+                        room.Value.Select(used => used.Split('.')[0]).Except(Tables[name].Keys.Take(at))
+                )
+        );
 
     [Theory]
     [MemberData(nameof(Projects))]

@@ -107,7 +107,7 @@ module internal StrangerChecks =
                         bytes = 0
                         && asked.Updates.Count > 0
                         && packet.Updates.Count = 1
-                        && packet.Header.Kind = MessageKind.TurnUndead
+                        && (packet.Header.Kind = MessageKind.TurnUndead || seen.Before.HasLeft)
 
                     if not isExchange then
                         bytes <- bytes + Packet.size seen.Rules packet

@@ -40,8 +40,8 @@ public sealed class TelemetryListTests
 
         await using var node = SwimNode.Start(Options with { MeterFactory = factory });
         listener.RecordObservableInstruments();
-        using var instruments = new Instruments(factory, "node");
-        CountAll(instruments);
+        using var telemetry = new NodeTelemetry(factory, "node", TimeProvider.System);
+        CountAll(telemetry);
         ReleasedList.AssertKept("metrics", lines);
 
         void Add(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags)
@@ -100,21 +100,21 @@ public sealed class TelemetryListTests
         );
 
     /// <summary>Reports everything that a node can report, with all values of the attributes.</summary>
-    private static void CountAll(Instruments instruments)
+    private static void CountAll(NodeTelemetry instruments)
     {
         foreach (
-            var method in typeof(Instruments).GetMethods(
+            var method in typeof(NodeTelemetry).GetMethods(
                 BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly
             )
         )
         {
             var types = method.GetParameters().Select(parameter => parameter.ParameterType).ToList();
 
-            if (method.Name != nameof(Instruments.Dispose) && !types.Any(typeof(Delegate).IsAssignableFrom))
+            if (method.Name != nameof(NodeTelemetry.Dispose) && !types.Any(typeof(Delegate).IsAssignableFrom))
             {
                 foreach (var arguments in Combinations(types))
                 {
-                    method.Invoke(instruments, arguments);
+                    method.Invoke(telemetry, arguments);
                 }
             }
         }
@@ -135,7 +135,18 @@ public sealed class TelemetryListTests
     private static IEnumerable<object> ValuesOf(Type type) =>
         type.IsEnum ? type.GetEnumValues().Cast<object>()
         : type == typeof(bool) ? [true, false]
+        : type == typeof(SwimEvent<NodeIdentity>).MakeByRefType() ? Events()
         : [Activator.CreateInstance(type)!];
+
+    private static IEnumerable<object> Events() =>
+        from kind in Enum.GetValues<SwimEventKind>()
+        from cause in Enum.GetValues<ChangeCause>()
+        from before in Records()
+        from after in Records()
+        select (object)new SwimEvent<NodeIdentity>(kind, cause, true, true, before, after);
+
+    private static MemberRecord<NodeIdentity>[] Records() =>
+        [new(default, 0, MemberStatus.Alive, null), new(default, 1, MemberStatus.Suspect, null)];
 
     private sealed class OneMeter : IMeterFactory
     {

@@ -33,7 +33,7 @@ public sealed class FloodTests
 
     [Theory]
     [MemberData(nameof(Strangers))]
-    public async Task Made_up_members_harm_nobody(MessageKind kind, bool hasKeys)
+    public async Task Made_up_members_harm_no_member(MessageKind kind, bool hasKeys)
     {
         await using var cluster = new TestCluster();
         var nodes = await cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
@@ -42,7 +42,7 @@ public sealed class FloodTests
     }
 
     [Fact]
-    public async Task Pings_of_one_sender_harm_nobody()
+    public async Task Pings_of_one_sender_harm_no_member()
     {
         await using var cluster = new TestCluster();
         using var stranger = new RawPeer();
@@ -59,7 +59,7 @@ public sealed class FloodTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Streams_harm_nobody(bool hasKeys)
+    public async Task Streams_harm_no_member(bool hasKeys)
     {
         await using var cluster = new TestCluster();
         var nodes = await cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
@@ -109,7 +109,7 @@ public sealed class FloodTests
 
     /// <summary>The name of the cluster and the id of its key are no secret. Each packet costs a decryption.</summary>
     [Fact]
-    public async Task Packets_that_claim_to_have_the_key_harm_nobody()
+    public async Task Packets_that_claim_to_have_the_key_harm_no_member()
     {
         await using var cluster = new TestCluster();
         var nodes = await cluster.FormAsync(3, Encrypted);
@@ -117,7 +117,7 @@ public sealed class FloodTests
     }
 
     [Fact]
-    public async Task Captured_packets_harm_nobody()
+    public async Task Captured_packets_harm_no_member()
     {
         await using var cluster = new TestCluster();
         await using var relay = new Relay();

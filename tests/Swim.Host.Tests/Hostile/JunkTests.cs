@@ -15,7 +15,7 @@ public sealed class JunkTests
     };
 
     [Fact]
-    public async Task A_storm_of_junk_harms_nobody_and_every_datagram_is_accounted_for()
+    public async Task A_storm_of_junk_harms_no_member_and_every_datagram_is_accounted_for()
     {
         await using var cluster = new TestCluster();
         await using var relay = new Relay();

@@ -9,7 +9,7 @@ public sealed class FailureTests
     private static readonly InvalidOperationException Fault = new("a fault in the user's code");
 
     [Fact]
-    public async Task Whoever_waits_for_the_node_is_told_what_happened()
+    public async Task A_caller_that_waits_for_the_node_is_told_what_happened()
     {
         await using var scene = new Scene();
         var node = scene.Node;

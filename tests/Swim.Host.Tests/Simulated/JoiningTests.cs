@@ -149,12 +149,7 @@ public sealed class JoiningTests
     {
         var options = Defaults with
         {
-            Config = SwimConfig.Lan() with
-            {
-                MaxPacketSize = 300,
-                PeriodicAnnounce = null,
-                PeriodicSync = null,
-            },
+            Config = SwimConfig.Lan() with { MaxPacketSize = 300, PeriodicAnnounce = null, Syncs = false },
         };
         var all = _cluster.Form(30, options);
         _cluster.Run(20);

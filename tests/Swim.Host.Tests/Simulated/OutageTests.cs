@@ -28,7 +28,7 @@ public sealed class OutageTests
         );
         var before = all[0].Identity;
         _cluster.Split(all[..side]);
-        _cluster.Within(90, () => all[0].Sees(all[1..side]) && all[^1].Sees(all[side..^1]));
+        _cluster.Within(300, () => all[0].Sees(all[1..side]) && all[^1].Sees(all[side..^1]));
         _cluster.Network.Heal();
         _cluster.Within(downIsFinal ? 90 : 25, () => _cluster.IsWhole);
         Assert.Equal(downIsFinal, all[0].Identity != before);

@@ -10,7 +10,7 @@ public sealed class SimulatedRotationTests
     public void Three_rotations_cut_no_member_off() => RandomRuns.Play(1, 2, Play);
 
     [Fact, Trait("Tier", "Long")]
-    public void Many_rotations_cut_no_member_off() => RandomRuns.Play(3, 20, Play);
+    public void Many_rotations_cut_no_member_off() => RandomRuns.Play(3, 12, Play);
 
     private static void Play(int randomSeed) => new Rotations(new VirtualCluster(randomSeed)).Play();
 

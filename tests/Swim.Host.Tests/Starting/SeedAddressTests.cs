@@ -112,8 +112,15 @@ public sealed class SeedAddressTests
     [Fact]
     public async Task A_name_that_is_known_resolves()
     {
-        var endPoints = (IReadOnlyList<IPEndPoint>)(await Errands.RunAsync(new LookUp(SeedAddress
-            .Parse("localhost:7946")), TestCluster.Options, Deadline.Token))!;
+        var endPoints =
+            (IReadOnlyList<IPEndPoint>)
+                (
+                    await Errands.RunAsync(
+                        new LookUp(SeedAddress.Parse("localhost:7946")),
+                        TestCluster.Options,
+                        Deadline.Token
+                    )
+                )!;
         Assert.Contains(new IPEndPoint(IPAddress.Loopback, 7946), endPoints);
     }
 }

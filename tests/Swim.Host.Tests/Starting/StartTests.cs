@@ -66,7 +66,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_node_alone_is_idle_and_knows_nobody()
+    public async Task A_node_alone_is_idle_and_knows_no_member()
     {
         await using var cluster = new TestCluster();
         var node = cluster.Start();

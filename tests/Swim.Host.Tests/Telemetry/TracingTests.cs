@@ -6,7 +6,7 @@ namespace Swim.Host.Tests.Telemetry;
 public sealed class TracingTests
 {
     [Fact]
-    public async Task Joining_and_leaving_are_spans_of_whoever_asked_for_them()
+    public async Task Joining_and_leaving_are_spans_of_the_caller_that_asked_for_them()
     {
         using var asked = new ActivitySource("asked");
         using var spans = new Spans();

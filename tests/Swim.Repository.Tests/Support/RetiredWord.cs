@@ -9,7 +9,7 @@ internal sealed partial record RetiredWord(string Word, string Instead, string[]
 
     // Whole words. A pattern without a capital letter finds them in any case.
     private readonly Regex _pattern = new(
-        $@"(?<!\w)(?:{Word})(?!\w)",
+        $@"(?<![^\W_])(?:{Word})(?![^\W_])",
         RegexOptions.CultureInvariant
             | (CapitalLetter().IsMatch(Word) ? RegexOptions.None : RegexOptions.IgnoreCase)
     );

@@ -48,7 +48,12 @@ internal sealed partial class Rooms
     }
 
     private static string RoomOf(string file) =>
-        file.Split(Path.DirectorySeparatorChar) switch { ["Features", var feature, _] => feature, [var folder, _, ..] => folder, _ => "." };
+        file.Split(Path.DirectorySeparatorChar) switch
+        {
+            ["Features", var feature, _] => feature,
+            [var folder, _, ..] => folder,
+            _ => ".",
+        };
 
     // A formatted source has the types of a namespace at the margin.
     private static IEnumerable<string> Declared(string file)
