@@ -57,7 +57,7 @@ internal sealed class Feed<T>(int capacity)
         reader.Queue.Writer.TryComplete();
     }
 
-    /// <summary>Takes the next item, which must be there, with the number of those that were lost before it.</summary>
+    /// <summary>Takes the next item, if there is one, with the number of those that were lost before it.</summary>
     public (T Item, int Missed) Take(Reader reader, bool skipsAllAfterLoss)
     {
         using var scope = _lock.EnterScope();

@@ -77,9 +77,10 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
                 for (var missed = 0; await reader.Queue.Reader.WaitToReadAsync(stop).ConfigureAwait(false); )
                 {
                     var (next, lost) = _published.Take(reader, skipsAllAfterLoss: false);
-                    missed += lost + (next.IsGap ? 1 : 0);
+                    missed += lost + (next is { IsGap: true } ? 1 : 0);
 
-                    if (withGaps || !next.IsGap)
+                    // Callers that share a sequence wake together, and one gets the event.
+                    if (next is not null && (withGaps || !next.IsGap))
                     {
                         yield return missed == 0 ? next : next with { Missed = missed };
                         missed = 0;

@@ -10,6 +10,12 @@ internal static class Errands
 
     public static async Task<object?> RunAsync(Errand errand, SwimNodeOptions options, CancellationToken stop)
     {
+        // The user may have disposed providers and handlers by now.
+        if (!errand.OutlastsStop)
+        {
+            stop.ThrowIfCancellationRequested();
+        }
+
         switch (errand)
         {
             case ReadKeys read:

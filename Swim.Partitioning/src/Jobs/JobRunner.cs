@@ -33,6 +33,9 @@ internal sealed class JobRunner(
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan
         );
+
+        // A step may wait for the disk, or for the member.
+        using var stopping = stop.Register(Cancel);
         var following = FollowAsync(stop);
 
         // Not before the first event, as the member of a service starts last.
@@ -63,7 +66,10 @@ internal sealed class JobRunner(
 
         async Task StepAsync(bool awaitsRun)
         {
-            if (_run is { Work: var work } && (awaitsRun || work.IsCompleted))
+            if (
+                _run is { Work: var work }
+                && (awaitsRun || (work.IsCompleted && !stop.IsCancellationRequested))
+            )
             {
                 turns.Ended(await FaultOfAsync(work).ConfigureAwait(false), clock.GetUtcNow());
 
@@ -91,7 +97,7 @@ internal sealed class JobRunner(
         _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
     }
 
-    public void Cancel() => _ = _run?.Cancellation.CancelAsync();
+    public void Cancel() => _ = _run?.Cancellation?.CancelAsync();
 
     public void Hint(string? text) => _cluster.SetHint(SwimHintKind.JobWaits, name, text);
 

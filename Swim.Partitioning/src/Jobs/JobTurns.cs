@@ -64,7 +64,6 @@ internal sealed class JobTurns(
     public TimeSpan? Step(SwimSnapshot<NodeIdentity> snapshot, TimeSpan elapsed, DateTimeOffset now)
     {
         var isOurTurn = !_isStopping && Follow(snapshot);
-        _schedule?.Remember(snapshot, now);
 
         if (!isOurTurn)
         {
@@ -76,6 +75,8 @@ internal sealed class JobTurns(
             (_phase, _settledAt) = (Phase.Waiting, null);
         }
 
+        // After a run was cancelled, as the disk may be slow.
+        _schedule?.Remember(snapshot, now);
         var wait = isOurTurn ? TakeTurn(elapsed, now) : null;
         wait = _schedule is null || wait < Glance ? wait : Glance;
         _expectedBy = now + wait + Glance;

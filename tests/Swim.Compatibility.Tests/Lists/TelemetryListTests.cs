@@ -100,7 +100,7 @@ public sealed class TelemetryListTests
         );
 
     /// <summary>Reports everything that a node can report, with all values of the attributes.</summary>
-    private static void CountAll(NodeTelemetry instruments)
+    private static void CountAll(NodeTelemetry telemetry)
     {
         foreach (
             var method in typeof(NodeTelemetry).GetMethods(

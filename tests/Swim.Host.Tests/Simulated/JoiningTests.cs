@@ -220,9 +220,24 @@ public sealed class JoiningTests
         Assert.Equal(hasKeys ? null : lost.Identity.EndPoint, seed.Hint(SwimHintKind.WrongAddress)?.Member);
     }
 
+    [Fact]
+    public void A_provider_that_changes_all_the_time_holds_up_no_other_seed()
+    {
+        var one = _cluster.Start(Provided, _cluster.Start());
+        one.HandlerSeconds = 1;
+
+        for (var change = 0; change < 10; change++, _cluster.Run(0.05))
+        {
+            one.Do(one.Parts.Joiner!.ProviderChanged);
+        }
+
+        Assert.True(_cluster.IsWhole);
+    }
+
     private SwimNodeOptions Provided => Defaults with { SeedProviders = [_provider] };
 
-    private sealed class Provider : ISeedProvider
+    /// <summary>A record, whose hash changes with its seeds.</summary>
+    private sealed record Provider : ISeedProvider
     {
         public event EventHandler? SeedsChanged
         {

@@ -74,8 +74,20 @@ internal sealed class Joiner : Feature
         }
     }
 
-    private void Reconsider() =>
-        (_progress, _hasRefreshed, DueAt) = (JoinPolicy.reconsider(_settings, _progress), false, 0);
+    private void Reconsider()
+    {
+        _progress = JoinPolicy.reconsider(_settings, _progress);
+
+        // A decision that waits already is not put off, however often providers change.
+        if (_hasRefreshed)
+        {
+            _resolver.Refresh();
+        }
+        else
+        {
+            DueAt = 0;
+        }
+    }
 
     private void Answered(bool isNew)
     {

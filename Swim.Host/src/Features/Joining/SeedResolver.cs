@@ -20,12 +20,15 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
     // A seed is asked for every few seconds, and a name that is wrong stays wrong.
     private static readonly TimeSpan LogPause = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<ISeedProvider, ProvidedSeeds> _provided = [];
+    private readonly Dictionary<ISeedProvider, ProvidedSeeds> _provided = new(
+        ReferenceEqualityComparer.Instance
+    );
+    private readonly HashSet<ISeedProvider> _reading = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<SeedAddress, Resolved> _names = [];
     private readonly HashSet<Errand> _pending = [];
     private int _changes;
 
-    public bool IsWaiting => _pending.Count > 0;
+    public bool IsWaiting => _pending.Count + _reading.Count > 0;
 
     /// <summary>The endpoints as they were resolved last, each once.</summary>
     public NodeIdentity[] Seeds =>
@@ -58,14 +61,14 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
     {
         var (errand, changes) = (new ReadSeeds(provider), _changes);
 
-        if (_pending.Add(errand))
+        if (_reading.Add(provider))
         {
             member.Begin(errand, Ended);
         }
 
         void Ended(ProvidedSeeds? read, Exception? fault)
         {
-            _pending.Remove(errand);
+            _reading.Remove(provider);
             var before = _provided.GetValueOrDefault(provider)?.Seeds ?? [];
             var seeds = (read?.Seeds ?? before).OfType<SeedAddress>().Distinct().ToList();
             _provided[provider] = new ProvidedSeeds(seeds, read?.Fault);

@@ -77,7 +77,7 @@ internal sealed class QueryAnswering(HostedMember member) : Feature
                 return;
             }
         }
-        catch (Exception refusal) when (refusal is ArgumentException or SwimException)
+        catch (Exception refusal)
         {
             fault = refusal;
         }
