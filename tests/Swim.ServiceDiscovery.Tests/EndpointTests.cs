@@ -54,7 +54,12 @@ public sealed class EndpointTests
     {
         await using var peers = new Peers
         {
-            Config = SwimConfig.Local() with { SuspectToDownAfter = TimeSpan.FromMinutes(10) },
+            // Without roll calls (R14.7), in which the last member is not suspected first.
+            Config = SwimConfig.Local() with
+            {
+                SuspectToDownAfter = TimeSpan.FromMinutes(10),
+                AccountableAccusers = false,
+            },
         };
         var first = peers.Start(("service.catalog", "http://10.0.0.1:80"));
         var second = peers.Start(("service.catalog", "http://10.0.0.2:80"));

@@ -90,7 +90,9 @@ internal sealed class RawListener : IDisposable
     public RawListener(int port = 0, int backlog = 16)
     {
         _socket.ReceiveBufferSize = 4096;
-        _socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+
+        // An address of its own: once it is closed, no node takes its place, and no connection to it reaches itself.
+        _socket.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.9"), port));
         _socket.Listen(backlog);
         EndPoint = (IPEndPoint)_socket.LocalEndPoint!;
         Identity = NodeIdentity.Create(EndPoint);
