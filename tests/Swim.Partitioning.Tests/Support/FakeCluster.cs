@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
@@ -12,8 +11,6 @@ internal sealed class FakeCluster : ISwimCluster
     private readonly Channel<WatchedEvent> _events = Channel.CreateUnbounded<WatchedEvent>();
     private readonly AccumulatingRuntime<NodeIdentity> _runtime = new();
     private readonly SwimInstance<NodeIdentity> _instance;
-    private int _told;
-    private int _handled;
 
     public FakeCluster(NodeIdentity identity, params IEnumerable<NodeIdentity> others)
     {
@@ -38,13 +35,6 @@ internal sealed class FakeCluster : ISwimCluster
     /// <summary>Ends the events, as when a node is disposed.</summary>
     public void End() => _events.Writer.Complete();
 
-    /// <summary>Waits until the reader of the events has done all that it does at once with each.</summary>
-    public Task HandledAsync() =>
-        Deadline.UntilAsync(
-            () => Volatile.Read(ref _handled) == _told,
-            () => $"{_handled} of {_told} events were handled"
-        );
-
     public async IAsyncEnumerable<WatchedEvent> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
@@ -52,19 +42,8 @@ internal sealed class FakeCluster : ISwimCluster
         await foreach (var watched in _events.Reader.ReadAllAsync(cancellationToken))
         {
             yield return watched;
-            Interlocked.Increment(ref _handled);
         }
     }
-
-    public ConcurrentDictionary<string, ReadOnlyMemory<byte>> States { get; } = new();
-
-    public Task SetStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        CancellationToken cancellationToken = default
-    ) => Task.FromResult(States[key] = value);
-
-    public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => States.TryGetValue(key, out value);
 
     private void Apply(NodeIdentity[] members, MemberStatus status)
     {
@@ -75,7 +54,6 @@ internal sealed class FakeCluster : ISwimCluster
 
     private void Tell()
     {
-        _told++;
         _events.Writer.TryWrite(new WatchedEvent(null, Snapshot));
     }
 
@@ -135,4 +113,12 @@ internal sealed class FakeCluster : ISwimCluster
 
     public Task RejoinAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
+
+    public Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException();
+
+    public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => throw new NotSupportedException();
 }
