@@ -110,10 +110,11 @@ let private inTerminal (url: string) (shown: string) (keys: string) =
     let command =
         $"trap : INT; stty rows 30 cols 100; stty -g; {tool} top --agent {url}; echo code $?; stty -g"
 
+    // A suite that runs in the background has Ctrl+C ignored, and would hand that on.
     let start =
         ProcessStartInfo(
-            "script",
-            [ "-qfc"; command; "/dev/null" ],
+            "env",
+            [ "--default-signal=INT"; "script"; "-qfc"; command; "/dev/null" ],
             RedirectStandardInput = true,
             RedirectStandardOutput = true
         )
