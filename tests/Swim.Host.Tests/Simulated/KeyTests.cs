@@ -125,7 +125,7 @@ public sealed class KeyTests
         var key = all[0].Rotate();
         _cluster.Run(59);
         Assert.Equal([all[2].Identity], all[0].Parts.Keys.Awaited);
-        Assert.Equal((0, false), (all[0].Logged(TestLog.Suspected), all[2].Keys.IsUsed));
+        Assert.Equal((0, false), (all[0].Logged(TestLog.Suspected), all.Any(one => one.Keys.IsUsed)));
         Assert.Single(all[2].Process.Errands);
         _cluster.Within(120, () => AllHave(key));
     }
