@@ -194,6 +194,9 @@ internal sealed class RollingCluster : IAsyncDisposable
         var place = _places[number - 1];
         var member = place.Member!;
         await _load.RemoveAsync(member);
+
+        // A state that it set and has told no other member would end with it.
+        await UntilAsync(views => Disagreement(views, isExact: false));
         _ended[(await member.LookAsync()).Identity] = Stopwatch.GetTimestamp();
         return (place, member);
     }
