@@ -157,7 +157,8 @@ Meet(member, other) ==
     /\ waited' = waited \ {member}
     /\ UNCHANGED <<views, active, said, left>>
 
-(* A member waits no more for one that left, or was Down for long.         *)
+(* A member waits no more for one that left, or is Down and has the ring,  *)
+(* or is Down when the retention is over.                                  *)
 Miss(member, other) ==
     /\ other \in known[member] \ active
     /\ known' = [known EXCEPT ![member] = @ \ {other}]

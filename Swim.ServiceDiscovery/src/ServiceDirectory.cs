@@ -7,7 +7,14 @@ namespace Swim.ServiceDiscovery;
 /// <summary>Watches a running member, and tells callers where its services are.</summary>
 internal sealed class ServiceDirectory : IDisposable
 {
+    // Names that are not of the cluster wait too, so it is short.
+    private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(3);
+
+    // From the first answer of a seed until the first sync has brought the tags.
+    private static readonly TimeSpan SyncTime = TimeSpan.FromMilliseconds(300);
+
     private readonly ISwimCluster _cluster;
+    private Task? _joining;
     private readonly ServiceFollower _follower;
     private readonly ServiceTable _table = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -32,6 +39,12 @@ internal sealed class ServiceDirectory : IDisposable
         if (!_synchronized.Task.IsCompleted && HasStarted())
         {
             await _synchronized.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        // "No answer yet" does not mean that no member has the service.
+        if (_joining is { IsCompleted: false } && _table.Find(service).Members.Count == 0)
+        {
+            await _joining.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return _table.Find(service);
@@ -59,6 +72,7 @@ internal sealed class ServiceDirectory : IDisposable
             await foreach (var watched in _cluster.WatchAsync(_stopping.Token).ConfigureAwait(false))
             {
                 _follower.Take(watched);
+                _joining ??= _cluster.IsJoining ? JoinAsync() : Task.CompletedTask;
                 _synchronized.TrySetResult();
             }
         }
@@ -69,5 +83,14 @@ internal sealed class ServiceDirectory : IDisposable
         }
 
         _synchronized.TrySetResult();
+    }
+
+    private async Task JoinAsync()
+    {
+        await _cluster
+            .WaitWhileJoiningAsync()
+            .WaitAsync(JoinPatience)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(SyncTime).ConfigureAwait(false);
     }
 }

@@ -15,6 +15,7 @@ public sealed class InternalsTests
         "Swim.CSharp -> Swim.Simulation",
         "Swim.CSharp -> swim",
         "Swim.Core -> Swim.CSharp",
+        "Swim.Host -> Swim.Partitioning",
         "Swim.Host -> swim",
     ];
 

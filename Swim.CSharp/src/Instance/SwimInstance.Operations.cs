@@ -114,7 +114,7 @@ public sealed partial class SwimInstance<TIdentity>
             throw new SwimException(
                 SwimError.CustomBroadcast,
                 _broadcasts is NoBroadcasts<TIdentity>
-                    ? "Custom broadcasts need a handler: make the instance with WithCustomBroadcast."
+                    ? "Custom broadcasts need a handler: give one to SwimNode.Start or AddBroadcastHandler, or make an instance with WithCustomBroadcast."
                     : "The broadcast handler rejects the data."
             );
         }

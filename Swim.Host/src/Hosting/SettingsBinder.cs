@@ -26,6 +26,7 @@ internal static class SettingsBinder
         ["Preset"] = (from, to) => to.Preset = from.Choice<SwimPreset>() ?? to.Preset,
         ["MinimumMembers"] = (from, to) => to.MinimumMembers = from.Number<int>() ?? to.MinimumMembers,
         ["JoinTimeout"] = (from, to) => to.JoinTimeout = from.Timeout(),
+        ["AloneAfter"] = (from, to) => to.AloneAfter = from.Timeout() ?? to.AloneAfter,
         ["JoinRetryMax"] = (from, to) => to.JoinRetryMax = from.Timeout() ?? to.JoinRetryMax,
         ["SeedRefreshPeriod"] = (from, to) => to.SeedRefreshPeriod = from.Period(),
         ["LeaveTimeout"] = (from, to) => to.LeaveTimeout = from.Timeout() ?? to.LeaveTimeout,

@@ -9,7 +9,7 @@ namespace Swim.Host;
 /// the status, as a restart, or other members in its place, would not help. Members that do not answer a roll call count as
 /// gone before all of them are declared Down, which takes long in a large cluster (R14.7).
 /// </summary>
-internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) : IHealthCheck
+internal sealed class SwimHealthCheck(SwimService service) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context,
@@ -23,6 +23,7 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
             return new HealthCheckResult(failure, "not started, or stopped");
         }
 
+        var minimumMembers = service.Settings.MinimumMembers;
         var snapshot = node.Snapshot;
         var hints = node.Hints;
         var isolation = hints.FirstOrDefault(hint => hint.IsOfIsolation);
@@ -66,7 +67,7 @@ internal sealed class SwimHealthCheck(SwimService service, int minimumMembers) :
                 Text($"{count} of at least {minimumMembers} members{hint}"),
                 data: data
             ),
-            _ when node.IsUnanswered => HealthCheckResult.Degraded(
+            _ when node.IsUnanswered || node.IsJoining => HealthCheckResult.Degraded(
                 $"no seed has let this member in yet{hint}",
                 data: data
             ),

@@ -27,14 +27,15 @@ public sealed class SwimOptions
     /// <summary>
     /// The endpoint to listen at, such as <c>10.0.0.1:7946</c>, <c>0.0.0.0:7946</c> or <c>[::]:7946</c>; port 0 takes a free
     /// port, and <c>:7946</c> is short for <c>0.0.0.0:7946</c>. An address alone, or <c>localhost</c>, has the port 7946.
-    /// With an "any" address, the member is known by the one private
-    /// IPv4 address of this machine, unless <see cref="Advertise"/> says otherwise.
+    /// With an "any" address, the member is known by the address from which
+    /// this machine reaches the seeds, unless <see cref="Advertise"/> says otherwise.
     /// </summary>
     public string Bind { get; set; } = "127.0.0.1:7946";
 
     /// <summary>
     /// The endpoint at which other members reach this one, if it differs from <see cref="Bind"/>. An address alone,
-    /// or port 0, stands for the port that the member listens at.
+    /// or port 0, stands for the port that the member listens at. An interface, such as <c>eth1</c>, or a network, such as
+    /// <c>10.0.2.0/24</c>, stands for the address of this machine there.
     /// </summary>
     public string? Advertise { get; set; }
 
@@ -105,9 +106,12 @@ public sealed class SwimOptions
 
     /// <summary>
     /// The longest time that the host waits in its start for this member to join; then the start fails. More than
-    /// zero. Null does not wait, which the first member of a cluster needs.
+    /// zero, at most 49 days. Null does not wait, which the first member of a cluster needs.
     /// </summary>
     public TimeSpan? JoinTimeout { get; set; }
+
+    /// <inheritdoc cref="SwimNodeOptions.AloneAfter"/>
+    public TimeSpan AloneAfter { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <inheritdoc cref="SwimNodeOptions.JoinRetryMax"/>
     public TimeSpan JoinRetryMax { get; set; } = TimeSpan.FromSeconds(4);

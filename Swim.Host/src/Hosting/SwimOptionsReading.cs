@@ -6,40 +6,24 @@ namespace Swim.Host;
 /// <summary>Reads the options of a node from the texts of <see cref="SwimOptions"/>.</summary>
 internal static class SwimOptionsReading
 {
+    private const int MaxTimerDays = 49;
+
     /// <summary>The options of the node.</summary>
     /// <exception cref="ArgumentException">A field cannot be used; the message names it.</exception>
     public static SwimNodeOptions ToNodeOptions(this SwimOptions options)
     {
-        Require(options.MinimumMembers >= 1, nameof(options.MinimumMembers), "must be at least 1");
-        Require(
-            options.JoinTimeout is null || options.JoinTimeout > TimeSpan.Zero,
-            nameof(options.JoinTimeout),
-            "must be more than zero, or null not to wait"
-        );
-        Require(
-            options.SeedsFile is null || IsInFolder(options.SeedsFile),
-            nameof(options.SeedsFile),
-            "must be a file in a folder that exists, or null for none"
-        );
-        Require(
-            options.KeysFile is null || File.Exists(options.KeysFile),
-            nameof(options.KeysFile),
-            $"must be a file that exists, or null for none, but there is none at that path, from {Environment.CurrentDirectory}; 'swim keygen' makes its content"
-        );
-        Require(Enum.IsDefined(options.Preset), nameof(options.Preset), "must be Lan, Wan or Local");
-        Require(
-            options.DrainTime is null
-                || (options.DrainTime >= TimeSpan.Zero && options.DrainTime <= TimeSpan.FromDays(1)),
-            nameof(options.DrainTime),
-            "must be from zero to one day, or null"
-        );
+        RequireOwnBounds(options);
+        var within =
+            options.Advertise?.Trim() is { } text && AddressText.IsInterfaceOrNetwork(text) ? text : null;
 
         var node = new SwimNodeOptions
         {
             BindEndPoint = EndPoint(options.Bind, AddressText.DefaultPort, nameof(options.Bind)),
-            AdvertiseEndPoint = options.Advertise is { } advertise
-                ? EndPoint(advertise, defaultPort: 0, nameof(options.Advertise))
-                : null,
+            AdvertiseWithin = within,
+            AdvertiseEndPoint =
+                within is null && options.Advertise is { } advertise
+                    ? EndPoint(advertise, defaultPort: 0, nameof(options.Advertise))
+                    : null,
             ClusterName = options.ClusterName,
             AcceptedClusterNames = [.. options.AcceptedClusterNames.Distinct()],
             // An empty entry is a key that is missing, and must not leave the packets plain.
@@ -58,6 +42,7 @@ internal static class SwimOptionsReading
             Config = Config(options),
             JoinRetryMin = Shorter(TimeSpan.FromMilliseconds(500), options.JoinRetryMax),
             JoinRetryMax = options.JoinRetryMax,
+            AloneAfter = options.AloneAfter,
             SeedRefreshPeriod = options.SeedRefreshPeriod,
             LeaveTimeout = options.LeaveTimeout,
             Streams = options.Streams,
@@ -75,6 +60,33 @@ internal static class SwimOptionsReading
             "must be zero or null with this WireProtocol, which has no packets for tags"
         );
         return node;
+    }
+
+    private static void RequireOwnBounds(SwimOptions options)
+    {
+        Require(options.MinimumMembers >= 1, nameof(options.MinimumMembers), "must be at least 1");
+        Require(
+            options.JoinTimeout is null || options.JoinTimeout.Value.TotalDays is > 0 and <= MaxTimerDays,
+            nameof(options.JoinTimeout),
+            $"must be more than zero and at most {MaxTimerDays} days, as in 00:00:30, or null not to wait"
+        );
+        Require(
+            options.SeedsFile is null || !string.IsNullOrWhiteSpace(options.SeedsFile),
+            nameof(options.SeedsFile),
+            "must be the path of a file, or null for none"
+        );
+        Require(
+            options.KeysFile is null || File.Exists(options.KeysFile),
+            nameof(options.KeysFile),
+            $"must be a file that exists, or null for none, but there is none at that path, from {Environment.CurrentDirectory}; 'swim keygen' makes its content"
+        );
+        Require(Enum.IsDefined(options.Preset), nameof(options.Preset), "must be Lan, Wan or Local");
+        Require(
+            options.DrainTime is null
+                || (options.DrainTime >= TimeSpan.Zero && options.DrainTime <= TimeSpan.FromDays(1)),
+            nameof(options.DrainTime),
+            "must be from zero to one day, or null"
+        );
     }
 
     private static SwimConfig Config(SwimOptions options) =>

@@ -32,7 +32,16 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
 
         try
         {
-            RequireKeysIfWanted(options, options.ToNodeOptions());
+            var node = options.ToNodeOptions();
+            RequireKeysIfWanted(options, node);
+
+            // Providers are made at the start. Here it only matters that there will be seeds.
+            var hasProvider =
+                options.SeedsFile is not null
+                || services
+                    .GetService<IServiceProviderIsKeyedService>()
+                    ?.IsKeyedService(typeof(ISeedProvider), cluster) == true;
+            MachineAddresses.Choose(node, hasProvider);
             _hasPassed = true;
             return ValidateOptionsResult.Success;
         }
@@ -77,6 +86,11 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
             .Split(" (Parameter '")[0]
             .Replace(
                 nameof(SwimNodeOptions.AdvertiseEndPoint),
+                nameof(SwimOptions.Advertise),
+                StringComparison.Ordinal
+            )
+            .Replace(
+                nameof(SwimNodeOptions.AdvertiseWithin),
                 nameof(SwimOptions.Advertise),
                 StringComparison.Ordinal
             )

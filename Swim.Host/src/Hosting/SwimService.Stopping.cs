@@ -1,7 +1,7 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
 
@@ -11,6 +11,9 @@ internal sealed partial class SwimService
     /// <summary>Whether the host stops, and the member told the others to send it no new work.</summary>
     public bool IsDraining { get; private set; }
 
+    /// <summary>Ends what another member takes over, such as jobs. The host may stop its services in any order, or all at once.</summary>
+    public ConcurrentBag<Func<Task>> BeforeLeaving { get; } = [];
+
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (Running is not { ConnectionState: not ConnectionState.Defunct } node)
@@ -18,18 +21,20 @@ internal sealed partial class SwimService
             return;
         }
 
-        var options = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
-
         try
         {
+            await Task.WhenAll(BeforeLeaving.Select(end => end()))
+                .WaitAsync(cancellationToken)
+                .ConfigureAwait(false);
+
             // Work in progress may need the other members, so the member does not leave at once.
-            if (options.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)
+            if (Settings.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)
             {
                 await DrainAsync(node, time, cancellationToken).ConfigureAwait(false);
             }
 
             await node.LeaveAsync(cancellationToken)
-                .WaitAsync(options.LeaveTimeout, cancellationToken)
+                .WaitAsync(Settings.LeaveTimeout, cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception exception)

@@ -31,6 +31,11 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     /// <summary>The node, from its start to its end; null before and after.</summary>
     public SwimNode? Running { get; private set; }
 
+    /// <summary>The settings of the start. Those of a file that was edited since may be wrong.</summary>
+    public SwimOptions Settings { get; private set; } = new();
+
+    public bool IsJoining => !_started.Task.IsCompletedSuccessfully || Node.IsJoining;
+
     public NodeIdentity Identity => Node.Identity;
 
     public IPEndPoint LocalEndPoint => Node.LocalEndPoint;
@@ -66,6 +71,12 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         await node.WaitUntilActiveAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    public async Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default)
+    {
+        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await node.WaitWhileJoiningAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     public async IAsyncEnumerable<WatchedEvent> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
@@ -99,7 +110,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        var options = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
+        var options = Settings = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
         var starter = services.GetKeyedService<NodeStarter>(name) ?? SwimNode.Start;
 
         try

@@ -67,10 +67,7 @@ public static class SwimServiceCollectionExtensions
         return checks.Add(
             new HealthCheckRegistration(
                 name ?? (cluster.Length == 0 ? "swim" : $"swim-{cluster}"),
-                services => new SwimHealthCheck(
-                    services.GetRequiredKeyedService<SwimService>(cluster),
-                    services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(cluster).MinimumMembers
-                ),
+                services => new SwimHealthCheck(services.GetRequiredKeyedService<SwimService>(cluster)),
                 failureStatus: null,
                 tags
             )

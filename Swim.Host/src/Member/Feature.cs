@@ -44,9 +44,18 @@ internal abstract record Finding
     /// <summary>This member knows no other, and asked these seeds. The names of the others cannot be resolved.</summary>
     public sealed record SeedsAsked(IReadOnlyList<NodeIdentity> Seeds, string[] Unresolved) : Finding;
 
-    /// <summary>What is wrong in a file of seeds; null if nothing is.</summary>
-    public sealed record SeedsRead(string? Fault) : Finding;
+    /// <summary>All lookups have ended, and the seeds name this member alone.</summary>
+    public sealed record OnlySeed : Finding;
 
-    /// <summary>This member had left, and takes part again (R6.3).</summary>
+    /// <summary>What an operator has to fix, until it comes again without a text.</summary>
+    public sealed record Problem(SwimHintKind Kind, string Subject, string? Text) : Finding;
+
+    /// <summary>What an operator should know, although it is over.</summary>
+    public sealed record Warning(SwimHintKind Kind, string Text) : Finding;
+
+    /// <summary>This member takes part again after it left (R6.3), or under another identity (R6.2).</summary>
     public sealed record Returned : Finding;
+
+    /// <summary>The time of day was set, or the process stood still.</summary>
+    public sealed record ClockJumped : Finding;
 }

@@ -25,7 +25,7 @@ internal sealed partial class HostedMember
 
     public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)
     {
-        Clock.Set(now);
+        SetTime(now);
         _lastDatagramAt = now.Ticks;
         var refusal = Open(envelope, source, null);
 
@@ -37,7 +37,7 @@ internal sealed partial class HostedMember
 
     public void ReceiveFrame(Moment now, ReadOnlySpan<byte> envelope, StreamConnection connection)
     {
-        Clock.Set(now);
+        SetTime(now);
 
         // What comes next from such a sender would be refused too.
         if (
@@ -58,7 +58,7 @@ internal sealed partial class HostedMember
     /// <summary>R16.3: a frame to that member was not written.</summary>
     public void StreamFailed(Moment now, NodeIdentity destination)
     {
-        Clock.Set(now);
+        SetTime(now);
         Instance.StreamFailed(destination, Runtime);
     }
 

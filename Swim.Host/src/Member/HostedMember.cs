@@ -11,6 +11,7 @@ internal sealed partial class HostedMember
     private readonly IMemberEffects _effects;
     private readonly TimerQueue _timers = new();
     private readonly HostHealth _health;
+    private readonly LatenessLog _lateness;
     private Feature[] _features = [];
     private int _saving;
 
@@ -31,6 +32,7 @@ internal sealed partial class HostedMember
             IsOff = options.WireProtocol?.IsFoca == true,
         };
         Logger = options.CreateLogger();
+        (Repeats, _lateness) = (new(Logger, clock), new(this));
         Metadata = new OwnMetadata(this);
         Runtime = new Route(this);
         _health = new HostHealth(options.Config);
@@ -42,6 +44,8 @@ internal sealed partial class HostedMember
     public MemberClock Clock { get; }
     public NodeTelemetry Telemetry { get; }
     public ILogger Logger { get; }
+
+    public RepeatedLog Repeats { get; }
     public PacketGuard Guard { get; }
     public OwnMetadata Metadata { get; }
     public bool IsStopped { get; private set; }
@@ -72,7 +76,7 @@ internal sealed partial class HostedMember
     /// <summary>The first call. The features are told everything in this order.</summary>
     public void Start(IEnumerable<Feature?> features)
     {
-        _features = [.. features.OfType<Feature>()];
+        _features = [.. features.OfType<Feature>(), Repeats, _lateness];
         Telemetry.Probed = probe =>
         {
             foreach (var feature in _features)
@@ -87,14 +91,14 @@ internal sealed partial class HostedMember
     /// <summary>Runs an operation of the user, or the end of an errand.</summary>
     public void Request(Moment now, Action operation)
     {
-        Clock.Set(now);
+        SetTime(now);
         operation();
     }
 
     /// <summary>R14.4: tells the instance when this process begins to run late, and when that is over.</summary>
     public void ObserveHealth(Moment now, long wokenAt, TimeSpan collected)
     {
-        Clock.Set(now);
+        SetTime(now);
 
         if (!_health.Look(now.Ticks, _timers.Earliest, wokenAt, collected, Telemetry.QueueDrops))
         {
@@ -104,20 +108,16 @@ internal sealed partial class HostedMember
         if (_health.Impairment is { } sign)
         {
             Telemetry.Impaired(sign);
-            Log.RunsLate(Logger, Instance.Identity, sign);
-        }
-        else
-        {
-            Log.KeepsUp(Logger, Instance.Identity);
         }
 
+        _lateness.Changed(_health.Impairment);
         Instance.ObserveHealth(_health.Impairment is null, Runtime);
     }
 
     /// <summary>Does what is due.</summary>
     public void Tick(Moment now)
     {
-        Clock.Set(now);
+        SetTime(now);
         CountCopies(Guard.DropStale());
 
         while (_timers.TryTakeDue(now.Ticks, out var timer, out var due))
@@ -131,7 +131,7 @@ internal sealed partial class HostedMember
             if (error != SwimError.None)
             {
                 Telemetry.TimerFault(error);
-                Log.TimerFault(Logger, error);
+                Log.TimerFault(Repeats, error);
             }
         }
 
@@ -183,6 +183,26 @@ internal sealed partial class HostedMember
     /// <summary>Whether an active member has this address.</summary>
     public bool IsActive(NodeIdentity address) =>
         Snapshot.TryGetMember(address, out var record) && record.IsActive;
+
+    /// <summary>R6.2: continues under another identity, and asks the seeds again.</summary>
+    public void Move(NodeIdentity identity, string reason)
+    {
+        Log.Moved(Logger, Instance.Identity, identity, reason);
+        Instance.ChangeIdentity(identity, Runtime);
+        Notice(new Finding.Returned());
+    }
+
+    /// <summary>After a jump of either clock this may be a copy of the process, resumed from a snapshot of its memory (R18.2).</summary>
+    private void SetTime(Moment now)
+    {
+        var stoodStill = now.Ticks - Math.Max(Clock.Now, _timers.Earliest) > SendingSession.Freshness.Ticks;
+
+        if (Clock.Set(now) || stoodStill)
+        {
+            Guard.RenewSessions();
+            Notice(new Finding.ClockJumped());
+        }
+    }
 
     private void Tell(in SwimEvent<NodeIdentity> occurred)
     {

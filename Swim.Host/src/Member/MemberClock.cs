@@ -16,7 +16,17 @@ internal sealed class MemberClock(DateTimeOffset startedAt) : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    public void Set(Moment now) => (Now, _timeOfDay) = now;
+    /// <summary>The generation of a process that starts now (R12.12).</summary>
+    public ulong Generation =>
+        (ulong)Math.Max(0, (_timeOfDay - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond);
+
+    /// <summary>True if the time of day jumped by more than a second.</summary>
+    public bool Set(Moment now)
+    {
+        var jump = (now.TimeOfDay - _timeOfDay).Ticks - (now.Ticks - Now);
+        (Now, _timeOfDay) = now;
+        return Math.Abs(jump) > TimeSpan.TicksPerSecond;
+    }
 
     public long After(TimeSpan? wait) =>
         wait is { Ticks: var ticks } && ticks < Never - Now ? Now + ticks : Never;
@@ -24,4 +34,11 @@ internal sealed class MemberClock(DateTimeOffset startedAt) : TimeProvider
     public override long GetTimestamp() => Now;
 
     public override DateTimeOffset GetUtcNow() => _timeOfDay;
+
+    /// <summary>Whether a generation is more than a year ahead of a clock that is set, as one before 2020 is not.</summary>
+    public static bool IsOfWrongClock(ulong generation, ulong now)
+    {
+        const ulong Year = 365UL * TimeSpan.MicrosecondsPerDay;
+        return generation > now + (now > 50 * Year ? Year : PlausibleIdentityCodec.MostAhead);
+    }
 }

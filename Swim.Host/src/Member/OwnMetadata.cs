@@ -6,8 +6,12 @@ internal sealed class OwnMetadata(HostedMember member)
     private readonly Guid _instanceId = Guid.NewGuid();
     private IReadOnlyDictionary<string, string> _tags = member.Options.Tags;
     private KeyClaim _keys = member.Guard.Credentials.Keys.Claim;
+    private MemberTraits? _saidTraits;
 
     public ReadOnlyMemory<byte> PublicKey { get; set; }
+
+    /// <summary>A change is told with the next metadata, or by <see cref="SayTraits"/>.</summary>
+    public MemberTraits Traits { get; set; } = new();
 
     /// <summary>Says all, if there is anything to say.</summary>
     public void Begin()
@@ -30,16 +34,32 @@ internal sealed class OwnMetadata(HostedMember member)
 
     public void SetKeys(KeyClaim keys)
     {
-        if (keys != _keys && !member.IsDefunct)
+        if ((keys != _keys || (keys.Accepted.Count > 0 && Traits != _saidTraits)) && !member.IsDefunct)
         {
             Say(_tags, keys);
         }
     }
 
+    public void SayTraits()
+    {
+        if (Traits != _saidTraits && !member.IsDefunct)
+        {
+            Say(_tags, _keys);
+        }
+    }
+
     private void Say(IReadOnlyDictionary<string, string> tags, KeyClaim keys, string field = "Tags")
     {
-        var said = MetadataFormat.Encode(member.Options.Name, tags, _instanceId, keys, PublicKey.Span, field);
+        var said = MetadataFormat.Encode(
+            member.Options.Name,
+            tags,
+            _instanceId,
+            keys,
+            PublicKey.Span,
+            field,
+            Traits
+        );
         member.Instance.SetMetadata(said, member.Runtime);
-        (_tags, _keys) = (tags, keys);
+        (_tags, _keys, _saidTraits) = (tags, keys, Traits);
     }
 }

@@ -16,11 +16,14 @@ internal sealed record Surroundings(
     MemberClock Clock,
     NodeTelemetry Telemetry,
     IPEndPoint Local,
+    IPEndPoint Advertised,
     IReadOnlyList<SwimKey> Keys,
+    bool CanSaveKeys,
     MembersFile? Remembered,
     Func<RecordingOptions, RecordingWriter<NodeIdentity>> OpenRecording,
     Feature Watcher,
-    Action<ClusterEvent> Published
+    Action<ClusterEvent> Published,
+    Action Joined
 );
 
 /// <summary>A <see cref="HostedMember"/> with the features that its options ask for. Nodes and simulations both start it here.</summary>
@@ -31,31 +34,8 @@ internal sealed class AssembledMember
 
     public AssembledMember(SwimNodeOptions options, Surroundings world, InstanceMaker create)
     {
-        var protocol = options.WireProtocol ?? OwnProtocol;
-        options = options with
-        {
-            Config = protocol.Adapt(options.Config),
-            Streams = options.Streams && !protocol.IsFoca,
-            RandomSeed = options.ChooseRandomSeed(),
-        };
-        var identity = FirstIdentity(options.ChooseAdvertised(), world);
-        var signatures =
-            options.Signing == SwimSigning.None
-                ? null
-                : new IncarnationSignatures(
-                    options.Signing,
-                    identity,
-                    world.Clock,
-                    () => world.Telemetry.Refused(SwimError.Forged)
-                );
-        var codec = new PlausibleIdentityCodec(
-            world.Clock,
-            signatures is null ? protocol.Codec : new SigningCodec(signatures)
-        );
-        var instance = create(identity, protocol.With(codec, codec.IsPlausible), options.ChooseRandomSeed());
-        signatures?.Self = () => (instance.Identity, instance.Snapshot.Incarnation);
-        Member = new HostedMember(options, world.Keys, instance, world.Clock, world.Telemetry, world.Effects);
-        Member.Metadata.PublicKey = signatures?.PublicKey ?? default;
+        Member = Create(options, world, create, out var signatures);
+        var identity = Member.Instance.Identity;
 
         // All members can have the same list of seeds: each leaves out itself.
         var given = options.Seeds.Where(seed =>
@@ -68,11 +48,15 @@ internal sealed class AssembledMember
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local));
+        Arrival = new Arrival(Member, Joiner is not null, world.Joined);
         Member.Start([
             Diagnosis,
             Diagnosis.Hints,
             Keys,
             signatures,
+            options.ChoosesAddress ? new AddressFollower(Member, world.Local) { DueAt = 0 } : null,
+            new ClockFollower(Member),
+            Arrival,
             Joiner,
             silent,
             Asking,
@@ -98,8 +82,53 @@ internal sealed class AssembledMember
     public QueryAsking Asking { get; }
     public Diagnosis Diagnosis { get; }
 
+    public Arrival Arrival { get; }
+
     /// <summary>Null without seeds and providers.</summary>
     public Joiner? Joiner { get; }
+
+    private static HostedMember Create(
+        SwimNodeOptions options,
+        Surroundings world,
+        InstanceMaker create,
+        out IncarnationSignatures? signatures
+    )
+    {
+        var protocol = options.WireProtocol ?? OwnProtocol;
+        options = options with
+        {
+            Config = protocol.Adapt(options.Config),
+            Streams = options.Streams && !protocol.IsFoca,
+            RandomSeed = options.ChooseRandomSeed(),
+        };
+        var identity = FirstIdentity(world.Advertised, world);
+        signatures =
+            options.Signing == SwimSigning.None
+                ? null
+                : new IncarnationSignatures(
+                    options.Signing,
+                    identity,
+                    world.Clock,
+                    () => world.Telemetry.Refused(SwimError.Forged)
+                );
+        var codec = new PlausibleIdentityCodec(
+            world.Clock,
+            signatures is null ? protocol.Codec : new SigningCodec(signatures)
+        );
+        var instance = create(identity, protocol.With(codec, codec.IsPlausible), options.ChooseRandomSeed());
+        signatures?.Self = () => (instance.Identity, instance.Snapshot.Incarnation);
+        var member = new HostedMember(
+            options,
+            world.Keys,
+            instance,
+            world.Clock,
+            world.Telemetry,
+            world.Effects
+        );
+        member.Metadata.PublicKey = signatures?.PublicKey ?? default;
+        member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);
+        return member;
+    }
 
     private static NodeIdentity FirstIdentity(IPEndPoint advertised, Surroundings world)
     {

@@ -19,6 +19,9 @@ public interface ISwimCluster
     /// <summary>Whether this member is Idle, Active or Defunct (R4.1).</summary>
     ConnectionState ConnectionState { get; }
 
+    /// <inheritdoc cref="SwimNode.IsJoining"/>
+    bool IsJoining => false;
+
     /// <summary>The other active members, in no particular order.</summary>
     IReadOnlyList<MemberRecord<NodeIdentity>> Members { get; }
 
@@ -54,6 +57,9 @@ public interface ISwimCluster
 
     /// <inheritdoc cref="SwimNode.WaitUntilActiveAsync"/>
     Task WaitUntilActiveAsync(CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="SwimNode.WaitWhileJoiningAsync"/>
+    Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
 
     /// <inheritdoc cref="SwimNode.WatchAsync"/>
     IAsyncEnumerable<WatchedEvent> WatchAsync(CancellationToken cancellationToken = default);

@@ -7,6 +7,8 @@ internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys k
 
     public IReadOnlyList<NodeIdentity> Awaited => keys.Awaited;
 
+    public IReadOnlyList<NodeIdentity> UnableToSave => keys.UnableToSave;
+
     public Task<string> RotateAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
         ProposeAsync((key ??= SwimKey.Create()).Id, () => [key], cancellationToken);
 

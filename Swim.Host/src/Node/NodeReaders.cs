@@ -12,6 +12,9 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     /// <summary>Ends when an active member is known for the first time (R4.2).</summary>
     public Task FirstActive => _active.Task;
 
+    /// <summary>Ends when the member is no longer joining.</summary>
+    public TaskCompletionSource Joined { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         _watched.Publish(new WatchedEvent(occurred, snapshot));
@@ -29,6 +32,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     {
         _watched.Complete();
         _published.Complete();
+        Joined.TrySetResult();
         _active.TrySetException(reason);
 
         // Read, so that it is no unobserved exception when no caller waits for it.

@@ -10,6 +10,11 @@ public sealed partial class SwimNode
     public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) =>
         _readers.FirstActive.WaitAsync(cancellationToken);
 
+    /// <summary>Waits while this node runs and <see cref="IsJoining"/>. Unlike <see cref="WaitUntilActiveAsync"/> it ends for the only member too.</summary>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
+        _readers.Joined.Task.WaitAsync(cancellationToken);
+
     /// <summary>
     /// All events from now on (R3.3), after one resynchronization with the snapshot of this moment. The sequence ends
     /// when the node is disposed.

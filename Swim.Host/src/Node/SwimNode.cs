@@ -14,12 +14,20 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     private readonly NodeLoop _loop;
     private readonly AssembledMember _parts;
     private readonly NodeReaders _readers;
+    private readonly RecordingFiles _recording;
     private int _disposed;
 
     private SwimNode(SwimNodeOptions options, InstanceMaker create)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
+        var (bind, advertised) = MachineAddresses.Choose(options);
+        options = options with
+        {
+            BindEndPoint = bind,
+            Logger = options.Logger ?? new QueuedLog(options.CreateLogger()),
+        };
+        _recording = new RecordingFiles(options);
         var clock = new MemberClock(options.TimeProvider.GetUtcNow());
         var telemetry = new NodeTelemetry(options.MeterFactory, options.NodeName, clock);
         _loop = new NodeLoop(options, telemetry);
@@ -32,11 +40,14 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 clock,
                 telemetry,
                 LocalEndPoint,
+                advertised,
                 options.KeyProvider?.GetKeys() ?? options.Keys,
+                options.KeyProvider?.CanSaveKeys == true,
                 Errands.ReadMembers(options),
-                about => RecordingFiles.Open(options, about),
+                _recording.Open,
                 _readers,
-                _readers.Publish
+                _readers.Publish,
+                () => _readers.Joined.TrySetResult()
             );
             _parts = new AssembledMember(options, world, create);
             options.KeyProvider?.KeysChanged += OnKeysChanged;
@@ -66,7 +77,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// An option is out of bounds, or a seed is this node itself; the message names it.
     /// </exception>
     /// <exception cref="SwimStartException">
-    /// A socket cannot be bound, or the file of the recording cannot be made, for instance because it exists.
+    /// A socket cannot be bound.
     /// </exception>
     public static SwimNode Start(SwimNodeOptions options) =>
         new(
@@ -109,6 +120,12 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
     /// <summary>Whether this node is Idle, Active or Defunct (R4.1).</summary>
     public ConnectionState ConnectionState => Instance.ConnectionState;
+
+    /// <summary>
+    /// Whether this node has seeds and does not know yet if there is a cluster: from its start until it knows a member, or
+    /// <see cref="SwimNodeOptions.AloneAfter"/> has passed. Meanwhile it owns no keys and runs no jobs.
+    /// </summary>
+    public bool IsJoining => _parts.Arrival.IsJoining && Members.Count == 0;
 
     /// <summary>The other active members, in no particular order.</summary>
     public IReadOnlyList<MemberRecord<NodeIdentity>> Members => Instance.Members;
@@ -205,6 +222,13 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         _readers.End(new ObjectDisposedException(nameof(SwimNode)));
         Member.Telemetry.Dispose();
         Log.Stopped(Member.Logger, Identity);
+
+        await Task.WhenAll(
+                _recording.FlushAsync(),
+                (Member.Logger as QueuedLog)?.FlushAsync() ?? Task.CompletedTask
+            )
+            .WaitAsync(limit.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void OnKeysChanged(object? sender, EventArgs e) => _loop.Post(_parts.Keys.ProviderChanged);

@@ -59,6 +59,21 @@ internal static class AddressText
         return text.Length > 0 && address is not null && port is not null ? new(address, port.Value) : null;
     }
 
+    /// <summary>A network, such as <c>10.0.2.0/24</c>; else null.</summary>
+    public static IPNetwork? Network(string text) =>
+        Address(text.Split('/')[0]) is not null && IPNetwork.TryParse(text, out var network) ? network : null;
+
+    /// <summary>Whether it is a network, or may be the name of an interface.</summary>
+    public static bool IsInterfaceOrNetwork(string text) =>
+        Network(text) is not null
+        || (
+            text is [var first, ..]
+            && char.IsLetter(first)
+            && !text.Contains(':')
+            && !text.Contains('/')
+            && Own(text, 0) is null
+        );
+
     private static int? Port(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : null;
 }

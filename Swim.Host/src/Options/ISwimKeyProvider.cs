@@ -12,6 +12,9 @@ public interface ISwimKeyProvider
     /// <summary>Raised, on any thread, when the keys may have changed.</summary>
     event EventHandler? KeysChanged;
 
+    /// <summary>Whether <see cref="SaveKeys"/> is expected to work. Asked at the start, for <see cref="ISwimKeys.UnableToSave"/>.</summary>
+    bool CanSaveKeys => true;
+
     /// <summary>The keys: the first is used to send, all are accepted. If it throws, the node does not start.</summary>
     IReadOnlyList<SwimKey> GetKeys();
 
@@ -21,4 +24,16 @@ public interface ISwimKeyProvider
     /// </summary>
     /// <param name="keys">The keys, the one that is used to send first.</param>
     void SaveKeys(IReadOnlyList<SwimKey> keys);
+}
+
+/// <summary>What a provider found beside the keys when it read them last, as ids of keys.</summary>
+internal interface IKeyHistory
+{
+    const int MaxIds = 256;
+
+    /// <summary>The keys that it has held, the latest last.</summary>
+    IReadOnlyList<uint> Former { get; }
+
+    /// <summary>The keys that an operator wants although they were retired.</summary>
+    IReadOnlyList<uint> Reinstated { get; }
 }

@@ -5,12 +5,11 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Recording;
-using static Swim.Host.Bounds;
 
 namespace Swim.Host;
 
 /// <summary>The options of a <see cref="SwimNode"/>, checked when it starts.</summary>
-public sealed record SwimNodeOptions
+public sealed partial record SwimNodeOptions
 {
     /// <summary>The smallest bound of a recording, in bytes: room for several hundred members.</summary>
     internal const int MinRecordingBytes = 65_536;
@@ -24,8 +23,8 @@ public sealed record SwimNodeOptions
     internal const int MinSignedPacket = 512;
 
     /// <summary>
-    /// The endpoint to listen at. Port 0 takes a free port. With an "any" address, the member is known by the one private IPv4
-    /// address of this machine, unless <see cref="AdvertiseEndPoint"/> says otherwise.
+    /// The endpoint to listen at. Port 0 takes a free port. With an "any" address, the member is known by the address from which
+    /// this machine reaches the seeds, and follows it when it changes, unless <see cref="AdvertiseEndPoint"/> says otherwise.
     /// </summary>
     public required IPEndPoint BindEndPoint { get; init; }
 
@@ -34,6 +33,12 @@ public sealed record SwimNodeOptions
     /// listening at "any" on a machine with several addresses. Port 0 stands for the port that the node listens at.
     /// </summary>
     public IPEndPoint? AdvertiseEndPoint { get; init; }
+
+    /// <summary>
+    /// An interface, such as <c>eth1</c>, or a network, such as <c>10.0.2.0/24</c>: a node that listens at "any" is known by its address
+    /// there. Null for no such limit.
+    /// </summary>
+    public string? AdvertiseWithin { get; init; }
 
     /// <summary>
     /// The name of the cluster, of 1 to 80 characters. Packets of clusters with other names are refused (R18.1), so two
@@ -112,6 +117,12 @@ public sealed record SwimNodeOptions
     public IReadOnlyList<ISeedProvider> SeedProviders { get; init; } = [];
 
     /// <summary>
+    /// How long a node with seeds waits for one to answer before it acts alone; see <see cref="SwimNode.IsJoining"/>. It continues to ask them.
+    /// From zero to one day.
+    /// </summary>
+    public TimeSpan AloneAfter { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
     /// The period in which the node asks seeds that are not members while it is in a cluster. This merges clusters
     /// that formed separately, for instance because DNS did not list all members yet. More than zero and at most
     /// one day; null asks only while no active member is known.
@@ -120,7 +131,7 @@ public sealed record SwimNodeOptions
 
     /// <summary>
     /// A file that remembers up to 32 members, so that the node can rejoin after a restart without seeds, and the
-    /// generation of this node (R12.12); null remembers nothing. Its folder must exist. The node replaces the whole
+    /// generation of this node (R12.12); null remembers nothing. The node replaces the whole
     /// file, at most every five seconds, and logs and replaces a damaged one. Each node needs a file of its own.
     /// </summary>
     public string? MembersPath { get; init; }
@@ -166,9 +177,9 @@ public sealed record SwimNodeOptions
 
     /// <summary>
     /// A file that records every packet, timer and request of this node, so that it can be replayed; null records
-    /// nothing. The file must not exist, but its folder must. The file has all that the node did even if its
+    /// nothing. An earlier recording is renamed. The file has all that the node did even if its
     /// process is killed. It grows with every packet and timer, unless <see cref="RecordingMaxBytes"/> is set. If
-    /// it can no longer be written, the node logs that once and continues without it.
+    /// it cannot be written, the node logs that once and continues without it.
     /// <c>spec/recording-format.md</c> describes it.
     /// </summary>
     public string? RecordingPath { get; init; }
@@ -220,169 +231,27 @@ public sealed record SwimNodeOptions
     /// <summary>Whom to ask for SRV records; null for the name servers of the system. Tests have one of their own.</summary>
     internal IPEndPoint? NameServer { get; init; }
 
-    /// <summary>The addresses of this machine. Tests replace it.</summary>
-    internal Func<IReadOnlyList<OwnAddress>> ListAddresses { get; init; } = OwnAddress.List;
+    /// <summary>The addresses of the machine, for these seeds; null asks the system. For tests.</summary>
+    internal Func<IEnumerable<IPAddress>, IReadOnlyList<OwnAddress>>? ListAddresses { get; init; }
+
+    internal bool ChoosesAddress => AdvertiseEndPoint is null && IsAny(BindEndPoint.Address);
+
+    /// <summary>The log of a running node, in place of one from the factory.</summary>
+    internal ILogger? Logger { get; init; }
 
     internal SwimEncryption? WantedEncryption { get; init; }
 
     internal bool HasKeys => Keys.Count > 0 || KeyProvider is not null;
 
-    /// <summary>Checks every field.</summary>
-    /// <exception cref="ArgumentException">A field is out of bounds; the message names it and its bound.</exception>
-    public void Validate()
-    {
-        Require(BindEndPoint is not null, nameof(BindEndPoint), "must be set");
-        Require(
-            BindEndPoint!.AddressFamily is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6,
-            nameof(BindEndPoint),
-            "must be an IPv4 or IPv6 endpoint"
-        );
-        _ = ChooseAdvertised();
-        RequireCredentials();
-        RequireMetadata(Name, Tags, keyBytes: 0, nameof(Tags));
-        RequireHandlers();
-        RequireWireProtocol();
-        Require(Seeds is not null && !Seeds.Contains(null!), nameof(Seeds), "must not be or contain null");
-        Require(
-            SeedProviders is not null && !SeedProviders.Contains(null!),
-            nameof(SeedProviders),
-            "must not be or contain null"
-        );
-
-        if (SeedRefreshPeriod is { } refresh)
-        {
-            RequireDuration(refresh, nameof(SeedRefreshPeriod));
-        }
-
-        Require(
-            MembersPath is null || IsInFolder(MembersPath),
-            nameof(MembersPath),
-            "must be a file in a folder that exists, or null to remember nothing"
-        );
-        Config.Validate();
-        RequireDuration(JoinRetryMax, nameof(JoinRetryMax));
-        RequireDuration(JoinRetryMin, nameof(JoinRetryMin));
-        Require(JoinRetryMin <= JoinRetryMax, nameof(JoinRetryMin), "must not exceed JoinRetryMax");
-        RequireDuration(LeaveTimeout, nameof(LeaveTimeout));
-        RequireCapacity(ReceiveQueueCapacity, nameof(ReceiveQueueCapacity));
-        RequireCapacity(EventQueueCapacity, nameof(EventQueueCapacity));
-        Require(
-            RecordingPath is null || !string.IsNullOrWhiteSpace(RecordingPath),
-            nameof(RecordingPath),
-            "must be the path of a file, or null to record nothing"
-        );
-        Require(
-            RecordingMaxBytes is null or >= MinRecordingBytes,
-            nameof(RecordingMaxBytes),
-            $"must be at least {MinRecordingBytes}, or null to set no bound"
-        );
-        Require(TimeProvider is not null, nameof(TimeProvider), "must be set");
-        Require(LoggerFactory is not null, nameof(LoggerFactory), "must be set");
-    }
-
-    /// <summary>The endpoint at which others reach this node. Its port is 0 as long as that of the socket is not known.</summary>
-    /// <exception cref="ArgumentException">It must be set; the message lists the addresses to choose from.</exception>
-    internal IPEndPoint ChooseAdvertised()
-    {
-        if (AdvertiseEndPoint is not null || !IsAny(BindEndPoint.Address))
-        {
-            var given = AdvertiseEndPoint ?? BindEndPoint;
-            Require(!IsAny(given.Address), nameof(AdvertiseEndPoint), "must be a concrete address");
-            return given;
-        }
-
-        var candidates = OwnAddress.Candidates(ListAddresses(), BindEndPoint.Address);
-        Require(
-            candidates.Count == 1,
-            nameof(AdvertiseEndPoint),
-            $"must be set when listening on {BindEndPoint.Address}, because this machine has "
-                + (
-                    candidates.Count == 0
-                        ? "no address that others can reach"
-                        : $"several addresses: {string.Join(", ", candidates)}. Choose the one that the other members can reach"
-                )
-        );
-        return new IPEndPoint(candidates[0].Address, BindEndPoint.Port);
-    }
-
     // Not RandomNumberGenerator, which loads the cryptography of the system. The system seeds this one, too.
     internal ulong ChooseRandomSeed() =>
         RandomSeed ?? (ulong)new Random().NextInt64(long.MinValue, long.MaxValue);
 
-    private void RequireCredentials()
-    {
-        RequireName(ClusterName, nameof(ClusterName));
-        Require(
-            AcceptedClusterNames is { Count: <= MaxAcceptedNames } && AcceptedClusterNames.All(IsName),
-            nameof(AcceptedClusterNames),
-            $"must have at most {MaxAcceptedNames} names, each of 1 to {SharedItem.MaxKeyLength} characters"
-        );
-        Require(
-            Keys is { Count: <= MaxKeysRead }
-                && !Keys.Contains(null!)
-                && Keys.Distinct().Count() == Keys.Count,
-            nameof(Keys),
-            $"must have at most {MaxKeysRead} keys, each once, and not null"
-        );
-        Require(
-            KeyProvider is null || Keys.Count == 0,
-            nameof(KeyProvider),
-            "must be null where there are Keys"
-        );
-        Require(
-            Enum.IsDefined(Encryption) && (HasKeys || WantedEncryption is null),
-            nameof(Encryption),
-            "must be Required, Preferred or Accepted, and needs keys. Set Keys, or leave it out"
-        );
-        RequireDuration(KeyRetention, nameof(KeyRetention));
-        Require(
-            Enum.IsDefined(Signing)
-                && (
-                    Signing == SwimSigning.None
-                    || (!Config.DownIsFinal && Config.MaxPacketSize >= MinSignedPacket)
-                ),
-            nameof(Signing),
-            $"must be None, Optional or Required, without DownIsFinal and with a MaxPacketSize of {MinSignedPacket} at least"
-        );
-    }
-
-    private void RequireWireProtocol() =>
-        Require(
-            WireProtocol?.IsFoca != true
-                || (
-                    !HasKeys
-                    && ClusterName == "swim"
-                    && AcceptedClusterNames.Count == 0
-                    && Signing == SwimSigning.None
-                    && Name is null
-                    && Tags.Count == 0
-                    && QueryHandlers.Count == 0
-                ),
-            nameof(WireProtocol),
-            "has no packets for keys, signatures, names, tags and queries; leave them out, and ClusterName too"
-        );
-
-    private void RequireHandlers()
-    {
-        Require(
-            QueryHandlers is not null && !QueryHandlers.Values.Contains(null!),
-            nameof(QueryHandlers),
-            "must not be or contain null"
-        );
-        Require(
-            !QueryHandlers!.ContainsKey(PingQuery),
-            nameof(QueryHandlers),
-            $"must not contain {PingQuery}, which every node answers by itself"
-        );
-
-        foreach (var name in QueryHandlers.Keys)
-        {
-            RequireOwnName(name, nameof(QueryHandlers));
-        }
-    }
-
     internal static bool IsAny(IPAddress address) =>
         address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
-    internal ILogger CreateLogger() => LoggerFactory.CreateLogger("Swim.Host.SwimNode");
+    internal static bool IsIPv4(IPAddress address) =>
+        address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6;
+
+    internal ILogger CreateLogger() => Logger ?? LoggerFactory.CreateLogger("Swim.Host.SwimNode");
 }

@@ -8,6 +8,8 @@ internal static class Errands
     // Room for many times the lines that are written. A longer file is not one of ours.
     private const int MaxMembersFileBytes = 1 << 16;
 
+    private static readonly SemaphoreSlim Lookups = new(32);
+
     public static async Task<object?> RunAsync(Errand errand, SwimNodeOptions options, CancellationToken stop)
     {
         // The user may have disposed providers and handlers by now.
@@ -26,6 +28,8 @@ internal static class Errands
             case SaveFile save:
                 TextFile.Replace(save.Path, save.Lines);
                 return null;
+            case ListAddresses list:
+                return (options.ListAddresses ?? MachineAddresses.List)(list.Seeds);
             case ReadSeeds read:
                 return await ReadAsync(read.Provider, stop).ConfigureAwait(false);
             case LookUp { Seed: { Port: 0 } seed }:
@@ -33,7 +37,7 @@ internal static class Errands
                     .ResolveAsync(seed.Host, options.NameServer, stop)
                     .ConfigureAwait(false);
             case LookUp { Seed: var seed }:
-                return (await Dns.GetHostAddressesAsync(seed.Host, stop).ConfigureAwait(false))
+                return (await LookUpAsync(seed.Host, stop).ConfigureAwait(false))
                     .Where(address => !SwimNodeOptions.IsAny(address))
                     .Select(address => new IPEndPoint(address, seed.Port))
                     .ToList();
@@ -54,7 +58,7 @@ internal static class Errands
         }
         catch (Exception fault) when (fault is FormatException or IOException or UnauthorizedAccessException)
         {
-            Log.MembersUnreadable(options.CreateLogger(), fault, options.MembersPath!);
+            Log.MembersUnreadable(options.CreateLogger(), options.MembersPath!, fault.Message);
             return null;
         }
     }
@@ -66,7 +70,10 @@ internal static class Errands
             var seeds = await provider.GetSeedsAsync(stop).ConfigureAwait(false);
             return new ProvidedSeeds([.. seeds], (provider as FileSeedProvider)?.Fault);
         }
-        catch (FormatException exception) when (provider is FileSeedProvider)
+        catch (Exception exception)
+            when (provider is FileSeedProvider
+                && (exception is FormatException || TextFile.IsFault(exception))
+            )
         {
             return new ProvidedSeeds(null, exception.Message);
         }
@@ -78,5 +85,27 @@ internal static class Errands
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
         var answer = ask.Handler(ask.Query, either.Token).AsTask();
         return await answer.WaitAsync(either.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>On Unix a lookup blocks its thread until the name server answers, so it takes none from the pool of the application.</summary>
+    private static async Task<IPAddress[]> LookUpAsync(string host, CancellationToken stop)
+    {
+        await Lookups.WaitAsync(stop).ConfigureAwait(false);
+
+        try
+        {
+            return await Task
+                .Factory.StartNew(
+                    () => Dns.GetHostAddresses(host),
+                    stop,
+                    TaskCreationOptions.LongRunning,
+                    TaskScheduler.Default
+                )
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            Lookups.Release();
+        }
     }
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Swim.Host;
 
 /// <summary>
@@ -5,12 +7,15 @@ namespace Swim.Host;
 /// The provider watches the file, and replaces it when the keys of the cluster change. Only its owner should be able to
 /// read it.
 /// </summary>
-public sealed class FileKeyProvider : ISwimKeyProvider, IDisposable
+public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
 {
     private const int MaxBytes = 65_536;
+    private const string RetiredMark = "# retired:";
 
     private readonly string _path;
     private readonly WatchedFile _watched;
+    private uint[] _former = [];
+    private uint[] _reinstated = [];
 
     /// <summary>Makes a provider for a file, and watches the file.</summary>
     /// <param name="path">The path of the file, which must exist.</param>
@@ -26,6 +31,13 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IDisposable
     /// <inheritdoc/>
     public event EventHandler? KeysChanged;
 
+    /// <inheritdoc/>
+    public bool CanSaveKeys => TextFile.CanReplace(_path);
+
+    IReadOnlyList<uint> IKeyHistory.Former => _former;
+
+    IReadOnlyList<uint> IKeyHistory.Reinstated => _reinstated;
+
     /// <summary>The keys in the file.</summary>
     /// <exception cref="IOException">The file does not exist, or cannot be read.</exception>
     /// <exception cref="FormatException">
@@ -34,20 +46,35 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IDisposable
     public IReadOnlyList<SwimKey> GetKeys()
     {
         var lines = TextFile.ReadLines(_path, "keys", MaxBytes);
-        var keys = new List<SwimKey>();
+        var (keys, reinstated) = (new List<SwimKey>(), new List<uint>());
 
         for (var number = 1; number <= lines.Length; number++)
         {
-            var text = lines[number - 1].Split('#')[0].Trim();
+            var line = lines[number - 1];
+            var text = TextFile.Bare(line.Split('#')[0]);
 
-            if (text.Length > 0)
+            if (line.StartsWith(RetiredMark, StringComparison.Ordinal))
+            {
+                Remember(
+                    line.Split(' ')
+                        .Select(word =>
+                            uint.TryParse(word, NumberStyles.HexNumber, null, out var id) ? id : 0
+                        )
+                        .Where(id => id != 0)
+                );
+            }
+            else if (text.ToUpperInvariant() is not ("" or "KEY" or "KEYS"))
             {
                 keys.Add(Parse(text, number));
+                reinstated.AddRange(
+                    line.EndsWith("reinstate", StringComparison.OrdinalIgnoreCase) ? [keys[^1].Number] : []
+                );
             }
         }
 
         // A key that stands there twice is one key.
-        keys = [.. keys.Distinct()];
+        (keys, _reinstated) = ([.. keys.Distinct()], [.. reinstated]);
+        Remember(keys.Select(key => key.Number));
 
         return keys.Count is > 0 and <= Bounds.MaxKeysRead
             ? keys
@@ -64,11 +91,24 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IDisposable
     {
         ArgumentNullException.ThrowIfNull(keys);
         const string Head = "# The keys of the cluster. The first is used to send. Keep this file secret.";
-        TextFile.Replace(_path, [Head, .. keys.Select(key => $"{key.Reveal()} # {key.Id}")], isSecret: true);
+        Remember(keys.Select(key => key.Number));
+        var retired = _former
+            .Except(keys.Select(key => key.Number))
+            .Select(id => $"{id:x8}")
+            .Chunk(8)
+            .Select(ids => $"{RetiredMark} {string.Join(' ', ids)}");
+        TextFile.Replace(
+            _path,
+            [Head, .. keys.Select(key => $"{key.Reveal()} # {key.Id}"), .. retired],
+            isSecret: true
+        );
     }
 
     /// <summary>Stops watching the file.</summary>
     public void Dispose() => _watched.Dispose();
+
+    private void Remember(IEnumerable<uint> ids) =>
+        _former = [.. _former.Union(ids).TakeLast(IKeyHistory.MaxIds)];
 
     private SwimKey Parse(string text, int number)
     {
@@ -78,7 +118,10 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IDisposable
         }
         catch (FormatException exception)
         {
-            throw new FormatException($"Line {number} of {_path} is no key. {exception.Message}", exception);
+            throw new FormatException(
+                $"Line {number} of {_path} is no key. {exception.Message} A comment begins with #.",
+                exception
+            );
         }
     }
 }

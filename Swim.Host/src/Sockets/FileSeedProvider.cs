@@ -11,24 +11,30 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     private const int MaxSeeds = 1000;
     private const int MaxBytes = 1 << 20;
 
+    private static readonly string[] Titles =
+    [
+        "seeds",
+        "host",
+        "hosts",
+        "hostname",
+        "address",
+        "addresses",
+        "ip",
+        "port",
+        "host:port",
+        "endpoint",
+    ];
+
     private readonly string _path;
     private readonly WatchedFile _watched;
 
     /// <summary>Makes a provider for a file, and watches the file.</summary>
-    /// <param name="path">The path of the file. Its folder must exist.</param>
-    /// <exception cref="ArgumentException">The folder of the file does not exist.</exception>
+    /// <param name="path">The path of the file.</param>
+    /// <exception cref="ArgumentException">The path is empty.</exception>
     public FileSeedProvider(string path)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
         _path = Path.GetFullPath(path);
-
-        if (!Bounds.IsInFolder(path))
-        {
-            throw new ArgumentException(
-                $"The path must be in a folder that exists, but is {path}.",
-                nameof(path)
-            );
-        }
 
         _watched = new WatchedFile(_path, () => SeedsChanged?.Invoke(this, EventArgs.Empty));
     }
@@ -49,7 +55,9 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     {
         if (!File.Exists(_path))
         {
-            Fault = null;
+            Fault = Bounds.IsInFolder(_path)
+                ? null
+                : $"The folder of {_path} does not exist. Make it, or correct the path of the file of seeds.";
             return [];
         }
 
@@ -79,10 +87,7 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
 
         for (var number = 1; number <= lines.Length && faults.Count < MaxSeeds; number++)
         {
-            // Not at blanks: each word of a title would be the name of a host.
-            var entries = lines[number - 1]
-                .Split('#')[0]
-                .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+            var entries = Entries(lines[number - 1]);
 
             try
             {
@@ -97,4 +102,20 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
         Fault = faults.FirstOrDefault();
         return seeds;
     }
+
+    /// <summary>Not split at blanks: each word of a heading would be the name of a host.</summary>
+    private static string[] Entries(string line) =>
+        line.Split('#')[0]
+            .Split(',', ';', '\t')
+            .Select(TextFile.Bare)
+            .Where(cell => cell.Length > 0)
+            .ToArray() switch
+        {
+            var cells when !cells.Except(Titles, StringComparer.OrdinalIgnoreCase).Any() => [],
+            [var host, var port] when port.All(char.IsAsciiDigit) =>
+            [
+                $"{AddressText.Split(host, 0).Host}:{port}",
+            ],
+            var cells => cells,
+        };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 
@@ -26,6 +27,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private readonly Channel<Action> _requests = Channel.CreateBounded<Action>(RequestBatch);
     private readonly ConcurrentQueue<Action> _posted = [];
     private HostedMember _member = null!;
+    private UInt128 _advertised;
 
     // When the loop was woken first since it last looked.
     private long _wokenAt = MemberClock.Never;
@@ -179,6 +181,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         {
             try
             {
+                QueuedLog.MustNotWait = true;
                 work();
                 ended.SetResult();
             }
@@ -235,6 +238,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private bool TakeTurn(bool mayDefer)
     {
         var hasMore = TakeRequests();
+        FollowAddress();
 
         // Before packets are taken, which can end a suspicion (R14.2).
         ObserveHealth();
@@ -256,6 +260,25 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         }
 
         return true;
+    }
+
+    /// <summary>Firewalls expect packets from the address that a member is known by.</summary>
+    private void FollowAddress()
+    {
+        var self = _member.Instance.Identity;
+
+        if (self.AddressBits != _advertised)
+        {
+            (_advertised, var address) = (self.AddressBits, self.EndPoint.Address);
+            var source =
+                SwimNodeOptions.IsAny(Packets.LocalEndPoint.Address)
+                && !address.Equals(IPAddress.Loopback)
+                && MachineAddresses.Has(address)
+                    ? address
+                    : null;
+            Packets.SendFrom(source);
+            Streams?.Source = source;
+        }
     }
 
     private Moment ObserveHealth()

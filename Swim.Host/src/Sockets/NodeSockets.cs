@@ -47,10 +47,12 @@ internal static class NodeSockets
     public static Socket Listen(IPEndPoint endPoint, SocketType type)
     {
         var isTcp = type == SocketType.Stream;
-        var socket = new Socket(endPoint.AddressFamily, type, isTcp ? ProtocolType.Tcp : ProtocolType.Udp);
+        Socket? socket = null;
 
         try
         {
+            socket = new Socket(endPoint.AddressFamily, type, isTcp ? ProtocolType.Tcp : ProtocolType.Udp);
+
             if (endPoint.Address.Equals(IPAddress.IPv6Any))
             {
                 socket.DualMode = true;
@@ -65,19 +67,32 @@ internal static class NodeSockets
             }
             else if (OperatingSystem.IsWindows())
             {
-                // Without it a datagram to a closed port makes the next receive fail (SIO_UDP_CONNRESET).
-                socket.IOControl(unchecked((int)0x9800000C), [0], null);
+                IgnoreResets(socket);
             }
 
             return socket;
         }
         catch (SocketException exception)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new SwimStartException(
                 $"Cannot listen at {endPoint}{Explain(exception, isTcp)}",
                 exception
             );
+        }
+    }
+
+    /// <summary>Without it a datagram that does not arrive makes the next receive fail (SIO_UDP_CONNRESET, SIO_UDP_NETRESET).</summary>
+    private static void IgnoreResets(Socket socket)
+    {
+        try
+        {
+            socket.IOControl(unchecked((int)0x9800000C), new byte[sizeof(int)], null);
+            socket.IOControl(unchecked((int)0x9800000F), new byte[sizeof(int)], null);
+        }
+        catch (SocketException)
+        {
+            // Wine has neither. The receiver counts such failures, and continues.
         }
     }
 

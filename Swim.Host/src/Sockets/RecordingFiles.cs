@@ -1,58 +1,127 @@
+using System.Globalization;
 using Swim.Recording;
+using Swim.Recording.Format;
 
 namespace Swim.Host;
 
-/// <summary>The files of a recording: the current one, and with a bound the previous one. Each has half of the bound.</summary>
-internal static class RecordingFiles
+/// <summary>
+/// The files of a recording: the current one, and with a bound the previous one. Each has half of the bound. A thread of their own
+/// writes them, and a fault there ends the recording at its next step.
+/// </summary>
+internal sealed class RecordingFiles(SwimNodeOptions options)
 {
-    /// <exception cref="SwimStartException">The file cannot be made; the message says why.</exception>
-    public static RecordingWriter<NodeIdentity> Open(SwimNodeOptions options, RecordingOptions about)
-    {
-        var (path, previous) = (options.RecordingPath!, $"{options.RecordingPath}.1");
-        var rotation = options.RecordingMaxBytes is { } bytes ? new RecordingRotation(bytes / 2, Next) : null;
-        Stream? file = null;
+    private const int MaxWaitingBytes = 16 << 20;
 
-        if (rotation is not null && Path.Exists(previous))
-        {
-            throw new SwimStartException(
-                $"Cannot record within a bound: {previous} exists already, and would be overwritten. Move it away, or choose another RecordingPath."
-            );
-        }
+    // On a disk that is well, a step is in the file before its packets are sent.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(5);
+
+    private readonly OutputThread _output = new("Swim recording", MaxWaitingBytes);
+    private readonly string _path = options.RecordingPath!;
+    private Stream _file = Stream.Null;
+    private volatile Exception? _fault;
+
+    /// <exception cref="IOException">The file cannot be made; the message says what to do.</exception>
+    public RecordingWriter<NodeIdentity> Open(RecordingOptions about)
+    {
+        var rotation = options.RecordingMaxBytes is { } bytes ? new RecordingRotation(bytes / 2, Next) : null;
 
         try
         {
-            file = options.CreateRecording(path);
-            return new RecordingWriter<NodeIdentity>(file, NodeIdentityCodec.Instance, about, rotation);
+            KeepEarlier();
+            _file = options.CreateRecording(_path);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (TextFile.IsFault(exception))
         {
-            // The file is empty, and would prevent the next start.
-            if (file is not null)
+            throw new IOException(
+                $"{exception.Message} Record to a file of its own, in a writable folder that exists.",
+                exception
+            );
+        }
+
+        return new RecordingWriter<NodeIdentity>(new Sink(this), NodeIdentityCodec.Instance, about, rotation);
+    }
+
+    public Task FlushAsync() => _output.FlushAsync();
+
+    /// <summary>The recording of a process that crashed is the one that is wanted. Within a bound it becomes the previous file.</summary>
+    private void KeepEarlier()
+    {
+        var isBounded = options.RecordingMaxBytes is not null;
+        var kept = isBounded
+            ? $"{_path}.1"
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{_path}.{File.GetLastWriteTimeUtc(_path):yyyyMMdd-HHmmss-fff}"
+            );
+
+        foreach (var path in new[] { _path, kept }.Where(File.Exists))
+        {
+            // Not shared, so that it fails while another node records there.
+            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.None);
+            var start = new byte[RecordingFormat.Magic.Length];
+
+            if (!RecordingFormat.Magic.StartsWith(start.AsSpan(0, file.Read(start))))
             {
-                file.Dispose();
-                File.Delete(path);
+                throw new IOException($"{path} exists, and is no recording.");
             }
-
-            throw new SwimStartException(Explain(path, exception), exception);
         }
 
-        // At any time the disk has no more than the bound, and what was just recorded is in one of the two.
-        Stream Next()
+        if (File.Exists(_path))
         {
-            File.Move(path, previous, overwrite: true);
-            return options.CreateRecording(path);
+            File.Move(_path, kept, overwrite: isBounded);
+            Log.RecordingKept(options.CreateLogger(), kept);
         }
     }
 
-    private static string Explain(string path, Exception exception) =>
-        exception switch
+    /// <summary>At any time the disk has no more than the bound, and what was just recorded is in one of the two files.</summary>
+    private Sink Next()
+    {
+        Post(
+            0,
+            () =>
+            {
+                File.Move(_path, $"{_path}.1", overwrite: true);
+                _file = options.CreateRecording(_path);
+            }
+        );
+        return new Sink(this);
+    }
+
+    private void Post(int bytes, Action write)
+    {
+        if (_fault is not null || !_output.TryPost(Write, bytes, Patience))
         {
-            DirectoryNotFoundException =>
-                $"Cannot record to {path}: there is no such folder. Make it, or choose another RecordingPath.",
-            UnauthorizedAccessException =>
-                $"Cannot record to {path}: it is not permitted. Choose another RecordingPath.",
-            _ when Path.Exists(path) =>
-                $"Cannot record to {path}: the file exists already. Move it away, or choose another RecordingPath.",
-            _ => $"Cannot record to {path}: {exception.Message}",
-        };
+            throw new IOException(_fault?.Message ?? "The disk is too slow.", _fault);
+        }
+
+        void Write()
+        {
+            try
+            {
+                (_fault is null ? write : null)?.Invoke();
+            }
+            catch (Exception exception)
+            {
+                _fault = exception;
+            }
+        }
+    }
+
+    private sealed class Sink(RecordingFiles files) : MemoryStream
+    {
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            var copy = buffer.ToArray();
+            files.Post(copy.Length, () => files._file.Write(copy.AsSpan()));
+        }
+
+        public override void Write(byte[] buffer, int offset, int count) =>
+            Write(buffer.AsSpan(offset, count));
+
+        protected override void Dispose(bool disposing)
+        {
+            files._output.TryPost(() => files._file.Dispose(), size: 0);
+            base.Dispose(disposing);
+        }
+    }
 }

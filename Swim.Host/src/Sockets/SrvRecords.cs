@@ -13,6 +13,9 @@ internal static class SrvRecords
     // More than a cluster needs as seeds. Each target may take a lookup of its own.
     private const int MaxTargets = 32;
 
+    // Longer answers may be fragmented and lost, so they come over TCP.
+    private const int MaxDatagramBytes = 1232;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The endpoints of all records of that name.</summary>
@@ -32,6 +35,14 @@ internal static class SrvRecords
             var records = await client
                 .QueryAsync(name, QueryType.SRV, cancellationToken: cancellationToken)
                 .ConfigureAwait(false);
+
+            if (
+                records.Header.ResponseCode
+                is not (DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain)
+            )
+            {
+                throw Failure(SocketError.TryAgain, $"the name server answers {records.Header.ResponseCode}");
+            }
 
             // A target "." says that the service is not there.
             var targets = DnsQueryExtensions
@@ -64,28 +75,19 @@ internal static class SrvRecords
         }
     }
 
-    /// <summary>The endpoints of one record. Name servers often send the addresses along with it.</summary>
+    /// <summary>The endpoints of one record. Name servers often send some of its addresses along with it.</summary>
     private static async Task<IPEndPoint[]> ResolveAsync(
         LookupClient client,
         ServiceHostEntry target,
         CancellationToken cancellationToken
     )
     {
-        IEnumerable<IPAddress> addresses = target.AddressList;
-
-        if (target.AddressList.Length == 0)
-        {
-            QueryType[] families = [QueryType.A, QueryType.AAAA];
-            var answers = await Task.WhenAll(
-                    families.Select(family =>
-                        client.QueryAsync(target.HostName, family, cancellationToken: cancellationToken)
-                    )
-                )
-                .ConfigureAwait(false);
-            addresses = answers.SelectMany(answer =>
-                answer.Answers.AddressRecords().Select(record => record.Address)
-            );
-        }
+        var found = await Task.WhenAll(
+                AskAsync(AddressFamily.InterNetwork, QueryType.A),
+                AskAsync(AddressFamily.InterNetworkV6, QueryType.AAAA)
+            )
+            .ConfigureAwait(false);
+        var addresses = found.SelectMany(family => family).Union(target.AddressList);
 
         return
         [
@@ -93,6 +95,28 @@ internal static class SrvRecords
                 .Where(address => !SwimNodeOptions.IsAny(address))
                 .Select(address => new IPEndPoint(address, target.Port)),
         ];
+
+        async Task<IEnumerable<IPAddress>> AskAsync(AddressFamily family, QueryType type)
+        {
+            try
+            {
+                return Array.Exists(target.AddressList, address => address.AddressFamily == family)
+                    ? []
+                    : (
+                        await client
+                            .QueryAsync(target.HostName, type, cancellationToken: cancellationToken)
+                            .WaitAsync(Timeout, cancellationToken)
+                            .ConfigureAwait(false)
+                    )
+                        .Answers.AddressRecords()
+                        .Select(record => record.Address);
+            }
+            catch (Exception exception) when (exception is DnsResponseException or TimeoutException)
+            {
+                // A silent zone, or a server that ignores AAAA (RFC 4074), must not cost the other seeds.
+                return [];
+            }
+        }
     }
 
     /// <summary>A client that reads the settings of the system anew, and remembers nothing: the caller asks seldom.</summary>
@@ -104,7 +128,14 @@ internal static class SrvRecords
             : [new NameServer(nameServer)];
 
         return servers.Length > 0
-            ? new LookupClient(new LookupClientOptions(servers) { UseCache = false, Timeout = Timeout })
+            ? new LookupClient(
+                new LookupClientOptions(servers)
+                {
+                    UseCache = false,
+                    Timeout = Timeout,
+                    ExtendedDnsBufferSize = MaxDatagramBytes,
+                }
+            )
             : throw Failure(SocketError.NoRecovery, "this machine has no name server");
     }
 

@@ -42,6 +42,9 @@ internal sealed class StreamTransport(
     /// <summary>Called when the machine of a member refused a connection.</summary>
     public Action<NodeIdentity>? Refused { get; set; }
 
+    /// <summary>The source address of connections where it listens at all; null leaves it to the system.</summary>
+    public IPAddress? Source { get; set; }
+
     public bool HasQueued => !_frames.IsEmpty || !_failures.IsEmpty;
 
     /// <summary>The connections that are open or being opened, in both directions.</summary>
@@ -222,7 +225,13 @@ internal sealed class StreamTransport(
     {
         if (link is { ConnectBy: not null, Connection.IsClosed: false })
         {
-            link.Connect(endPoint.Address, isReady, now);
+            link.Connect(
+                Source is { } source && source.AddressFamily == link.Remote.AddressFamily
+                    ? source
+                    : endPoint.Address,
+                isReady,
+                now
+            );
         }
 
         if (link.ConnectBy is not null)

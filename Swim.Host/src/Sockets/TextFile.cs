@@ -5,41 +5,168 @@ namespace Swim.Host;
 /// <summary>The small files of a node.</summary>
 internal static class TextFile
 {
+    // What editors and spreadsheets leave around a value: blanks, quotes, empty cells, marks of encodings and of the end.
+    private const string Padding = " \t\u00A0\u200B\uFEFF\uFFFD\u001A\0\"'\u2018\u2019\u201C\u201D,;";
+
+    public static bool IsFault(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException;
+
+    public static string Bare(string text) => text.AsSpan().Trim().Trim(Padding).ToString();
+
+    /// <summary>All lines, each <see cref="Bare"/>.</summary>
     /// <exception cref="FormatException">The file is too long to be one of that kind.</exception>
-    public static string[] ReadLines(string path, string kind, int maxBytes) =>
-        new FileInfo(path).Length <= maxBytes
-            ? File.ReadAllLines(path)
+    public static string[] ReadLines(string path, string kind, int maxBytes)
+    {
+        using var file = new FileStream(
+            path,
+            FileMode.Open,
+            FileAccess.Read,
+            FileShare.ReadWrite | FileShare.Delete
+        );
+        var bytes = new byte[
+            (file is { CanSeek: true, Length: > 0 } ? Math.Min(file.Length + 4096, maxBytes) : maxBytes) + 1
+        ];
+        var length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        var unmarked = bytes switch
+        {
+            [0, not 0, ..] => Encoding.BigEndianUnicode,
+            [not 0, 0, ..] => Encoding.Unicode,
+            _ => Encoding.UTF8,
+        };
+        using var text = new StreamReader(new MemoryStream(bytes, 0, length), unmarked);
+
+        return length <= maxBytes
+            ? Array.ConvertAll(text.ReadToEnd().ReplaceLineEndings("\n").Split('\n'), Bare)
             : throw new FormatException(
                 $"A file of {kind} can have at most {maxBytes} bytes, but {path} has more."
             );
+    }
 
-    /// <summary>Replaces a file, so that it is never there in part: writes another one beside it, flushes that, and renames it.</summary>
+    /// <summary>The file that a path leads to, through all links.</summary>
+    public static string Target(string path) =>
+        new FileInfo(path) is { LinkTarget: not null } link
+            ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
+            : path;
+
+    /// <summary>Whether <see cref="Replace"/> is permitted.</summary>
+    public static bool CanReplace(string path)
+    {
+        return CanOpen(Target(path), FileMode.Open, FileOptions.None)
+            || CanOpen(DraftOf(Target(path)), FileMode.CreateNew, FileOptions.DeleteOnClose);
+
+        static bool CanOpen(string file, FileMode mode, FileOptions options)
+        {
+            try
+            {
+                File.OpenHandle(file, mode, FileAccess.Write, FileShare.ReadWrite, options).Dispose();
+                return true;
+            }
+            catch (Exception exception) when (IsFault(exception))
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Replaces the content of a file, which keeps its owner, mode and links. A draft is flushed and renamed, so that the file is never
+    /// there in part. Where a draft cannot take its place, as that of a file that is mounted by itself, it is overwritten.
+    /// </summary>
     public static void Replace(string path, IEnumerable<string> lines, bool isSecret = false)
     {
-        // Members on one machine may share a file of keys.
-        var beside = isSecret ? $"{path}.{Guid.NewGuid():n}" : $"{path}.new";
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        path = Target(path);
+        var draft = DraftOf(path);
+        var content = Encoding.UTF8.GetBytes(string.Join(Environment.NewLine, lines.Append("")));
+
+        try
+        {
+            if (WriteDraft(draft, path, content, isSecret) || !TryOverwrite(path, content))
+            {
+                Rename(draft, path);
+            }
+        }
+        catch (Exception exception) when (IsFault(exception))
+        {
+            if (!TryOverwrite(path, content))
+            {
+                var message = exception.Message.Replace(draft, path, StringComparison.Ordinal);
+                throw exception is IOException
+                    ? new IOException(message, exception)
+                    : new UnauthorizedAccessException(message, exception);
+            }
+        }
+        finally
+        {
+            if (File.Exists(draft))
+            {
+                File.Delete(draft);
+            }
+        }
+    }
+
+    // Members on one machine may share a file.
+    private static string DraftOf(string path) => $"{path}.{Guid.NewGuid():n}";
+
+    /// <summary>False if the draft cannot have the owner or the links of the file.</summary>
+    private static bool WriteDraft(string draft, string path, byte[] content, bool isSecret)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
 
         if (isSecret && !OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
+        using var file = new FileStream(draft, options);
+        var isAlike =
+            !OperatingSystem.IsLinux() || !File.Exists(path) || Linux.TryCopyOwner(path, file.SafeFileHandle);
+
+        if (isAlike && !OperatingSystem.IsWindows() && File.Exists(path))
+        {
+            File.SetUnixFileMode(file.SafeFileHandle, File.GetUnixFileMode(path));
+        }
+
+        file.Write(content);
+        file.Flush(flushToDisk: true);
+        return isAlike;
+    }
+
+    private static void Rename(string draft, string path)
+    {
+        // On Windows only this keeps who may read it.
+        if (OperatingSystem.IsWindows() && File.Exists(path))
+        {
+            File.Replace(draft, path, null);
+        }
+        else
+        {
+            File.Move(draft, path, overwrite: true);
+        }
+    }
+
+    /// <summary>The file grows by empty lines first, so that a full disk or a crash cuts no line.</summary>
+    private static bool TryOverwrite(string path, byte[] content)
+    {
         try
         {
-            using (var file = new FileStream(beside, options))
-            {
-                file.Write(Encoding.UTF8.GetBytes(string.Join(Environment.NewLine, lines.Append(""))));
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(beside, path, overwrite: true);
+            using var file = File.OpenHandle(
+                path,
+                FileMode.Open,
+                FileAccess.Write,
+                FileShare.ReadWrite,
+                FileOptions.WriteThrough
+            );
+            var length = (int)RandomAccess.GetLength(file);
+            RandomAccess.Write(file, EmptyLines(content.Length - length), length);
+            RandomAccess.Write(file, (byte[])[.. content, .. EmptyLines(length - content.Length)], 0);
+            RandomAccess.SetLength(file, content.Length);
+            return true;
         }
-        catch when (File.Exists(beside))
+        catch (Exception exception) when (IsFault(exception))
         {
-            // The disk is full, or the file is mounted by itself and cannot be replaced.
-            File.Delete(beside);
-            throw;
+            return false;
         }
+
+        static byte[] EmptyLines(int count) => [.. Enumerable.Repeat((byte)'\n', Math.Max(0, count))];
     }
 }

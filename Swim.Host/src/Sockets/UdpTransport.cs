@@ -30,6 +30,7 @@ internal sealed class UdpTransport : IDisposable
     private readonly DestinationAddress _destination;
     private readonly int _bufferSize;
     private volatile bool _isDisposed;
+    private (bool IsIPv4, byte[] Message)? _source;
 
     public UdpTransport(SwimNodeOptions options, NodeTelemetry telemetry)
     {
@@ -82,6 +83,13 @@ internal sealed class UdpTransport : IDisposable
 
     /// <summary>While true nothing is sent, and datagrams that arrive are dropped: a network that is down.</summary>
     public bool IsCutOff { get; set; }
+
+    /// <summary>Sets the source address of a socket that listens at all; null leaves it to the system, as is all that others than Linux can do.</summary>
+    public void SendFrom(IPAddress? address) =>
+        _source =
+            address is not null && OperatingSystem.IsLinux()
+                ? (SwimNodeOptions.IsIPv4(address), Linux.SourceMessage(address))
+                : null;
 
     public bool TryTake(out Datagram datagram) => _received.Reader.TryRead(out datagram);
 
@@ -140,7 +148,14 @@ internal sealed class UdpTransport : IDisposable
             }
             else if (!IsCutOff)
             {
-                _socket.SendTo(data, SocketFlags.None, address);
+                if (
+                    _source?.IsIPv4 != destination.IsIPv4
+                    || !Linux.TrySend(_socket, data, address, _source.Value.Message)
+                )
+                {
+                    _socket.SendTo(data, SocketFlags.None, address);
+                }
+
                 _telemetry.Sent(data.Length);
             }
 

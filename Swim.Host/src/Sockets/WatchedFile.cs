@@ -2,35 +2,54 @@ namespace Swim.Host;
 
 /// <summary>
 /// Tells when the content of a file may have changed. It watches the whole folder, as files are often replaced by renaming or,
-/// in a mounted ConfigMap or secret, by a link; changes of other files are left out.
+/// in a mounted ConfigMap or secret, by a link; changes of other files are left out. It also polls: network drives tell of no
+/// change, and the system may have no watcher left.
 /// </summary>
 internal sealed class WatchedFile : IDisposable
 {
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(5);
+
     private readonly Lock _lock = new();
     private readonly Action _changed;
-    private readonly FileSystemWatcher _watcher;
+    private readonly FileSystemWatcher? _watcher;
+    private readonly Timer _poll;
     private (string Target, DateTime WrittenAt, long Length) _stamp;
 
-    /// <param name="path">The file, which need not exist. Its folder must.</param>
+    /// <param name="path">The file, which need not exist.</param>
     /// <param name="changed">Called on any thread.</param>
     public WatchedFile(string path, Action changed)
     {
         FullPath = Path.GetFullPath(path);
         _changed = changed;
         _stamp = ReadStamp();
-        _watcher = new FileSystemWatcher(Path.GetDirectoryName(FullPath)!);
-        _watcher.Created += OnChanged;
-        _watcher.Changed += OnChanged;
-        _watcher.Renamed += OnChanged;
-        _watcher.Deleted += OnChanged;
-        _watcher.EnableRaisingEvents = true;
+        _poll = new Timer(_ => Look(), null, PollPeriod, PollPeriod);
+
+        try
+        {
+            _watcher = new FileSystemWatcher(Path.GetDirectoryName(FullPath)!);
+            _watcher.Created += OnChanged;
+            _watcher.Changed += OnChanged;
+            _watcher.Renamed += OnChanged;
+            _watcher.Deleted += OnChanged;
+            _watcher.EnableRaisingEvents = true;
+        }
+        catch (Exception exception) when (exception is ArgumentException || TextFile.IsFault(exception))
+        {
+            _watcher?.Dispose();
+        }
     }
 
     public string FullPath { get; }
 
-    public void Dispose() => _watcher.Dispose();
+    public void Dispose()
+    {
+        _watcher?.Dispose();
+        _poll.Dispose();
+    }
 
-    private void OnChanged(object sender, FileSystemEventArgs change)
+    private void OnChanged(object sender, FileSystemEventArgs change) => Look();
+
+    private void Look()
     {
         var stamp = ReadStamp();
 

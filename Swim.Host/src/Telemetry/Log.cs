@@ -50,8 +50,12 @@ internal static partial class Log
     [LoggerMessage(36, LogLevel.Warning, "{Identity} runs late ({Sign})")]
     public static partial void RunsLate(ILogger logger, NodeIdentity identity, HostSign sign);
 
-    [LoggerMessage(37, LogLevel.Information, "{Identity} keeps up again")]
-    public static partial void KeepsUp(ILogger logger, NodeIdentity identity);
+    [LoggerMessage(
+        37,
+        LogLevel.Information,
+        "{Identity} keeps up again, after {Seconds} s in which it ran late {Count} time(s)"
+    )]
+    public static partial void KeepsUp(ILogger logger, NodeIdentity identity, long seconds, int count);
 
     [LoggerMessage(38, LogLevel.Warning, "Link impaired: {Identity} answers through other members only")]
     public static partial void LinkImpaired(ILogger logger, NodeIdentity identity);
@@ -95,12 +99,16 @@ internal static partial class Log
     [LoggerMessage(
         25,
         LogLevel.Warning,
-        "The remembered members in {Path} cannot be read and are ignored; the file will be replaced"
+        "The remembered members in {Path} cannot be read and are ignored; the file will be replaced. {Reason}"
     )]
-    public static partial void MembersUnreadable(ILogger logger, Exception exception, string path);
+    public static partial void MembersUnreadable(ILogger logger, string path, string reason);
 
-    [LoggerMessage(26, LogLevel.Warning, "Members cannot be remembered in {Path}; the node will try again")]
-    public static partial void MembersNotSaved(ILogger logger, Exception exception, string path);
+    [LoggerMessage(
+        26,
+        LogLevel.Warning,
+        "Members cannot be remembered in {Path}; the node will try again. {Reason}"
+    )]
+    public static partial void MembersNotSaved(ILogger logger, string path, string reason);
 
     [LoggerMessage(33, LogLevel.Warning, "Leaving failed; the node stops")]
     public static partial void LeaveFailed(ILogger logger, Exception exception);
@@ -120,9 +128,9 @@ internal static partial class Log
     [LoggerMessage(
         41,
         LogLevel.Error,
-        "Recording to {Path} failed and has ended; the node continues without it"
+        "Recording to {Path} failed and has ended; the node continues without it. {Reason}"
     )]
-    public static partial void RecordingFailed(ILogger logger, Exception exception, string path);
+    public static partial void RecordingFailed(ILogger logger, string path, string reason);
 
     [LoggerMessage(
         42,
@@ -148,8 +156,17 @@ internal static partial class Log
     )]
     public static partial void KeysUnreadable(ILogger logger);
 
-    [LoggerMessage(75, LogLevel.Warning, "The keys could not be read from {Provider}, or not saved there")]
-    public static partial void KeyProviderFailed(ILogger logger, Exception exception, string provider);
+    [LoggerMessage(
+        75,
+        LogLevel.Warning,
+        "The keys could not be read from {Provider}, or not saved there. {Reason}"
+    )]
+    public static partial void KeyProviderFailed(
+        ILogger logger,
+        Exception? exception,
+        string provider,
+        string reason
+    );
 
     [LoggerMessage(
         76,
@@ -195,6 +212,23 @@ internal static partial class Log
         string name,
         NodeIdentity asker
     );
+
+    [LoggerMessage(80, LogLevel.Information, "No longer happens, after {Count} times in {Seconds} s: {Text}")]
+    public static partial void Repeated(ILogger logger, long count, long seconds, string text);
+
+    [LoggerMessage(81, LogLevel.Warning, "{Count} entries were lost, as the log was too slow or failed")]
+    public static partial void EntriesLost(ILogger logger, long count);
+
+    [LoggerMessage(82, LogLevel.Warning, "{Previous} continues as {Identity}, as {Reason}")]
+    public static partial void Moved(
+        ILogger logger,
+        NodeIdentity previous,
+        NodeIdentity identity,
+        string reason
+    );
+
+    [LoggerMessage(83, LogLevel.Information, "The recording of an earlier process is now {Path}")]
+    public static partial void RecordingKept(ILogger logger, string path);
 
     /// <summary>Logs an event under the number of its kind.</summary>
     public static void Occurred(ILogger logger, in SwimEvent<NodeIdentity> occurred)

@@ -34,6 +34,13 @@ internal sealed class ContentWriter
         Write(bytes);
     }
 
+    public void WriteUInt32(uint number)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, number);
+        Write(bytes);
+    }
+
     public void Write(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);

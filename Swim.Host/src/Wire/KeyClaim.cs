@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace Swim.Host;
 
 /// <summary>What a member says of its keys in its metadata (R18.3), so that others know whether they can continue.</summary>
@@ -33,7 +35,7 @@ internal sealed record KeyClaim(KeyRingId Ring, bool IsUsed, IReadOnlyList<uint>
 
         foreach (var key in Accepted)
         {
-            writer.Write(BitConverter.GetBytes(key));
+            writer.WriteUInt32(key);
         }
     }
 
@@ -49,7 +51,7 @@ internal sealed record KeyClaim(KeyRingId Ring, bool IsUsed, IReadOnlyList<uint>
 
         while (accepted.Count < head[^1] && reader.TryRead(sizeof(uint), out var key))
         {
-            accepted.Add(BitConverter.ToUInt32(key));
+            accepted.Add(BinaryPrimitives.ReadUInt32LittleEndian(key));
         }
 
         return new KeyClaim(KeyRingId.Read(head), head[^2] == 1, accepted);

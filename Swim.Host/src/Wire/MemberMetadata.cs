@@ -53,4 +53,7 @@ public sealed class MemberMetadata
 
     /// <summary>With which the member signs its incarnations (R18.5); empty if it does not.</summary>
     internal ReadOnlyMemory<byte> PublicKey { get; }
+
+    /// <summary>Null for a member of the first release, and for one that says nothing.</summary>
+    internal MemberTraits? Traits { get; init; }
 }

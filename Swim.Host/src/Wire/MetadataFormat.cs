@@ -6,7 +6,7 @@ namespace Swim.Host;
 
 /// <summary>
 /// The bytes of <see cref="MemberMetadata"/>: the version, the instance id, the name, the tags, which keys the member
-/// has, and the one that it signs with. Later versions of the library may append more, which earlier ones ignore.
+/// has, the one that it signs with, and its traits. Later versions of the library may append more, which earlier ones ignore.
 /// </summary>
 internal static class MetadataFormat
 {
@@ -23,7 +23,8 @@ internal static class MetadataFormat
         Guid instanceId,
         KeyClaim keys,
         ReadOnlySpan<byte> publicKey,
-        string tagsField
+        string tagsField,
+        MemberTraits? traits = null
     )
     {
         // A rotation adds keys, and must not fail because of the tags.
@@ -41,6 +42,12 @@ internal static class MetadataFormat
         }
 
         writer.Write(publicKey);
+
+        if (writer.Length + MemberTraits.MaxSize <= SharedItem.MaxLength)
+        {
+            traits?.Write(writer);
+        }
+
         return writer.Written;
     }
 
@@ -67,6 +74,9 @@ internal static class MetadataFormat
                 KeyClaim.Read(ref reader),
                 reader.TryRead(ISignatures.SignatureSize, out var publicKey) ? publicKey.ToArray() : default
             )
+            {
+                Traits = MemberTraits.Read(reader.Rest),
+            }
             : MemberMetadata.None;
     }
 }

@@ -177,6 +177,12 @@ internal sealed partial class PacketGuard(
         return dropped;
     }
 
+    public void RenewSessions()
+    {
+        _datagrams.Renew();
+        _streams.Renew();
+    }
+
     public void Dispose()
     {
         _credentials.Dispose();
@@ -255,13 +261,20 @@ internal sealed partial class PacketGuard(
 
         // The usual packet is read once, by the instance: its sender matters here only if it may need another key.
         PacketHeader<NodeIdentity> header = default;
+        var isAhead = _credentials.Keys is { IsUsed: false } keys && cipher.Key == keys.Ring.Keys[0].Number;
 
         if (
-            (window is null || !_otherKeys.AreNone)
+            (window is null || !_otherKeys.AreNone || isAhead)
             && !SigningCodec.Unsigned.TryDecodeHeader(opened[PacketFrame.Size..], out header, out _)
         )
         {
             return SwimError.Decode;
+        }
+
+        // R18.3: it may have dropped the key that we send with, while we were cut off.
+        if (isAhead)
+        {
+            _otherKeys.Need(header.Source, cipher, _credentials);
         }
 
         if (window is not null)

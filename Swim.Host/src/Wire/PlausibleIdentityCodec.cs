@@ -13,9 +13,6 @@ internal sealed class PlausibleIdentityCodec(TimeProvider clock, ICodec<NodeIden
     // In microseconds, as generations are: 71 years. No clock that is merely wrong is that far ahead.
     internal const ulong MostAhead = 1UL << 51;
 
-    // Read again only when an identity is above it.
-    private ulong _highest;
-
     /// <inheritdoc />
     public int GetHeaderSize(in PacketHeader<NodeIdentity> header) => codec.GetHeaderSize(header);
 
@@ -57,15 +54,7 @@ internal sealed class PlausibleIdentityCodec(TimeProvider clock, ICodec<NodeIden
     /// Whether this generation is accepted now, or this version of a shared item (R17.2): if a forged one takes all that there
     /// are, a million more follow each second.
     /// </summary>
-    public bool IsPlausible(ulong number)
-    {
-        if (number > _highest)
-        {
-            _highest = HighestAt(clock);
-        }
-
-        return number <= _highest;
-    }
+    public bool IsPlausible(ulong number) => number <= MostAhead || number <= HighestAt(clock);
 
     /// <summary>The highest generation and version that is accepted now.</summary>
     internal static ulong HighestAt(TimeProvider clock) =>

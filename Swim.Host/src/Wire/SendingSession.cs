@@ -61,6 +61,9 @@ internal sealed class SendingSession
         return new PacketNumber(id, _next++);
     }
 
+    /// <summary>The next packet begins a new session.</summary>
+    public void Renew() => (_id, _next) = (null, 0);
+
     /// <summary>Whether the packet is of this session.</summary>
     public bool Is(PacketNumber packet) => packet.Session == _id;
 

@@ -18,12 +18,12 @@ internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _running = runner.RunAsync(cluster, _stop.Token);
+        (cluster as SwimService)?.BeforeLeaving.Add(() => DisposeAsync().AsTask());
         return Task.CompletedTask;
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The host stops services in the reverse order, so this comes before the member leaves.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync().ConfigureAwait(false);

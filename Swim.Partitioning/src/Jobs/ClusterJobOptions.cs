@@ -33,7 +33,7 @@ public sealed class ClusterJobOptions
     public MemberFilter Filter { get; set; } = MemberFilter.All;
 
     /// <summary>
-    /// How long these members must have been the same before the oldest begins; more than zero, and at most one day. It has to
+    /// How long a member must have been the oldest of these before it begins; more than zero, and at most one day. It has to
     /// be longer than the others take to learn of a member, and than the job takes to end.
     /// </summary>
     public TimeSpan SettleTime { get; set; } = TimeSpan.FromSeconds(10);

@@ -79,7 +79,12 @@ internal sealed class JobRunner(
             }
 
             // Rounded up, as timers count whole milliseconds.
-            var wait = turns.Step(cluster.Snapshot, clock.GetElapsedTime(startedAt), clock.GetUtcNow());
+            var wait = turns.Step(
+                cluster.IsJoining,
+                cluster.Snapshot,
+                clock.GetElapsedTime(startedAt),
+                clock.GetUtcNow()
+            );
             alarm.Change(
                 TimeSpan.FromMilliseconds(Math.Ceiling(wait?.TotalMilliseconds ?? Timeout.Infinite)),
                 Timeout.InfiniteTimeSpan
@@ -124,6 +129,16 @@ internal sealed class JobRunner(
     {
         try
         {
+            // No event tells that a member stops waiting for its seeds.
+            _ = _cluster
+                .WaitWhileJoiningAsync(stop)
+                .ContinueWith(
+                    _ => Wake(),
+                    stop,
+                    TaskContinuationOptions.OnlyOnRanToCompletion,
+                    TaskScheduler.Default
+                );
+
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
             {
                 Wake();

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swim.Host;
 
 namespace Swim.Partitioning;
 
@@ -33,9 +34,12 @@ internal sealed class JobTurns(
     private readonly ScheduledRuns? _schedule = options.Schedule is null
         ? null
         : new(name, options, saved, effects, logger);
-    private NodeIdentity[] _candidates = [];
+    private int _candidates;
 
-    // Null while the wait for the candidates to settle has not begun.
+    // When a run gives way to a member that seems older.
+    private TimeSpan? _yieldsAt;
+
+    // Null while it is not the turn of this member. Younger members that come and go do not move it.
     private TimeSpan? _settledAt;
     private DateTimeOffset? _expectedBy;
     private Phase _phase;
@@ -58,12 +62,18 @@ internal sealed class JobTurns(
     private TimeSpan Glance => TimeSpan.FromSeconds(Math.Clamp(options.SettleTime.TotalSeconds / 2, 0.5, 30));
 
     /// <summary>To be called after each event of the member, after the end of a run, and when the wait that it returns is over.</summary>
+    /// <param name="isJoining">Whether the member still waits for its seeds.</param>
     /// <param name="snapshot">What the member knows.</param>
     /// <param name="elapsed">The time by a clock that never jumps.</param>
     /// <param name="now">The time of day.</param>
-    public TimeSpan? Step(SwimSnapshot<NodeIdentity> snapshot, TimeSpan elapsed, DateTimeOffset now)
+    public TimeSpan? Step(
+        bool isJoining,
+        SwimSnapshot<NodeIdentity> snapshot,
+        TimeSpan elapsed,
+        DateTimeOffset now
+    )
     {
-        var isOurTurn = !_isStopping && Follow(snapshot);
+        var isOurTurn = !_isStopping && Follow(isJoining, snapshot, elapsed);
 
         if (!isOurTurn)
         {
@@ -77,7 +87,7 @@ internal sealed class JobTurns(
 
         // After a run was cancelled, as the disk may be slow.
         _schedule?.Remember(snapshot, now);
-        var wait = isOurTurn ? TakeTurn(elapsed, now) : null;
+        var wait = isOurTurn ? (_yieldsAt - elapsed) ?? TakeTurn(elapsed, now) : null;
         wait = _schedule is null || wait < Glance ? wait : Glance;
         _expectedBy = now + wait + Glance;
         return wait;
@@ -129,6 +139,7 @@ internal sealed class JobTurns(
         }
 
         _phase = _phase is Phase.Running or Phase.Cancelled ? Phase.Cancelled : Phase.Waiting;
+        _settledAt = null;
         _schedule?.ForgetFailures();
     }
 
@@ -149,7 +160,7 @@ internal sealed class JobTurns(
 
         if (_schedule is null)
         {
-            JobLog.Begins(logger, name, _candidates.Length);
+            JobLog.Begins(logger, name, _candidates);
         }
         else if (_schedule.WaitOrBegin(now) is { } wait)
         {
@@ -163,25 +174,31 @@ internal sealed class JobTurns(
     }
 
     /// <summary>Whether it is the turn of this member. Says why the job does not run here, once for each reason.</summary>
-    private bool Follow(SwimSnapshot<NodeIdentity> snapshot)
+    private bool Follow(bool isJoining, SwimSnapshot<NodeIdentity> snapshot, TimeSpan elapsed)
     {
         var candidates = Array.ConvertAll(_choice.From(snapshot), member => member.Identity);
-        _settledAt = candidates.SequenceEqual(_candidates) ? _settledAt : null;
-        _candidates = candidates;
+        _candidates = candidates.Length;
+        var oldest = Oldest(candidates, snapshot);
 
-        // Generations are the times at which processes started, and all members know the same ones, so their clocks need not agree.
-        // Of two equal ones the lower endpoint is first.
-        var oldest = candidates.DefaultIfEmpty().MinBy(member => member.Generation);
+        // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
+        var isChallenged =
+            _phase == Phase.Running && oldest != snapshot.Identity && candidates.Contains(snapshot.Identity);
+        _yieldsAt = isChallenged
+            ? _yieldsAt ?? elapsed + TimeSpan.FromSeconds(Math.Min(options.SettleTime.TotalSeconds / 4, 2))
+            : null;
+        oldest = elapsed < _yieldsAt ? snapshot.Identity : oldest;
+
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
-        var lacksMembers = isMember && candidates.Length < options.MinimumMembers;
+        var lacksMembers = isMember && !isJoining && candidates.Length < options.MinimumMembers;
         var reason = candidates.Length switch
         {
             _ when !isMember => "this member has left the cluster, or was declared down",
+            _ when isJoining => "no seed has answered this member yet (AloneAfter)",
             0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
             var count when lacksMembers =>
                 $"it needs {options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
             _ when oldest == snapshot.Identity =>
-                $"it begins here once no member came or went for {options.SettleTime.TotalSeconds} s (SettleTime)",
+                $"it begins here once this member has been the oldest for {options.SettleTime.TotalSeconds} s (SettleTime)",
             _ => $"it is the turn of the oldest member, {oldest.EndPoint}",
         };
 
@@ -200,6 +217,28 @@ internal sealed class JobTurns(
         }
 
         (_reason, _lacksMembers) = (reason, lacksMembers);
-        return oldest == snapshot.Identity && !lacksMembers;
+        return oldest == snapshot.Identity && !lacksMembers && !isJoining;
+    }
+
+    /// <summary>
+    /// Generations are the times at which processes started, and of two equal ones the lower endpoint is first. A newcomer whose clock is
+    /// behind says how it ranks. A member of the first release does not read that, and so would not take its turn.
+    /// </summary>
+    private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (candidates.Length == 0)
+        {
+            return default;
+        }
+
+        var byRank = candidates.MinBy(member =>
+            (
+                Math.Max(member.Generation, snapshot.GetMetadata(member).Traits?.RankedAs ?? 0),
+                member.Generation
+            )
+        );
+        return snapshot.GetMetadata(byRank).Traits is not null
+            ? byRank
+            : candidates.MinBy(member => member.Generation);
     }
 }

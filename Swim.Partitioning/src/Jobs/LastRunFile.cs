@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swim.Host;
 
 namespace Swim.Partitioning;
 
@@ -14,8 +15,9 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
         {
             Try(() =>
                 _saved =
-                    RunMark.Parse(File.ReadLines(path).FirstOrDefault())
-                    ?? throw new IOException("It has no time, and will be replaced.")
+                    RunMark.Parse(
+                        Array.Find(TextFile.ReadLines(path, "runs", maxBytes: 4096), line => line.Length > 0)
+                    ) ?? throw new IOException("It has no time, and will be replaced.")
             );
         }
 
@@ -32,10 +34,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
 
     private void Write(RunMark mark)
     {
-        // Members on one machine may share the file.
-        var temporary = $"{path}.{Environment.ProcessId}.tmp";
-        File.WriteAllText(temporary, $"{mark}\n");
-        File.Move(temporary, path, overwrite: true);
+        TextFile.Replace(path, [$"{mark}"]);
         (_saved, _hasFailed) = (mark, false);
     }
 
@@ -45,7 +44,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
         {
             use();
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is FormatException || TextFile.IsFault(exception))
         {
             if (!_hasFailed)
             {

@@ -49,6 +49,8 @@ internal sealed class ScheduledRuns(
             Merge(new RunMark(Min(_startedAt ?? now, now), HasRun: false), now);
         }
 
+        // A retry may have been planned by a clock that was ahead.
+        _retryAt = Min(_retryAt, NextAfter(now));
         var next = NextAfter(_known!.Time);
         var due = next > _retryAt ? next : _retryAt;
 

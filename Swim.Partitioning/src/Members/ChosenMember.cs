@@ -1,10 +1,15 @@
 using System.Buffers.Binary;
+using System.Text;
 
 namespace Swim.Partitioning;
 
 /// <summary>A member that a filter chose, with what its tags say.</summary>
-internal readonly record struct ChosenMember(NodeIdentity Identity, int Weight, string Zone)
-    : IComparable<ChosenMember>
+internal readonly record struct ChosenMember(
+    NodeIdentity Identity,
+    int Weight,
+    string Zone,
+    string? Name = null
+) : IComparable<ChosenMember>
 {
     /// <summary>The bytes of its endpoint: the same for each life of a member there.</summary>
     public byte[] Id
@@ -17,6 +22,9 @@ internal readonly record struct ChosenMember(NodeIdentity Identity, int Weight, 
             return id;
         }
     }
+
+    /// <summary>The bytes from which its share follows.</summary>
+    public byte[] PlacedAs => Name is null ? Id : Encoding.UTF8.GetBytes($"name:{Name}");
 
     /// <summary>By <see cref="Id"/>.</summary>
     public int CompareTo(ChosenMember other) =>

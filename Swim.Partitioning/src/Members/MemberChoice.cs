@@ -7,7 +7,13 @@ namespace Swim.Partitioning;
 /// <param name="Filter">Which members are chosen.</param>
 /// <param name="WeightTag">The tag with the weight; null if all weigh the same.</param>
 /// <param name="ZoneTag">The tag with the zone; null if all are in one.</param>
-internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = null, string? ZoneTag = null)
+/// <param name="PlaceBy">Whether their names are read.</param>
+internal sealed record MemberChoice(
+    MemberFilter Filter,
+    string? WeightTag = null,
+    string? ZoneTag = null,
+    PlacementKey PlaceBy = PlacementKey.EndPoint
+)
 {
     // Tags come shortly after the member itself. Without this rule it would first own keys by the weight 1, and then others.
     private bool IsByTags =>
@@ -24,13 +30,29 @@ internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = nul
             identities = identities.Append(snapshot.Identity);
         }
 
-        return
-        [
-            .. identities
-                .Select(identity => Read(identity, snapshot.GetMetadata(identity)))
-                .OfType<ChosenMember>()
-                .Order(),
-        ];
+        var chosen = identities
+            .Select(identity => Read(identity, snapshot.GetMetadata(identity)))
+            .OfType<ChosenMember>()
+            .Order()
+            .ToArray();
+
+        if (
+            PlaceBy != PlacementKey.Name
+            || identities
+                .Select(snapshot.GetMetadata)
+                .Any(said => said != MemberMetadata.None && said.Traits is null)
+        )
+        {
+            return chosen;
+        }
+
+        var named = chosen.ToLookup(NameOf);
+        return Array.ConvertAll(
+            chosen,
+            member => named[NameOf(member)].Count() == 1 ? member with { Name = NameOf(member) } : member
+        );
+
+        string? NameOf(ChosenMember member) => snapshot.GetMetadata(member.Identity).Name;
     }
 
     private ChosenMember? Read(NodeIdentity identity, MemberMetadata metadata)

@@ -12,6 +12,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     private readonly ISwimCluster _cluster;
     private readonly MemberChoice _choice;
     private readonly MapMaker _maker;
+    private readonly Lock _making = new();
     private readonly LatestValue<OwnershipMap> _map = new(OwnershipMap.Empty);
     private readonly CancellationTokenSource _disposed = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -21,7 +22,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     {
         var own = options.Checked();
         _cluster = cluster;
-        _choice = new MemberChoice(own.Filter, own.WeightTag, own.ZoneTag);
+        _choice = new MemberChoice(own.Filter, own.WeightTag, own.ZoneTag, own.PlaceBy);
         _maker = new MapMaker(own);
     }
 
@@ -39,7 +40,14 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     }
 
     /// <inheritdoc />
-    public OwnershipMap Current => _map.Value;
+    public OwnershipMap Current =>
+        // A caller that waited for the join may be here before the first event.
+        _map.Value
+            is { Epoch: 0 }
+        && !_cluster.IsJoining
+        && !_ended.Task.IsCompleted
+            ? Update()
+            : _map.Value;
 
     /// <inheritdoc />
     public NodeIdentity? OwnerOf(KeyHash key) => Current.OwnerOf(key);
@@ -94,18 +102,14 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
         try
         {
+            // Alone, it would own every key beside the members that it has not reached yet.
+            await _cluster.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
+
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
             {
-                // The latest members, and not those of the event: after many events at once one map is enough.
-                var snapshot = _cluster.Snapshot;
-
-                if (_maker.Next(Current, _choice.From(snapshot), snapshot.Identity) is { } next)
-                {
-                    _map.Replace(next);
-                }
-
                 var hasNoOwner =
-                    Current.Members.Count == 0 && snapshot.ConnectionState != ConnectionState.Defunct;
+                    Update().Members.Count == 0
+                    && _cluster.Snapshot.ConnectionState != ConnectionState.Defunct;
                 _cluster.SetHint(SwimHintKind.NoOwner, subject, hasNoOwner ? NoOwner : null);
             }
         }
@@ -114,5 +118,19 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
             _cluster.SetHint(SwimHintKind.NoOwner, subject, null);
             _ended.TrySetResult();
         }
+    }
+
+    /// <summary>By the latest members, and not those of an event: after many events at once one map is enough.</summary>
+    private OwnershipMap Update()
+    {
+        using var scope = _making.EnterScope();
+        var snapshot = _cluster.Snapshot;
+
+        if (_maker.Next(_map.Value, _choice.From(snapshot), snapshot.Identity) is { } next)
+        {
+            _map.Replace(next);
+        }
+
+        return _map.Value;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class MapMaker(OwnershipOptions options)
         _members = members;
         var placed = Array.ConvertAll(
             members,
-            member => PlacedMember.Create(member.Id, member.Weight, member.Zone)
+            member => PlacedMember.Create(member.PlacedAs, member.Weight, member.Zone)
         );
 
         return new OwnershipMap(
@@ -61,6 +61,7 @@ internal sealed class MapMaker(OwnershipOptions options)
             BinaryPrimitives.WriteInt32BigEndian(number, zone.Length);
             hash.Append(number);
             hash.Append(zone);
+            hash.Append(member.Name is null ? [] : member.PlacedAs);
         }
 
         return hash.GetCurrentHashAsUInt64();

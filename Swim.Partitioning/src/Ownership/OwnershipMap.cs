@@ -27,7 +27,7 @@ public sealed class OwnershipMap
     internal static OwnershipMap Empty { get; } = new(0, 0, [], -1, RendezvousPlacement.Create([]));
 
     /// <summary>
-    /// Counts the changes that this member saw of those that own keys, from 1 on; 0 before the member has started. Other
+    /// Counts the changes that this member saw of those that own keys, from 1 on; 0 while the member is joining. Other
     /// members count differently: compare <see cref="Fingerprint"/> with them.
     /// </summary>
     public long Epoch { get; }
@@ -45,7 +45,7 @@ public sealed class OwnershipMap
 
     /// <summary>The member that owns a key.</summary>
     /// <param name="key">The key: a string, bytes, a number or a GUID.</param>
-    /// <returns>The identity of the owner; null if no member owns keys.</returns>
+    /// <returns>The identity of the owner; null if no member owns keys, and while this one is joining.</returns>
     public NodeIdentity? OwnerOf(KeyHash key) =>
         _members.Length == 0 ? null : _members[Placement.Owners[Slots.Of(key.Value)]];
 

@@ -28,6 +28,9 @@ public sealed class OwnershipOptions
     /// <summary>How keys are divided between members.</summary>
     public OwnershipStrategy Strategy { get; set; }
 
+    /// <summary>Whether keys follow the names of members, or their endpoints.</summary>
+    public PlacementKey PlaceBy { get; set; }
+
     /// <summary>
     /// The most that a member owns with <see cref="OwnershipStrategy.BoundedRing"/>, as a multiple of its fair share: from 1 to
     /// 10, in steps of 0.01. A lower bound moves more keys when members change.
@@ -41,6 +44,7 @@ public sealed class OwnershipOptions
         Require(Filter is not null, nameof(Filter), "must be set");
         Require(WeightTag is not "", nameof(WeightTag), "must be null or have a character");
         Require(ZoneTag is not "", nameof(ZoneTag), "must be null or have a character");
+        Require(Enum.IsDefined(PlaceBy), nameof(PlaceBy), "must be Name or EndPoint");
         Require(Enum.IsDefined(Strategy), nameof(Strategy), "must be Rendezvous or BoundedRing");
         Require(
             LoadBound is >= 1 and <= 10 && decimal.Round(LoadBound, 2) == LoadBound,

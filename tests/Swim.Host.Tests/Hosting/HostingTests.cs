@@ -69,8 +69,6 @@ public sealed class HostingTests
     [InlineData("Bind", "nonsense")]
     [InlineData("Advertise", "0.0.0.0:1")]
     [InlineData("Seeds:0", "host:port")]
-    [InlineData("SeedsFile", "/no/such/folder/seeds")]
-    [InlineData("MembersFile", "/no/such/folder/members")]
     [InlineData("MinimumMembers", "0")]
     [InlineData("JoinTimeout", "00:00:00")]
     [InlineData("JoinRetryMax", "00:00:00")]
@@ -103,12 +101,12 @@ public sealed class HostingTests
             ConfigureNode = node =>
                 node with
                 {
-                    ListAddresses = () => [new(IPAddress.Parse("10.0.0.5"), "eth0")],
+                    ListAddresses = _ => [new(IPAddress.Parse("10.0.0.5"), "eth0")],
                 },
         };
         var node = options.ToNodeOptions();
         Assert.Equal(listens, node.BindEndPoint.ToString());
-        Assert.Equal("10.0.0.5:7946", node.ChooseAdvertised().ToString());
+        Assert.Equal("10.0.0.5:7946", MachineAddresses.Choose(node).Advertised.ToString());
     }
 
     [Fact]
@@ -118,7 +116,15 @@ public sealed class HostingTests
             services.AddSwim(options =>
             {
                 options.Bind = "0.0.0.0:0";
-                options.ConfigureNode = node => node with { ListAddresses = () => [] };
+                options.ConfigureNode = node =>
+                    node with
+                    {
+                        ListAddresses = _ =>
+                            [
+                                new(IPAddress.Parse("10.0.0.5"), "eth0"),
+                                new(IPAddress.Parse("10.0.2.5"), "eth1"),
+                            ],
+                    };
             })
         );
         var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>

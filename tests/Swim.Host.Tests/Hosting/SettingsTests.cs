@@ -47,7 +47,28 @@ public sealed class SettingsTests
     [InlineData("*:7000", "0.0.0.0:7000")]
     [InlineData("::1", "[::1]:7946")]
     public void An_address_may_lack_its_port(string text, string endPoint) =>
-        Assert.Equal(endPoint, $"{Read($"Bind={text}|Advertise=127.0.0.1").ToNodeOptions().BindEndPoint}");
+        Assert.Equal(
+            endPoint,
+            $"{Read($"Bind={text}|Advertise={(text == "::1" ? text : "127.0.0.1")}").ToNodeOptions().BindEndPoint}"
+        );
+
+    [Fact]
+    public void Every_duration_has_bounds_and_is_named_beyond_them() =>
+        Assert.All(
+            from setting in typeof(SwimOptions).GetProperties()
+            where setting.PropertyType.IsInstanceOfType(TimeSpan.Zero)
+            from days in (int[])[-1, 60]
+            select (setting, days),
+            wrong =>
+            {
+                var options = new SwimOptions();
+                wrong.setting.SetValue(options, TimeSpan.FromDays(wrong.days));
+                Assert.StartsWith(
+                    wrong.setting.Name,
+                    Assert.Throws<ArgumentException>(options.ToNodeOptions).Message
+                );
+            }
+        );
 
     [Theory]
     [InlineData("KeyFile=cluster.keys", "Swim:KeyFile is not a setting. Did you mean KeysFile?")]

@@ -81,7 +81,7 @@ public sealed class FailureTests
 
         public Scene()
         {
-            var options = TestCluster.Options with { LoggerFactory = Log };
+            var options = TestCluster.Options with { Logger = Log };
             Node = SwimNode.Start(options, Gate);
         }
 

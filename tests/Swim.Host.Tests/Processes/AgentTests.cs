@@ -131,7 +131,7 @@ public sealed class AgentTests
     [Fact]
     public async Task An_agent_at_all_addresses_is_known_by_the_only_one_or_lists_them()
     {
-        var candidates = OwnAddress.Candidates(OwnAddress.List(), IPAddress.Any);
+        var candidates = OwnAddress.Best(MachineAddresses.List([]), null);
         await using var agent = AgentProcess.Start("--bind", ":0");
 
         if (candidates.Count == 1)

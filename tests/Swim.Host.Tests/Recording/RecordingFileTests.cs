@@ -2,64 +2,105 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host.Tests.Recording;
 
-/// <summary>The file of a recording: what is in the way is said at the start, what comes later is logged once.</summary>
+/// <summary>The file of a recording: whatever fails is said once, and the node runs.</summary>
 public sealed class RecordingFileTests
 {
-    [Fact]
-    public async Task A_file_that_exists_is_not_touched()
+    [Theory]
+    [InlineData("precious", null)]
+    [InlineData("node", 65_536L)]
+    [InlineData("missing/node", null)]
+    [InlineData(".", null)]
+    public async Task What_is_in_the_way_is_not_touched_and_the_node_runs_without_recording(
+        string name,
+        long? bound
+    )
     {
         using var folder = new Folder();
-        await File.WriteAllTextAsync(folder["node"], "precious", Deadline.Token);
-        var refused = Refusal(folder["node"]);
-        Assert.Equal(
-            $"Cannot record to {folder["node"]}: the file exists already. Move it away, or choose another RecordingPath.",
-            refused.Message
+        string[] others = [folder["node.1"], folder["precious"]];
+        Array.ForEach(others, path => File.WriteAllText(path, "precious"));
+        await using var cluster = new TestCluster();
+        var node = cluster.Start(
+            TestCluster.Options with
+            {
+                RecordingPath = folder[name],
+                RecordingMaxBytes = bound,
+            }
         );
-        Assert.Equal("precious", await File.ReadAllTextAsync(folder["node"], Deadline.Token));
+        Assert.Contains("Record to a file of its own", (await node.HintAsync(SwimHintKind.NotSaved)).Text);
+        Assert.Equal(
+            ["precious", "precious"],
+            Directory.GetFileSystemEntries(folder["."]).Select(File.ReadAllText)
+        );
     }
 
-    [Fact]
-    public void A_folder_that_does_not_exist_is_not_made()
+    [Theory]
+    [InlineData(null, 3)]
+    [InlineData(65_536L, 2)]
+    public async Task Earlier_recordings_are_kept_within_the_bound_and_one_in_use_is_left_alone(
+        long? bound,
+        int files
+    )
     {
         using var folder = new Folder();
-        var path = Path.Combine(folder["missing"], "node");
-        Assert.Contains("there is no such folder", Refusal(path).Message);
-        Assert.False(Directory.Exists(folder["missing"]));
-    }
-
-    [Fact]
-    public void A_folder_is_no_file()
-    {
-        using var folder = new Folder();
-        Directory.CreateDirectory(folder["node"]);
-        Assert.Contains($"Cannot record to {folder["node"]}", Refusal(folder["node"]).Message);
-    }
-
-    /// <summary>What failed to start holds on to nothing: neither to its port nor to the file.</summary>
-    [Fact]
-    public async Task A_disk_that_is_full_at_the_start_is_said_and_leaves_nothing()
-    {
-        using var folder = new Folder();
-        var full = new FailingDisk(folder["node"]) { IsFull = true };
         var options = TestCluster.Options with
         {
             RecordingPath = folder["node"],
-            CreateRecording = _ => full,
+            RecordingMaxBytes = bound,
+            LeaveTimeout = TimeSpan.FromMinutes(1),
         };
 
-        var refused = Assert.Throws<SwimStartException>(() => SwimNode.Start(options));
-        Assert.Contains("no space left", refused.Message);
-        Assert.False(File.Exists(folder["node"]));
+        for (var start = 0; start < 3; start++)
+        {
+            await using (var cluster = new TestCluster())
+            {
+                cluster.Start(options);
+                await cluster.Start(options).HintAsync(SwimHintKind.NotSaved);
+            }
 
+            File.SetLastWriteTimeUtc(folder["node"], DateTime.UnixEpoch.AddDays(start));
+        }
+
+        Assert.Equal(
+            files,
+            Directory.GetFiles(folder["."]).Count(path => ReplayedNode.Of(path).Steps.Count > 0)
+        );
+    }
+
+    [Fact]
+    public async Task A_disk_and_a_log_that_stall_do_not_hold_up_the_node()
+    {
+        using var folder = new Folder();
+        var stall = new TaskCompletionSource();
+        var log = new TestLog { OnLog = _ => stall.Task.Wait() };
         await using var cluster = new TestCluster();
-        cluster.Start(TestCluster.Options with { RecordingPath = folder["node"] });
+        await using var node = SwimNode.Start(
+            TestCluster.Options with
+            {
+                LoggerFactory = log,
+                RecordingPath = folder["node"],
+                CreateRecording = path => new FailingDisk(path) { Ready = stall.Task },
+            }
+        );
+
+        for (var count = 0; count < QueuedLog.Capacity; count++)
+        {
+            await node.UpdateTagsAsync(
+                    new Dictionary<string, string> { ["count"] = $"{count}" },
+                    Deadline.Token
+                )
+                .Within("the loop runs");
+        }
+
+        await cluster.Start(node).SeesAsync(node);
+        stall.SetResult();
+        await log.UntilAsync(81, 1, "lost entries are counted");
     }
 
     [Fact]
     public async Task A_disk_that_fails_later_is_logged_once_and_the_node_goes_on()
     {
         using var folder = new Folder();
-        var disk = new FailingDisk(folder["node"]);
+        FailingDisk disk = null!;
 
         await using (var cluster = new TestCluster())
         {
@@ -68,7 +109,7 @@ public sealed class RecordingFileTests
                 TestCluster.Options with
                 {
                     RecordingPath = folder["node"],
-                    CreateRecording = _ => disk,
+                    CreateRecording = path => disk = new FailingDisk(path),
                 },
                 first
             );
@@ -77,7 +118,7 @@ public sealed class RecordingFileTests
             disk.IsFull = true;
             var failures = await cluster.Log.UntilAsync(TestLog.RecordingFailed, 1, "it is logged");
             Assert.Equal(LogLevel.Error, failures[0].Level);
-            Assert.IsType<IOException>(failures[0].Exception);
+            Assert.Contains("no space left", failures[0].Message);
             Assert.Contains(folder["node"], failures[0].Message);
 
             // It continues: it detects members that join after that.
@@ -91,16 +132,13 @@ public sealed class RecordingFileTests
         Assert.NotEmpty(ReplayedNode.Of(folder["node"]).Steps);
     }
 
-    private static SwimStartException Refusal(string path) =>
-        Assert.Throws<SwimStartException>(() =>
-            SwimNode.Start(TestCluster.Options with { RecordingPath = path })
-        );
-
     /// <summary>A new file on a disk that is full from some time on.</summary>
     private sealed class FailingDisk(string path)
         : FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0)
     {
         private volatile bool _isFull;
+
+        public Task Ready { get; init; } = Task.CompletedTask;
 
         public bool IsFull
         {
@@ -110,6 +148,8 @@ public sealed class RecordingFileTests
 
         public override void Write(ReadOnlySpan<byte> buffer)
         {
+            Ready.Wait();
+
             if (_isFull)
             {
                 throw new IOException("no space left on device");

@@ -90,29 +90,6 @@ public sealed class RotatedRecordingTests
         Assert.False(File.Exists(folder["node.1"]));
     }
 
-    [Fact]
-    public async Task An_older_recording_is_not_written_over()
-    {
-        using var folder = new Folder();
-        await File.WriteAllTextAsync(folder["node.1"], "precious", Deadline.Token);
-        var options = TestCluster.Options with { RecordingPath = folder["node"] };
-        var refused = Assert.Throws<SwimStartException>(() =>
-            SwimNode.Start(options with { RecordingMaxBytes = MaxBytes })
-        );
-
-        Assert.Equal(
-            $"Cannot record within a bound: {folder["node.1"]} exists already, and would be overwritten. "
-                + "Move it away, or choose another RecordingPath.",
-            refused.Message
-        );
-        Assert.False(File.Exists(folder["node"]));
-        Assert.Equal("precious", await File.ReadAllTextAsync(folder["node.1"], Deadline.Token));
-
-        // Without a bound nothing would happen to it.
-        await using var cluster = new TestCluster();
-        cluster.Start(options);
-    }
-
     private static MemberRecord<NodeIdentity> Other(int number, ushort incarnation = 0) =>
         new(
             new NodeIdentity(

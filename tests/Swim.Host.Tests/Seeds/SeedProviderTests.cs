@@ -49,13 +49,6 @@ public sealed class SeedProviderTests
         );
     }
 
-    [Fact]
-    public void A_file_in_no_folder_is_refused_at_once() =>
-        Assert.Equal(
-            "path",
-            Assert.Throws<ArgumentException>(() => new FileSeedProvider("/no/such/folder/seeds")).ParamName
-        );
-
     [Theory]
     [InlineData("", 1)]
     [InlineData("10.0.0.1", 1)]

@@ -23,10 +23,17 @@ public sealed class SrvSeedTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Each_record_is_a_host_and_a_port(bool addressesComeAlong)
+    public async Task Each_record_is_a_host_and_a_port_and_a_silent_one_costs_no_other(
+        bool addressesComeAlong
+    )
     {
         _names.SendsAddressesAlong = addressesComeAlong;
-        _names.Services[Service] = [("a.example.org", 7946), ("b.example.org", 17946)];
+        _names.Services[Service] =
+        [
+            ("a.example.org", 7946),
+            ("silent.example.org", 1),
+            ("b.example.org", 17946),
+        ];
         _names.Hosts["a.example.org"] = IPAddress.Parse("10.0.0.1");
         _names.Hosts["b.example.org"] = IPAddress.Parse("10.0.0.2");
 
@@ -87,6 +94,17 @@ public sealed class SrvSeedTests : IDisposable
         stopped.Dispose();
         Assert.Contains("name server", (await FailureAsync(endPoint)).Message);
     }
+
+    [Fact]
+    public async Task A_refusal_is_not_taken_for_a_lack_of_records() =>
+        Assert.Contains(
+            "answers Refused",
+            (
+                await Assert.ThrowsAsync<SocketException>(() =>
+                    SrvRecords.ResolveAsync("_swim._udp.refused.org", _names.EndPoint, Deadline.Token)
+                )
+            ).Message
+        );
 
     private static Task<SocketException> FailureAsync(IPEndPoint nameServer) =>
         Assert.ThrowsAsync<SocketException>(() =>

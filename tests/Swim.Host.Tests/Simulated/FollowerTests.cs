@@ -64,4 +64,46 @@ public sealed class FollowerTests
         Assert.Equal([all[4].EndPoint], table.Members);
         Assert.Equal(table.Members, late.Members);
     }
+
+    [Theory]
+    [InlineData("a b", false, PlacementKey.Name, true)]
+    [InlineData("a b", true, PlacementKey.Name, false)]
+    [InlineData("a a", false, PlacementKey.Name, false)]
+    [InlineData("a b", false, PlacementKey.EndPoint, false)]
+    public void Keys_follow_a_name_of_its_own_to_a_new_address_if_all_members_can(
+        string names,
+        bool hasOldMember,
+        PlacementKey by,
+        bool stay
+    )
+    {
+        var all = _cluster.Form(
+            2,
+            prepare: one => one.Options = one.Options with { Name = names.Split(' ')[one.Number - 1] }
+        );
+        var said = MetadataFormat.Encode(
+            "a",
+            MemberMetadata.None.Tags,
+            Guid.NewGuid(),
+            KeyClaim.None,
+            [],
+            "",
+            hasOldMember ? null : new()
+        );
+        all[0].Do(() => all[0].Member.Instance.SetMetadata(said, all[0].Member.Runtime));
+        var before = Owners();
+        all[1].Stop();
+        _cluster.Start(all[1].Options);
+        _cluster.Run(3);
+        Assert.Equal(stay, before.SequenceEqual(Owners()));
+
+        ushort[] Owners() =>
+            new MapMaker(new())
+                .Next(
+                    OwnershipMap.Empty,
+                    new MemberChoice(MemberFilter.All, PlaceBy: by).From(all[0].Member.Snapshot),
+                    default
+                )!
+                .Placement.Owners;
+    }
 }

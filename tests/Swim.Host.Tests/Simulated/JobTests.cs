@@ -15,15 +15,62 @@ public sealed class JobTests
     public JobTests() => _job = new VirtualJob(_cluster, _options);
 
     [Fact]
-    public void The_oldest_begins_when_no_member_came_or_went_for_the_settle_time_and_then_continues()
+    public void Younger_members_that_come_and_go_do_not_put_off_the_oldest()
     {
         var first = Form(1)[0];
         var second = _cluster.Add(null, first);
-        _cluster.After(7, () => second.Start());
-        _cluster.After(16, second.Stop);
-        _cluster.After(40, () => second.Start());
-        AssertRuns(100, (1, 28));
+
+        for (var at = 1; at < 90; at += 4)
+        {
+            _cluster.After(at, () => second.Start());
+            _cluster.After(at + 2, second.Stop);
+        }
+
+        AssertRuns(100, (1, 10));
         Assert.Equal([first], _job.Runners);
+    }
+
+    [Theory]
+    [InlineData(20, "(1, 3")]
+    [InlineData(500, "(1, 40)(2, 40)")]
+    public void Members_whose_seed_has_no_records_yet_wait_before_each_acts_alone(int listedAt, string runs)
+    {
+        for (var count = 0; count < 2; count++)
+        {
+            _cluster.Add(Defaults with { Seeds = [SeedAddress.Parse("pods")] }).Job = _job;
+            _cluster.Machines[count].Start();
+        }
+
+        _cluster.After(
+            listedAt,
+            () => _cluster.Names["pods"] = [.. _cluster.Machines.Select(one => one.EndPoint)]
+        );
+        _cluster.Run(60);
+        Assert.StartsWith(runs, string.Concat(_job.Runs));
+        Assert.Equal(runs.Count('('), _job.Runs.Count);
+    }
+
+    [Fact]
+    public void A_member_that_is_its_only_seed_does_not_wait()
+    {
+        var one = _cluster.Add(Defaults with { Seeds = [SeedAddress.Parse("pods")] });
+        (_cluster.Names["pods"], one.Job) = ([one.EndPoint], _job);
+        one.Start();
+        AssertRuns(20, (1, 10));
+    }
+
+    [Theory]
+    [InlineData(-86_400)]
+    [InlineData(86_400)]
+    public void A_newcomer_with_a_wrong_clock_comes_last(int errorSeconds)
+    {
+        var all = Form(2);
+        var late = _cluster.Add(null, all[1]);
+        (late.Job, late.ClockError) = (_job, TimeSpan.FromSeconds(errorSeconds));
+        _cluster.After(18, () => late.Start());
+        _cluster.After(58, all[0].Stop);
+        _cluster.After(98, all[1].Stop);
+        AssertRuns(120, (1, 10), (2, 70), (3, 110));
     }
 
     [Theory]

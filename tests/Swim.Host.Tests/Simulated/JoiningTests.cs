@@ -72,14 +72,14 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public void A_name_that_does_not_resolve_is_tried_each_round_logged_once_a_minute_and_named()
+    public void A_name_that_does_not_resolve_is_tried_each_round_logged_once_and_named()
     {
         var one = _cluster.Start(_named);
         _cluster.Run(59);
         Assert.Equal(1, one.Logged(TestLog.SeedUnresolved));
         Assert.Contains("cannot be resolved: all:7946. Correct Seeds", one.Hint(SwimHintKind.NoAnswer)!.Text);
         _cluster.Run(6);
-        Assert.Equal(2, one.Logged(TestLog.SeedUnresolved));
+        Assert.Equal(1, one.Logged(TestLog.SeedUnresolved));
         _cluster.Names["all"] = [_cluster.Start().EndPoint];
         _cluster.Within(4.1, () => _cluster.IsWhole);
         Assert.Empty(one.Hints);

@@ -32,11 +32,10 @@ public sealed class KeyTests
     {
         var all = Form(3);
         all[0].Rotate();
-        _cluster.Run(1.5);
-        all[2].Crash();
-        _cluster.Run(30);
+        _cluster.Run(6);
+        (all[2].KeyFile, all[2].DiskSeconds) = ([_old], 3);
         all[2].Start();
-        Assert.InRange(_cluster.Within(20, () => all[0].Keys.IsUsed), 10, 20);
+        Assert.InRange(_cluster.Within(20, () => all[0].Keys.IsUsed), 13, 20);
     }
 
     [Fact]
@@ -210,6 +209,99 @@ public sealed class KeyTests
         var one = Form(1)[0];
         one.SetState(KeyRing.StateKey, KeyRing.Encode([_cluster.DrawKey()], [_cluster.DrawKey()]));
         Assert.Equal((true, 1), (AllHave(_old), one.Logged(TestLog.KeysUnreadable)));
+    }
+
+    [Fact]
+    public void A_rotation_ends_although_members_come_and_crash_without_end()
+    {
+        var first = Form(2)[0];
+
+        for (var at = 0; at < 400; at += 15)
+        {
+            var brief = _cluster.Add(null, first);
+            _cluster.After(
+                at,
+                () =>
+                {
+                    (brief.KeyFile, brief.DiskSeconds) = ([first.Keys.Accepted[0]], 60);
+                    brief.Start();
+                }
+            );
+            _cluster.After(at + 2, brief.Crash);
+        }
+
+        var key = first.Rotate();
+        Assert.InRange(_cluster.Within(335, () => first.HasOnly(key)), 300, 335);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_went_with_the_new_key_holds_up_nothing_and_can_return(bool hasCrashed)
+    {
+        var all = Form(4);
+
+        // The last one never hears that the third has the ring, so it cannot continue by itself.
+        all[2].DiskSeconds = 3;
+        var key = all[0].Rotate();
+        _cluster.After(1, hasCrashed ? all[3].Crash : () => _cluster.Split(all[3]));
+        _cluster.Within(45, () => all[..3].All(one => one.HasOnly(key)));
+        _cluster.Run(30);
+        Assert.False(all[3].Keys.IsUsed);
+        _cluster.After(0, hasCrashed ? () => all[3].Start() : _cluster.Network.Heal);
+        _cluster.Within(90, () => _cluster.IsWhole && AllHave(key));
+    }
+
+    [Fact]
+    public void A_file_that_is_touched_without_end_is_read()
+    {
+        var (one, key) = (Form(1)[0], _cluster.DrawKey());
+        one.KeyFile = [key];
+
+        for (var at = 0; at < 100; at++)
+        {
+            _cluster.After(at, () => one.Do(one.Parts.Keys.ProviderChanged));
+        }
+
+        _cluster.Within(60, () => AllHave(key));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_old_file_brings_no_retired_key_back_but_an_operator_can(bool hasRestarted)
+    {
+        var all = Form(2);
+        var key = all[0].Rotate();
+        _cluster.Run(30);
+        var one = hasRestarted ? all[1].Start() : all[1];
+        one.KeyFile = [_old];
+        one.Do(one.Parts.Keys.ProviderChanged);
+        _cluster.Run(60);
+        Assert.True(AllHave(key));
+        Assert.Equal([key], one.KeyFile);
+        Assert.Contains(_old.Id, one.Hint(SwimHintKind.RetiredKey)!.Text);
+
+        one.Do(() => one.Parts.Keys.Propose([_old]));
+        _cluster.Within(30, () => AllHave(_old));
+    }
+
+    [Fact]
+    public void All_know_who_cannot_save_keys_and_that_one_says_what_to_do()
+    {
+        var all = Form(2);
+        all[1].IsDiskFull = true;
+        all[1].Start();
+        _cluster.Run(2);
+        Assert.Equal([all[1].Identity], all[0].Parts.Keys.UnableToSave);
+        all[0].Rotate();
+        _cluster.Run(30);
+        Assert.Contains("lock this member out", all[1].Hint(SwimHintKind.NotSaved)!.Text);
+
+        all[1].IsDiskFull = false;
+        _cluster.Run(35);
+        Assert.Empty(all[0].Parts.Keys.UnableToSave);
+        Assert.Empty(all[1].Hints);
     }
 
     private static void AssertRefused(string words, Func<object> step) =>

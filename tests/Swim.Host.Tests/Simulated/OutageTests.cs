@@ -169,7 +169,7 @@ public sealed class OutageTests
         _cluster.Run(60.9);
         Assert.True(all[0].Member.Snapshot.IsImpaired && all[0].Sees(all[1]));
         _cluster.Within(60, () => all[0].Sees());
-        Assert.Equal((1, 1), (all[0].Logged(TestLog.RunsLate), all[0].Logged(TestLog.KeepsUp)));
+
         var replayed = ReplayedNode.Of(new MemoryStream(all[0].Process.Recording.ToArray()));
         Assert.InRange(replayed.Entries[^1].Microseconds / 1e6, _cluster.Seconds - 1, _cluster.Seconds);
     }

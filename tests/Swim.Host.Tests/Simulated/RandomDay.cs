@@ -181,7 +181,15 @@ internal sealed class RandomDay
         _cluster.Within(60, () => all.All(one => one.KeyFile!.SequenceEqual(one.Keys.Accepted)));
         _cluster.Within(
             60,
-            () => _job.Runners is [var only] && only == all.MinBy(one => one.Identity.Generation)
+            () =>
+                _job.Runners is [var only]
+                && only
+                    == all.MinBy(one =>
+                        (
+                            Math.Max(one.Identity.Generation, one.Member.Metadata.Traits.RankedAs),
+                            one.Identity.Generation
+                        )
+                    )
         );
         _cluster.Within(
             20,

@@ -198,7 +198,7 @@ public sealed class SharingTests
         var asked = Enumerable.Range(0, 20).Select(_ => one.Ask(name)).ToList();
         _cluster.Run(6);
         Assert.All(asked, answers => Assert.Equal("end", Who(answers)));
-        Assert.Equal(20, one.Logged(TestLog.QueryFailed));
+        Assert.Equal((20, 1), (one.Process.Errands.Count, one.Logged(TestLog.QueryFailed)));
     }
 
     [Theory]

@@ -1,76 +1,92 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>A member that listens at all addresses is known by the one that others can reach.</summary>
 public sealed class OwnAddressTests
 {
-    private const string Loopback = "127.0.0.1 ::1";
-
-    /// <summary>What the machine has, how the member listens, and what it may be known by.</summary>
+    /// <summary>Behind an address, S marks the route to the seeds, R the default route, and D the bridge of Docker.</summary>
     [Theory]
-    [InlineData("10.0.0.5", "0.0.0.0", "10.0.0.5")]
-    [InlineData("172.16.0.1 172.32.0.1", "0.0.0.0", "172.16.0.1")]
-    [InlineData("172.31.255.255 172.15.0.1", "0.0.0.0", "172.31.255.255")]
-    [InlineData("192.168.1.2 192.169.1.2 203.0.113.9", "0.0.0.0", "192.168.1.2")]
-    [InlineData("203.0.113.9", "0.0.0.0", "203.0.113.9")]
-    [InlineData("10.0.0.5 172.17.0.1", "0.0.0.0", "10.0.0.5 172.17.0.1")]
-    [InlineData("10.0.0.5 10.0.0.5", "0.0.0.0", "10.0.0.5")]
-    [InlineData("169.254.7.7 fe80::7", "::", "")]
-    [InlineData("fd00::5 2001:db8::5", "0.0.0.0", "")]
-    [InlineData("fd00::5 2001:db8::5", "::", "fd00::5")]
-    [InlineData("2001:db8::5 fe80::7", "::", "2001:db8::5")]
-    [InlineData("fd00::5 203.0.113.9", "::", "203.0.113.9")]
-    [InlineData("", "0.0.0.0", "")]
-    public void Private_IPv4_addresses_come_first(string machine, string any, string expected)
+    [InlineData("172.32.0.1 172.16.0.1", null, "172.16.0.1")]
+    [InlineData("172.15.0.1 172.31.255.255", null, "172.31.255.255")]
+    [InlineData("192.169.1.2 192.168.1.2 203.0.113.9R", null, "192.168.1.2")]
+    [InlineData("172.17.0.1D 203.0.113.9", null, "203.0.113.9")]
+    [InlineData("10.0.0.5 10.0.2.5R", null, "10.0.2.5")]
+    [InlineData("10.0.0.5R fd00::5S", null, "fd00::5")]
+    [InlineData("10.0.0.5 10.0.0.5", null, "10.0.0.5")]
+    [InlineData("169.254.7.7 fe80::7", null, "127.0.0.1")]
+    [InlineData("2001:db8::5 fd00::5", null, "fd00::5")]
+    [InlineData("fd00::5 203.0.113.9", null, "203.0.113.9")]
+    [InlineData("10.0.0.5S 10.0.2.5", "10.0.2.0/24", "10.0.2.5")]
+    [InlineData("10.0.0.5S 10.0.2.5", "eth2", "10.0.2.5")]
+    [InlineData("10.0.0.5", "fd00::9", "fd00::9")]
+    public void The_best_address_is_advertised_and_its_family_listened_to(
+        string machine,
+        string? advertise,
+        string expected
+    )
     {
-        var candidates = OwnAddress.Candidates(Machine($"{Loopback} {machine}"), IPAddress.Parse(any));
-        Assert.Equal(expected, string.Join(' ', candidates.Select(candidate => candidate.Address)));
+        var (bind, advertised) = Choose(machine, advertise);
+        Assert.Equal((expected, advertised.AddressFamily), ($"{advertised.Address}", bind.AddressFamily));
     }
+
+    [Theory]
+    [InlineData(":1", null, "several addresses: 10.0.0.5 (eth1), 10.0.2.5 (eth2)")]
+    [InlineData(":1", "eht1", "10.0.0.5 (eth1)")]
+    [InlineData(":1", "010.0.2.0/24", "must be ADDRESS")]
+    [InlineData("127.0.0.1:1", "eth1", "needs 0.0.0.0:1")]
+    [InlineData("10.0.0.5:1", "fd00::5", "[::]:1")]
+    public void What_only_the_user_can_tell_is_asked_for(string bind, string? advertise, string advice) =>
+        Assert.Contains(
+            advice,
+            Assert.Throws<ArgumentException>(() => Choose("10.0.0.5 10.0.2.5", advertise, bind)).Message
+        );
+
+    [Fact]
+    public void The_system_tells_from_where_it_reaches_a_seed() =>
+        Assert.Equal(
+            IPAddress.Loopback,
+            Assert.Single(MachineAddresses.List([IPAddress.Loopback]), own => own.ReachesSeeds).Address
+        );
 
     [Theory]
     [InlineData("0.0.0.0")]
     [InlineData("::")]
-    public async Task The_only_candidate_is_the_identity_of_the_node(string any)
+    public async Task Datagrams_leave_from_the_advertised_address(string any)
     {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems choose the source.");
+        using var seed = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         await using var cluster = new TestCluster();
-        var node = cluster.Start(Listening(any, "127.0.0.1 10.0.0.5"));
-        Assert.Equal($"10.0.0.5:{node.LocalEndPoint.Port}", node.Identity.EndPoint.ToString());
-    }
-
-    [Fact]
-    public void Of_several_candidates_the_user_chooses()
-    {
-        var refused = Assert.Throws<ArgumentException>(() =>
-            SwimNode.Start(Listening("0.0.0.0", "127.0.0.1 10.0.0.5 172.17.0.1"))
+        var node = cluster.Start(
+            TestCluster.Options with
+            {
+                BindEndPoint = new(IPAddress.Parse(any), 0),
+                AdvertiseEndPoint = IPEndPoint.Parse("127.0.0.7:0"),
+                Seeds = [SeedAddress.Parse($"{seed.Client.LocalEndPoint}")],
+            }
         );
-        Assert.Equal("AdvertiseEndPoint", refused.ParamName);
-        Assert.Contains("10.0.0.5 (eth1), 172.17.0.1 (eth2)", refused.Message);
+        Assert.Equal(node.Identity.EndPoint, (await seed.ReceiveAsync(Deadline.Token)).RemoteEndPoint);
     }
 
-    [Fact]
-    public void Loopback_alone_is_no_candidate()
+    private static (IPEndPoint, IPEndPoint) Choose(string machine, string? advertise, string bind = ":7946")
     {
-        var refused = Assert.Throws<ArgumentException>(() => SwimNode.Start(Listening("0.0.0.0", Loopback)));
-        Assert.Contains("AdvertiseEndPoint must be set", refused.Message);
-        Assert.Contains("no address that others can reach", refused.Message);
+        var all = $"127.0.0.1 {machine}"
+            .Split(' ')
+            .Select(
+                (text, index) =>
+                    new OwnAddress(
+                        IPAddress.Parse(text.TrimEnd('S', 'R', 'D')),
+                        text[^1] == 'D' ? "docker0" : $"eth{index}",
+                        text[^1] == 'S',
+                        text[^1] == 'R'
+                    )
+            );
+        return MachineAddresses.Choose(
+            new SwimOptions { Bind = bind, Advertise = advertise }.ToNodeOptions() with
+            {
+                ListAddresses = _ => [.. all],
+            }
+        );
     }
-
-    [Fact]
-    public void The_addresses_of_this_machine_include_its_loopback() =>
-        Assert.Contains(OwnAddress.List(), own => own.Address.Equals(IPAddress.Loopback));
-
-    private static SwimNodeOptions Listening(string any, string machine) =>
-        TestCluster.Options with
-        {
-            BindEndPoint = new IPEndPoint(IPAddress.Parse(any), 0),
-            ListAddresses = () => Machine(machine),
-        };
-
-    private static OwnAddress[] Machine(string addresses) =>
-        [
-            .. addresses
-                .Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                .Select((address, index) => new OwnAddress(IPAddress.Parse(address), $"eth{index}")),
-        ];
 }

@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Swim.Host.Tests.Support;
 
-/// <summary>A name server on loopback with SRV and A records, which a test can change while it runs.</summary>
+/// <summary>A name server on loopback with SRV and A records, which a test can change while it runs. It ignores "silent" names, and refuses "refused" ones.</summary>
 internal sealed class LoopbackNameServer : IDisposable
 {
     private const int HeaderLength = 12;
@@ -42,7 +42,11 @@ internal sealed class LoopbackNameServer : IDisposable
             try
             {
                 var query = await _socket.ReceiveAsync(Deadline.Token);
-                await _socket.SendAsync(Answer(query.Buffer), query.RemoteEndPoint, Deadline.Token);
+
+                if (query.Buffer.AsSpan().IndexOf("silent"u8) < 0)
+                {
+                    await _socket.SendAsync(Answer(query.Buffer), query.RemoteEndPoint, Deadline.Token);
+                }
             }
             catch (Exception exception) when (exception is ObjectDisposedException or SocketException)
             {
@@ -72,7 +76,7 @@ internal sealed class LoopbackNameServer : IDisposable
         [
             .. query[..2],
             0x81,
-            0x80,
+            (byte)(host.Contains("refused") ? 0x85 : 0x80),
             0,
             1,
             0,

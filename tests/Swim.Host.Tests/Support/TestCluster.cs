@@ -94,7 +94,8 @@ internal sealed class TestCluster : IAsyncDisposable
     private SwimNodeOptions Prepare(SwimNodeOptions options, SwimNode[] seeds) =>
         options with
         {
-            LoggerFactory = Log,
+            // Without the queue, so that an entry is there when its event is.
+            Logger = Log,
             Seeds =
             [
                 .. options.Seeds,

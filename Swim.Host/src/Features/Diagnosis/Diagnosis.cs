@@ -45,8 +45,11 @@ internal sealed class Diagnosis : Feature
                 LookAtClock();
                 Joining.Asked(asked.Seeds, asked.Unresolved);
                 break;
-            case Finding.SeedsRead read:
-                Hints.Set(SwimHintKind.BadSeeds, "", read.Fault);
+            case Finding.Problem problem:
+                Hints.Set(problem.Kind, problem.Subject, problem.Text);
+                break;
+            case Finding.Warning warning:
+                Hints.Add(warning.Kind, warning.Text);
                 break;
             case Finding.Notice { Source.Port: not 0 } notice:
                 Joining.Told(notice.Content, notice.Source);
@@ -158,7 +161,11 @@ internal sealed class Diagnosis : Feature
     /// </summary>
     private void LookAtClock()
     {
-        if (_arrivedAt is not { } arrivedAt || _member.Clock.GetElapsedTime(arrivedAt) < Arrival)
+        if (
+            Self.Generation < _generation
+            || _arrivedAt is not { } arrivedAt
+            || _member.Clock.GetElapsedTime(arrivedAt) < Arrival
+        )
         {
             _generation = Self.Generation;
         }

@@ -127,14 +127,22 @@ internal sealed class HintBoard(HostedMember member) : Feature
         return new SwimHint(kind, since ?? member.Clock.GetUtcNow(), self, endPoint, text);
     }
 
-    /// <summary>Events and jobs have entries of their own in the log.</summary>
+    /// <summary>Events, jobs and files have entries of their own in the log.</summary>
     private void Write(SwimHintKind kind, string text)
     {
         if (kind == SwimHintKind.NoSeeds)
         {
             Log.BeginsCluster(member.Logger, text);
         }
-        else if (kind is not (SwimHintKind.AddressConflict or SwimHintKind.LostLink or SwimHintKind.JobWaits))
+        else if (
+            kind
+            is not (
+                SwimHintKind.AddressConflict
+                or SwimHintKind.LostLink
+                or SwimHintKind.JobWaits
+                or SwimHintKind.NotSaved
+            )
+        )
         {
             Log.Hint(member.Logger, text, kind);
         }

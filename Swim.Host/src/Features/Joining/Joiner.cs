@@ -70,7 +70,8 @@ internal sealed class Joiner : Feature
         }
         catch (SwimException exception)
         {
-            Log.JoinFailed(_member.Logger, exception);
+            Log.JoinFailed(_member.Repeats, exception);
+            DueAt = _member.Clock.After(_member.Options.JoinRetryMax);
         }
     }
 
@@ -132,6 +133,11 @@ internal sealed class Joiner : Feature
         }
 
         _silent.ExpectAnswers(seeds);
+
+        if (_resolver.NamesSelfOnly)
+        {
+            _member.Notice(new Finding.OnlySeed());
+        }
 
         // Seeds that left said why they do not answer.
         var haveLeft =

@@ -17,14 +17,11 @@ internal sealed record LookUp(SeedAddress Seed) : Errand<IReadOnlyList<IPEndPoin
 /// <param name="answered">Called after each answer, with whether it brought something new.</param>
 internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Action<bool> answered)
 {
-    // A seed is asked for every few seconds, and a name that is wrong stays wrong.
-    private static readonly TimeSpan LogPause = TimeSpan.FromMinutes(1);
-
     private readonly Dictionary<ISeedProvider, ProvidedSeeds> _provided = new(
         ReferenceEqualityComparer.Instance
     );
     private readonly HashSet<ISeedProvider> _reading = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<SeedAddress, Resolved> _names = [];
+    private readonly Dictionary<SeedAddress, IReadOnlyList<IPEndPoint>> _names = [];
     private readonly HashSet<Errand> _pending = [];
     private int _changes;
 
@@ -40,7 +37,9 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
         ];
 
     public string[] Unresolved =>
-        [.. All.Where(seed => _names.GetValueOrDefault(seed)?.EndPoints is []).Select(seed => $"{seed}")];
+        [.. All.Where(seed => _names.GetValueOrDefault(seed) is []).Select(seed => $"{seed}")];
+
+    public bool NamesSelfOnly => !IsWaiting && All.Any() && Seeds.Length + Unresolved.Length == 0;
 
     private IEnumerable<SeedAddress> All => given.Union(_provided.Values.SelectMany(last => last.Seeds!));
 
@@ -55,7 +54,7 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
     }
 
     private IReadOnlyList<IPEndPoint> EndPointsOf(SeedAddress seed) =>
-        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed)?.EndPoints ?? [];
+        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed) ?? [];
 
     private void Read(ISeedProvider provider)
     {
@@ -72,12 +71,14 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
             var before = _provided.GetValueOrDefault(provider)?.Seeds ?? [];
             var seeds = (read?.Seeds ?? before).OfType<SeedAddress>().Distinct().ToList();
             _provided[provider] = new ProvidedSeeds(seeds, read?.Fault);
-            member.Notice(new Finding.SeedsRead(_provided.Values.Max(last => last.Fault)));
+            member.Notice(
+                new Finding.Problem(SwimHintKind.BadSeeds, "", _provided.Values.Max(last => last.Fault))
+            );
             seeds.ForEach(Resolve);
 
             if (fault is not null)
             {
-                Log.SeedsUnavailable(member.Logger, fault, provider.GetType().Name);
+                Log.SeedsUnavailable(member.Repeats, fault, provider.GetType().Name);
             }
 
             if (changes != _changes)
@@ -96,7 +97,7 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
         if (_pending.Contains(errand))
         {
             // No answer since the last round is as bad as a refusal.
-            _names.TryAdd(seed, new Resolved([]));
+            _names.TryAdd(seed, []);
         }
         else if (seed.Literal is null)
         {
@@ -107,25 +108,15 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
         void Ended(IReadOnlyList<IPEndPoint>? found, Exception? fault)
         {
             _pending.Remove(errand);
-            var before = _names.GetValueOrDefault(seed, new Resolved([]));
-            _names[seed] = before with { EndPoints = found ?? [] };
+            var before = _names.GetValueOrDefault(seed, []);
+            _names[seed] = found ?? [];
 
-            if (
-                fault is not null
-                && (fault.Message != before.Logged || member.Clock.Now >= before.LogAgainAt)
-            )
+            if (fault is not null)
             {
-                _names[seed] = new Resolved([], fault.Message, member.Clock.After(LogPause));
-                Log.SeedUnresolved(member.Logger, seed, fault.Message);
+                Log.SeedUnresolved(member.Repeats, seed, fault.Message);
             }
 
-            answered(_names[seed].EndPoints.Except(before.EndPoints).Any());
+            answered(_names[seed].Except(before).Any());
         }
     }
-
-    private sealed record Resolved(
-        IReadOnlyList<IPEndPoint> EndPoints,
-        string? Logged = null,
-        long LogAgainAt = 0
-    );
 }

@@ -8,43 +8,48 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class AbsentMembers(TimeSpan retention, TimeProvider clock)
 {
-    private readonly ConcurrentDictionary<(UInt128, int), (NodeIdentity Identity, long Since)> _members =
-        new();
+    private readonly ConcurrentDictionary<(UInt128, int), Absence> _members = new();
+    private readonly Queue<KeyValuePair<(UInt128, int), Absence>> _oldestFirst = [];
 
-    /// <summary>The members, without those that went longer ago than the retention.</summary>
-    public IEnumerable<NodeIdentity> All =>
-        _members.Values.Where(member => IsRecent(member.Since)).Select(member => member.Identity);
+    /// <summary>Those that would be cut off by the next stage of a member with these keys.</summary>
+    public IEnumerable<NodeIdentity> Behind(KeyState own) =>
+        _members
+            .Values.Where(absent => IsRecent(absent) && !absent.CanFollow(own))
+            .Select(absent => absent.Identity);
 
-    public void Occurred(in SwimEvent<NodeIdentity> occurred)
+    public void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         var address = (occurred.Identity.AddressBits, occurred.Identity.Port);
 
         // A member that gave way to a new one in a full table is none of ours (R18.4).
         if (occurred.Kind == SwimEventKind.MemberDown && occurred.HasAfter && !occurred.After.HasLeft)
         {
-            _members[address] = (occurred.Identity, clock.GetTimestamp());
+            var said = snapshot.GetMetadata(occurred.Identity);
+            _members[address] = new Absence(
+                occurred.Identity,
+                clock.GetTimestamp(),
+                said.Keys,
+                said.Traits is not null
+            );
+            _oldestFirst.Enqueue(new(address, _members[address]));
         }
         else if (occurred.HasAfter && (occurred.After.IsActive || occurred.After.HasLeft))
         {
             // It is back, or a later process at the address takes its place.
             _members.TryRemove(address, out _);
         }
-        else if (occurred.Kind == SwimEventKind.MemberForgotten)
+
+        while (_oldestFirst.TryPeek(out var oldest) && !IsRecent(oldest.Value))
         {
-            Forget();
+            _members.TryRemove(_oldestFirst.Dequeue());
         }
     }
 
-    private void Forget()
+    private bool IsRecent(Absence absent) => clock.GetElapsedTime(absent.Since) < retention;
+
+    private sealed record Absence(NodeIdentity Identity, long Since, KeyClaim Keys, bool AnswersWithNewKey)
     {
-        foreach (var (address, (_, since)) in _members)
-        {
-            if (!IsRecent(since))
-            {
-                _members.TryRemove(address, out _);
-            }
-        }
+        public bool CanFollow(KeyState own) =>
+            Keys.IsAsFarAs(own.Claim) || (AnswersWithNewKey && Keys.Ring == own.Ring.Id);
     }
-
-    private bool IsRecent(long since) => clock.GetElapsedTime(since) < retention;
 }

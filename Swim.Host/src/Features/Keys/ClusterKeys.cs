@@ -17,6 +17,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     private static readonly TimeSpan SaveRetryPeriod = TimeSpan.FromSeconds(30);
 
     private readonly ISwimKeyProvider? _provider = member.Options.KeyProvider;
+    private readonly FormerKeys _former = new(member.Options.KeyProvider as IKeyHistory);
 
     // The last state that was saved, or could not be.
     private volatile KeyState _kept = member.Guard.Credentials.Keys;
@@ -24,6 +25,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     // What the provider said last, or was given.
     private IReadOnlyList<SwimKey> _provided = member.Guard.Credentials.Keys.Accepted;
     private long? _readAt;
+    private long _readBy;
     private long? _saveAgainAt;
     private bool _isProviderBusy;
     private Action? _whenSaved;
@@ -38,7 +40,15 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
 
     public IReadOnlyList<SwimKeyUse> Uses => Rotation.Uses(_kept.Claim, member.Snapshot);
 
-    public IReadOnlyList<NodeIdentity> Awaited => Rotation.Awaited(member.Snapshot);
+    public IReadOnlyList<NodeIdentity> Awaited => [.. Rotation.Awaited(member.Snapshot)];
+
+    public IReadOnlyList<NodeIdentity> UnableToSave =>
+        [
+            .. member
+                .Snapshot.Members.Select(other => other.Identity)
+                .Append(member.Instance.Identity)
+                .Where(one => member.Snapshot.GetMetadata(one).Traits is { LosesKeys: true }),
+        ];
 
     /// <summary>Tells all members, this one included, which keys they are to have.</summary>
     public void Propose(IReadOnlyList<SwimKey> keys, Action? saved = null)
@@ -46,19 +56,37 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
         member.Instance.SetState(KeyRing.StateKey, Rotation.Propose(keys), member.Runtime);
         _whenSaved += saved;
         Save();
+
+        try
+        {
+            member.Instance.SetState(FormerKeys.StateKey, _former.Encode(), member.Runtime);
+        }
+        catch (SwimException exception) when (exception.Error == SwimError.NoRoom)
+        {
+            // The members of today remember them all the same.
+        }
     }
 
     /// <summary>
     /// The provider may have other keys. Members on one machine may share a file, and write there what they accept during a
     /// rotation. That is no news, so it is read when the rotation must be over.
     /// </summary>
-    public void ProviderChanged() => (_readAt, DueAt) = (member.Clock.After(Rotation.NewsTime), 0);
+    public void ProviderChanged()
+    {
+        _readBy = _readAt is null ? member.Clock.After(3 * Rotation.NewsTime) : _readBy;
+        (_readAt, DueAt) = (Math.Min(member.Clock.After(Rotation.NewsTime), _readBy), 0);
+    }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) =>
-        Rotation.Occurred(occurred);
+        Rotation.Occurred(occurred, snapshot);
 
     public override void Delivered(SharedItem<NodeIdentity> item)
     {
+        if (item is { Kind: SharedItemKind.State, Key: FormerKeys.StateKey })
+        {
+            _former.Read(item.Content);
+        }
+
         if (
             item is not { Kind: SharedItemKind.State, Key: KeyRing.StateKey }
             || !Rotation.IsLater(KeyRingId.Of(item))
@@ -73,7 +101,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
         }
         else
         {
-            Log.KeysUnreadable(member.Logger);
+            Log.KeysUnreadable(member.Repeats);
         }
     }
 
@@ -114,7 +142,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
         }
         catch (SwimException exception)
         {
-            Log.KeysStuck(member.Logger, exception);
+            Log.KeysStuck(member.Repeats, exception);
         }
     }
 
@@ -122,6 +150,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     private void Follow()
     {
         var accepted = Rotation.State.Accepted;
+        _former.Add(member.Guard.Credentials.Keys.Accepted);
 
         if (!accepted.SequenceEqual(member.Guard.Credentials.Keys.Accepted))
         {
@@ -162,7 +191,11 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
         {
             var isRepeated = _saveAgainAt is not null && state.Accepted.SequenceEqual(_kept.Accepted);
             (_kept, _provided) = (state, fault is null ? state.Accepted : _provided);
-            _saveAgainAt = fault is null ? null : member.Clock.After(SaveRetryPeriod);
+            member.Metadata.Traits = member.Metadata.Traits with { LosesKeys = fault is not null };
+
+            // A mounted secret that brought the keys has them, although it cannot be written.
+            fault = _provided.SequenceEqual(state.Ring.Keys) ? null : fault;
+            NoteSaving(fault);
             ProviderEnded(isRepeated ? null : fault);
         }
     }
@@ -184,16 +217,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
                 }
                 else if (keys is not null)
                 {
-                    var isKnown =
-                        keys.SequenceEqual(_provided)
-                        || keys.SequenceEqual(state.Accepted)
-                        || keys.SequenceEqual(state.Ring.Keys);
-                    _provided = keys;
-
-                    if (!isKnown)
-                    {
-                        Propose(keys);
-                    }
+                    Take(keys, state);
                 }
             }
             catch (Exception refusal)
@@ -205,11 +229,50 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
         }
     }
 
+    private void Take(IReadOnlyList<SwimKey> keys, KeyState state)
+    {
+        var retired = _former.RetiredAmong(keys, state.Ring);
+        var isKnown = keys.SequenceEqual(_provided) || keys.SequenceEqual(state.Ring.Keys);
+        _provided = keys;
+
+        if (isKnown)
+        {
+            return;
+        }
+
+        if (retired.Length > 0)
+        {
+            var text =
+                $"The key {retired[0]} was retired, and is ignored. Correct what put it back, such as a configuration management. To return to it on purpose, write '# reinstate' behind it in the file, or call InstallAsync.";
+            member.Notice(new Finding.Warning(SwimHintKind.RetiredKey, text));
+
+            // With these keys the next process would be locked out.
+            _saveAgainAt = 0;
+        }
+
+        if (retired.Length == 0 || keys.Except(retired).Except(state.Ring.Keys).Any())
+        {
+            Propose([.. keys.Except(retired)]);
+        }
+    }
+
+    private void NoteSaving(Exception? fault)
+    {
+        _saveAgainAt = fault is null ? null : member.Clock.After(SaveRetryPeriod);
+        var text =
+            $"The keys cannot be saved, so a restart may lock this member out. Make their file writable, or write a new key into the files of all members. {fault?.Message}";
+        member.Notice(new Finding.Problem(SwimHintKind.NotSaved, "keys", fault is null ? null : text));
+    }
+
     private void ProviderEnded(Exception? fault)
     {
         if (fault is not null)
         {
-            Log.KeyProviderFailed(member.Logger, fault, _provider!.GetType().Name);
+            // The stack of a full disk tells an operator nothing.
+            var unexpected = fault is IOException or UnauthorizedAccessException or FormatException
+                ? null
+                : fault;
+            Log.KeyProviderFailed(member.Logger, unexpected, _provider!.GetType().Name, fault.Message);
         }
 
         (_isProviderBusy, DueAt) = (false, 0);

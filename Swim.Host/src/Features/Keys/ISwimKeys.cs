@@ -16,6 +16,12 @@ public interface ISwimKeys
     IReadOnlyList<NodeIdentity> Awaited { get; }
 
     /// <summary>
+    /// The members, this one included, that cannot save new keys, as they have no provider or a file that is read-only. After a rotation and
+    /// a restart they are locked out, unless they are given the new key.
+    /// </summary>
+    IReadOnlyList<NodeIdentity> UnableToSave => [];
+
+    /// <summary>
     /// Replaces all keys by one: the members accept it, then send with it, then drop the others, each step once all are ready
     /// for it. The operation ends when it has begun.
     /// </summary>

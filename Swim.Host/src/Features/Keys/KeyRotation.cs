@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 
 namespace Swim.Host;
@@ -18,6 +19,10 @@ internal sealed class KeyRotation(
 )
 {
     private readonly AbsentMembers _absent = new(retention, clock);
+
+    // When the members came that were not active as the rotation began.
+    private readonly ConcurrentDictionary<NodeIdentity, long> _cameAt = [];
+    private long _beganAt;
     private long? _readySince;
 
     // Since when it has the keys of a rotation that others had begun before it joined; null once that is over.
@@ -50,18 +55,20 @@ internal sealed class KeyRotation(
     }
 
     /// <summary>The members that this one waits for.</summary>
-    public IReadOnlyList<NodeIdentity> Awaited(SwimSnapshot<NodeIdentity> snapshot)
+    public IEnumerable<NodeIdentity> Awaited(SwimSnapshot<NodeIdentity> snapshot)
     {
         var state = _state;
-        return state.IsDone
-            ? []
-            :
-            [
-                .. Claims(snapshot)
-                    .Where(other => !other.Claim.IsAsFarAs(state.Claim))
-                    .Select(other => other.Member),
-                .. _absent.All,
-            ];
+        var claim = state.Claim;
+        var behind = Claims(snapshot)
+            .Where(other => !other.Claim.IsAsFarAs(claim))
+            .Select(other => other.Member);
+
+        // After the retention, members that come and go put it off no further.
+        return state.IsDone ? []
+            : clock.GetElapsedTime(_beganAt) < retention ? behind.Concat(_absent.Behind(state))
+            : behind.Where(other =>
+                !_cameAt.TryGetValue(other, out var at) || clock.GetElapsedTime(at) >= 3 * NewsTime
+            );
     }
 
     /// <summary>The core has another ring. Whether this member is to take it up.</summary>
@@ -89,13 +96,7 @@ internal sealed class KeyRotation(
     /// <summary>Comes to the next stage, if all others have been as far as this member for long enough.</summary>
     public bool TryAdvance(SwimSnapshot<NodeIdentity> snapshot)
     {
-        var claim = _state.Claim;
-
-        if (
-            _state.IsDone
-            || !Claims(snapshot).All(other => other.Claim.IsAsFarAs(claim))
-            || _absent.All.Any()
-        )
+        if (_state.IsDone || Awaited(snapshot).Any())
         {
             _readySince = null;
             return false;
@@ -107,12 +108,24 @@ internal sealed class KeyRotation(
             && Become(_state.Advance());
     }
 
-    /// <summary>Remembers who may run although it is Down.</summary>
-    public void Occurred(in SwimEvent<NodeIdentity> occurred)
+    /// <summary>Remembers who may run although it is Down, and who came lately.</summary>
+    public void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        if (occurred.IsAboutMember && _state.Accepted.Count > 0)
+        if (!occurred.IsAboutMember || _state.Accepted.Count == 0)
         {
-            _absent.Occurred(occurred);
+            return;
+        }
+
+        _absent.Occurred(occurred, snapshot);
+
+        if (occurred.Kind is SwimEventKind.MemberDown or SwimEventKind.MemberRenamed)
+        {
+            _cameAt.TryRemove(occurred.Before.Identity, out _);
+        }
+
+        if (occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed && !_state.IsDone)
+        {
+            _cameAt[occurred.Identity] = clock.GetTimestamp();
         }
     }
 
@@ -184,6 +197,12 @@ internal sealed class KeyRotation(
 
     private bool Become(KeyState state)
     {
+        if (state.Ring.Id != _state.Ring.Id)
+        {
+            _beganAt = clock.GetTimestamp();
+            _cameAt.Clear();
+        }
+
         _state = state;
         _readySince = null;
         _joinedAt = state.IsDone ? null : _joinedAt;

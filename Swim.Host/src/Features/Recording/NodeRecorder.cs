@@ -4,13 +4,15 @@ using Swim.Recording;
 namespace Swim.Host;
 
 /// <summary>
-/// The recording of a node, which is its only member, number 0. It writes in the step and not by an errand, so that the recording has
+/// The recording of a node, which is its only member, number 0. It hands on each step at once, not by an errand, so that the recording has
 /// all that the node did even if its process is killed.
 /// </summary>
 internal sealed class NodeRecorder : Feature
 {
-    private readonly RecordingWriter<NodeIdentity> _writer;
-    private readonly StepRecorder<NodeIdentity> _steps;
+    private readonly HostedMember _member;
+    private readonly RecordingWriter<NodeIdentity>? _writer;
+    private readonly StepRecorder<NodeIdentity>? _steps;
+    private Exception? _fault;
 
     /// <summary>Begins to record a member, before its first step.</summary>
     public NodeRecorder(
@@ -20,22 +22,30 @@ internal sealed class NodeRecorder : Feature
     )
     {
         var (options, path) = (member.Options, member.Options.RecordingPath!);
+        _member = member;
 
-        // A clock before 1970 is not set.
-        var sinceEpoch = Math.Max(0, (member.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks);
-        _writer = open(
-            new RecordingOptions
-            {
-                StartedAt = sinceEpoch / TimeSpan.TicksPerMicrosecond,
-                KeepsPayloads = options.RecordBroadcastPayloads,
-                Wire = wire,
-            }
-        );
+        try
+        {
+            _writer = open(
+                new RecordingOptions
+                {
+                    StartedAt = (long)member.Clock.Generation,
+                    KeepsPayloads = options.RecordBroadcastPayloads,
+                    Wire = wire,
+                }
+            );
+        }
+        catch (IOException exception)
+        {
+            Fail(exception);
+            return;
+        }
+
         _steps = new StepRecorder<NodeIdentity>(
             _writer,
             0,
             () => member.Clock.Now / TimeSpan.TicksPerMicrosecond,
-            exception => Tell(member.Logger, path, exception)
+            Fail
         );
         Log.Recording(member.Logger, path);
         _steps.Start(member.Instance.Identity, options.ChooseRandomSeed(), options.Config);
@@ -44,19 +54,24 @@ internal sealed class NodeRecorder : Feature
 
     public override void Stop()
     {
-        _steps.Stop();
-        _writer.Dispose();
+        _steps?.Stop();
+        _writer?.Dispose();
     }
 
-    private static void Tell(ILogger logger, string path, Exception exception)
+    public override void Tick() =>
+        _member.Notice(
+            new Finding.Problem(
+                SwimHintKind.NotSaved,
+                "recording",
+                $"Nothing is recorded until the next start. {_fault!.Message}"
+            )
+        );
+
+    private void Fail(Exception exception)
     {
-        if (exception is RecordingFullException)
-        {
-            Log.RecordingFull(logger, path, exception.Message);
-        }
-        else
-        {
-            Log.RecordingFailed(logger, exception, path);
-        }
+        (_fault, DueAt) = (exception, 0);
+        Action<ILogger, string, string> log =
+            exception is RecordingFullException ? Log.RecordingFull : Log.RecordingFailed;
+        log(_member.Logger, _member.Options.RecordingPath!, exception.Message);
     }
 }

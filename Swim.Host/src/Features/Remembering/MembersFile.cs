@@ -18,6 +18,8 @@ internal sealed record MembersFile(ulong Generation, IReadOnlyList<IPEndPoint> M
     /// <exception cref="FormatException">The file is damaged, or has another format; the message says where.</exception>
     public static MembersFile Parse(string[] lines)
     {
+        lines = Array.FindAll(lines, line => line is not ([] or ['#', ..]));
+
         if (lines is not [Head, var own, .. var members, var end])
         {
             throw new FormatException(
@@ -37,12 +39,16 @@ internal sealed record MembersFile(ulong Generation, IReadOnlyList<IPEndPoint> M
 
         return end == $"end {members.Length}"
             ? new MembersFile(generation, Array.ConvertAll(members, EndPoint))
-            : throw new FormatException("The end of the file is missing.");
+            : throw new FormatException(
+                $"The end of the file is missing: its last line must be 'end {members.Length}', the number of the members above it."
+            );
     }
 
     /// <summary>The identity itself, or one that wins over that of the earlier process although the clock was set back (R12.12).</summary>
     public NodeIdentity Supersede(NodeIdentity identity) =>
-        Generation >= identity.Generation ? new NodeIdentity(identity.EndPoint, Generation + 1) : identity;
+        Generation >= identity.Generation && !MemberClock.IsOfWrongClock(Generation, identity.Generation)
+            ? new NodeIdentity(identity.EndPoint, Generation + 1)
+            : identity;
 
     private static IPEndPoint EndPoint(string line) =>
         SeedAddress.Parse(line).Literal

@@ -46,8 +46,12 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
     {
         if (fault is not null && !_hasFailed)
         {
-            Log.MembersNotSaved(member.Logger, fault, path);
+            Log.MembersNotSaved(member.Logger, path, fault.Message);
         }
+
+        var text =
+            $"Members cannot be remembered in {path}, so a restart needs seeds. Give it a writable folder with room. {fault?.Message}";
+        member.Notice(new Finding.Problem(SwimHintKind.NotSaved, "members", fault is null ? null : text));
 
         (saved, _isSaving, _hasFailed) = (fault is null ? file : saved, false, fault is not null);
 

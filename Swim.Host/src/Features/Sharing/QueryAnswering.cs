@@ -82,7 +82,7 @@ internal sealed class QueryAnswering(HostedMember member) : Feature
             fault = refusal;
         }
 
-        Log.QueryFailed(member.Logger, fault, name, asked.Owner);
+        Log.QueryFailed(member.Repeats, fault, name, asked.Owner);
     }
 
     private QueryHandler? HandlerOf(QueryFormat query) =>

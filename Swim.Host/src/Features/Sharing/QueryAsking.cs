@@ -39,12 +39,7 @@ internal sealed class QueryAsking(HostedMember member) : Feature
         DueAt = _ends.Count > 0 ? _ends.Min.At : MemberClock.Never;
     }
 
-    public override void Tick()
-    {
-        var first = _ends.Min;
-        _ends.Remove(first);
-        End(first.Query);
-    }
+    public override void Tick() => End(_ends.Min.Query);
 
     public override void Delivered(SharedItem<NodeIdentity> item)
     {

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using static Swim.Host.Bounds;
 
 namespace Swim.Host;
@@ -27,7 +28,7 @@ internal sealed record QueryFormat(
     {
         var writer = new ContentWriter();
         writer.Write([Version]);
-        writer.Write(BitConverter.GetBytes((uint)Math.Ceiling(Timeout.TotalMilliseconds)));
+        writer.WriteUInt32((uint)Math.Ceiling(Timeout.TotalMilliseconds));
         writer.Write(Name);
         writer.Write(Filter.Names.Count);
 
@@ -62,7 +63,7 @@ internal sealed record QueryFormat(
             return null;
         }
 
-        var timeout = TimeSpan.FromMilliseconds(BitConverter.ToUInt32(milliseconds));
+        var timeout = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32LittleEndian(milliseconds));
 
         // No caller can ask for such a time, and no timer takes the longest ones.
         if (!IsDuration(timeout))

@@ -20,12 +20,16 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
     private static readonly byte[] Purpose = "Swim incarnation"u8.ToArray();
 
     private readonly SwimSigning _signing;
-    private readonly NodeIdentity _self;
+
     private readonly TimeProvider _clock;
     private readonly Action _refused;
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly Dictionary<NodeIdentity, Signer> _signers = [];
     private Signature _own;
+
+    // A member that moves signs the farewell of its last address too.
+    private NodeIdentity _self;
+    private NodeIdentity _former;
     private readonly Budget _ofSenders = new();
     private readonly Budget _ofOthers = new();
 
@@ -105,8 +109,13 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
     /// <summary>Writes the signature of an incarnation, or zeros if there is none.</summary>
     public void Write(NodeIdentity member, ushort incarnation, Span<byte> destination)
     {
+        if (Self().Identity is { Port: not 0 } self && self != _self)
+        {
+            (_former, _self) = (_self, self);
+        }
+
         var last =
-            member.HasSameAddress(_self) ? Own(member, incarnation)
+            member.HasSameAddress(_self) || member == _former ? Own(member, incarnation)
             : _signers.TryGetValue(member, out var signer) ? signer.Last
             : default;
 

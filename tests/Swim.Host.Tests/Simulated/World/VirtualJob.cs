@@ -58,7 +58,12 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             {
                 if (
                     alarm == _alarms
-                    && Turns.Step(_at.Machine.Member.Snapshot, TimeSpan.FromTicks(now.Ticks), now.TimeOfDay)
+                    && Turns.Step(
+                        _at.Machine.Parts.Arrival.IsJoining,
+                        _at.Machine.Member.Snapshot,
+                        TimeSpan.FromTicks(now.Ticks),
+                        now.TimeOfDay
+                    )
                         is { } next
                 )
                 {

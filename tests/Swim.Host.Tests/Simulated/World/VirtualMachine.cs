@@ -13,12 +13,16 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     }
 
     public int Number => number;
-    public IPEndPoint EndPoint { get; } = IPEndPoint.Parse($"10.0.0.{number}:7946");
+    public IPEndPoint EndPoint { get; set; } = IPEndPoint.Parse($"10.0.0.{number}:7946");
     public SeedAddress Seed => SeedAddress.Parse($"{EndPoint}");
     public required SwimNodeOptions Options { get; set; }
 
     /// <summary>Whether it also gets the datagrams for the address that its member advertises.</summary>
     public bool OwnsAdvertised { get; set; }
+
+    /// <summary>What its member chooses from; null if that is bound to <see cref="EndPoint"/>.</summary>
+    public OwnAddress[]? Addresses { get; set; }
+
     public bool HasRoute { get; set; } = true;
     public TimeSpan ClockError { get; set; }
 

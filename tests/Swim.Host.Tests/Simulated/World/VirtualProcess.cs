@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Swim.Recording;
 using Swim.ServiceDiscovery;
@@ -27,7 +28,10 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         (_cluster, _machine, _startedAt, _follower) = (cluster, machine, cluster.Ticks, new(Services, Log));
         var options = machine.Options with
         {
-            BindEndPoint = machine.EndPoint,
+            BindEndPoint = machine.Addresses is null
+                ? machine.EndPoint
+                : new(IPAddress.Any, machine.EndPoint.Port),
+            ListAddresses = _ => machine.Addresses!,
             KeyProvider = machine.KeyFile is null ? null : machine,
             LoggerFactory = Log,
             RandomSeed = (ulong)cluster.Random.NextInt64(),
@@ -38,11 +42,14 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             clock,
             new NodeTelemetry(null, null, clock),
             machine.EndPoint,
+            MachineAddresses.Choose(options).Advertised,
             machine.KeyFile ?? options.Keys,
+            machine is { KeyFile: not null, IsDiskFull: false },
             machine.MembersLines is { } lines ? MembersFile.Parse(lines) : null,
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
-            Published.Add
+            Published.Add,
+            () => Job?.StepAfter(TimeSpan.Zero)
         );
         Parts = new AssembledMember(options, world, Create);
         Job = machine.Job?.StartAt(machine, this);

@@ -47,4 +47,13 @@ public enum SwimHintKind
 
     /// <summary>No member owns keys.</summary>
     NoOwner,
+
+    /// <summary>The keys, the members or the recording cannot be written.</summary>
+    NotSaved,
+
+    /// <summary>The provider offered a key that the cluster has retired (R18.3).</summary>
+    RetiredKey,
+
+    /// <summary>This machine has no address to advertise.</summary>
+    NoAddress,
 }

@@ -1,0 +1,87 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Swim.Host;
+
+/// <summary>Two things that .NET has no call for: the source address of a datagram, and the owner of a file.</summary>
+internal static unsafe partial class Linux
+{
+    /// <summary>The control message IP_PKTINFO or IPV6_PKTINFO with a source address.</summary>
+    public static byte[] SourceMessage(IPAddress source)
+    {
+        byte[] none = [0, 0, 0, 0];
+        var (level, type, info) =
+            source.AddressFamily == AddressFamily.InterNetwork
+                ? (0, 8, (byte[])[.. none, .. source.GetAddressBytes(), .. none])
+                : (41, 50, [.. source.GetAddressBytes(), .. none]);
+
+        var length = (nuint)(sizeof(nuint) + (2 * sizeof(int)) + info.Length);
+        return [.. MemoryMarshal.AsBytes([length]), .. MemoryMarshal.AsBytes([level, type]), .. info];
+    }
+
+    public static bool TrySend(Socket socket, ReadOnlySpan<byte> data, SocketAddress to, byte[] control)
+    {
+        fixed (
+            byte* name = to.Buffer.Span,
+                bytes = data,
+                extra = control
+        )
+        {
+            var part = stackalloc nint[] { (nint)bytes, data.Length };
+            var header = new MessageHeader(
+                (nint)name,
+                to.Size,
+                (nint)part,
+                1,
+                (nint)extra,
+                control.Length,
+                0
+            );
+            return SendMessage(socket.SafeHandle, &header, 0) >= 0;
+        }
+    }
+
+    /// <summary>Gives a new file the owner and the group of another. False if that is not permitted, or the other has hard links.</summary>
+    public static bool TryCopyOwner(string from, SafeFileHandle to)
+    {
+        const int CurrentFolder = -100;
+        const uint LinksOwnerAndGroup = 0x1C;
+
+        // struct statx, which is the same on all processors.
+        var status = stackalloc uint[64];
+
+        try
+        {
+            return Status(CurrentFolder, from, 0, LinksOwnerAndGroup, status) == 0
+                && status[4] <= 1
+                && ChangeOwner(to, status[5], status[6]) == 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return false;
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "sendmsg")]
+    private static partial nint SendMessage(SafeSocketHandle socket, MessageHeader* header, int flags);
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Status(int folder, string path, int flags, uint mask, uint* status);
+
+    [LibraryImport("libc", EntryPoint = "fchown")]
+    private static partial int ChangeOwner(SafeFileHandle file, uint owner, uint group);
+
+    /// <summary>struct msghdr.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct MessageHeader(
+        nint Name,
+        int NameLength,
+        nint Parts,
+        nint PartCount,
+        nint Control,
+        nint ControlLength,
+        int Flags
+    );
+}

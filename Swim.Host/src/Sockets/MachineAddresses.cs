@@ -1,0 +1,133 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+
+namespace Swim.Host;
+
+/// <summary>Asks the system for its addresses and routes.</summary>
+internal static class MachineAddresses
+{
+    private const int MaxSeeds = 16;
+
+    // Addresses for documentation (RFC 5737, RFC 3849), to which only a default route leads. Nothing is sent.
+    private static readonly IPAddress[] Elsewhere =
+    [
+        IPAddress.Parse("203.0.113.1"),
+        IPAddress.Parse("2001:db8:ffff::1"),
+    ];
+
+    /// <summary>The addresses of the interfaces that are up. Where a sandbox hides those, the routes still tell some.</summary>
+    public static IReadOnlyList<OwnAddress> List(IEnumerable<IPAddress> seeds)
+    {
+        var (toSeeds, byDefault) = (Sources(seeds.Take(MaxSeeds)), Sources(Elsewhere));
+
+        return
+        [
+            .. OfInterfaces()
+                .UnionBy(
+                    toSeeds.Concat(byDefault).Select(source => new OwnAddress(source, "")),
+                    own => own.Address
+                )
+                .Select(own =>
+                    own with
+                    {
+                        ReachesSeeds = toSeeds.Contains(own.Address),
+                        IsDefault = byDefault.Contains(own.Address),
+                    }
+                ),
+        ];
+    }
+
+    /// <summary>Where a node listens, and what it advertises at first. A port of 0 stands for that of its socket.</summary>
+    /// <exception cref="ArgumentException">Only the user can tell; the message lists the addresses to choose from.</exception>
+    public static (IPEndPoint Bind, IPEndPoint Advertised) Choose(
+        SwimNodeOptions options,
+        bool getsSeeds = false
+    )
+    {
+        var bind = options.BindEndPoint;
+        var advertised = options.ChoosesAddress
+            ? new IPEndPoint(
+                First(options, getsSeeds || options.Seeds.Count + options.SeedProviders.Count > 0),
+                bind.Port
+            )
+            : options.AdvertiseEndPoint ?? bind;
+        var needsIPv6 = bind.Address.Equals(IPAddress.Any) && !SwimNodeOptions.IsIPv4(advertised.Address);
+        return (needsIPv6 ? new IPEndPoint(IPAddress.IPv6Any, bind.Port) : bind, advertised);
+    }
+
+    /// <summary>Whether this machine has the address, which it does not behind NAT.</summary>
+    public static bool Has(IPAddress address) =>
+        LocalAddress(address, socket => socket.Bind(new IPEndPoint(address, 0))) is not null;
+
+    private static IPAddress First(SwimNodeOptions options, bool hasSeeds)
+    {
+        var all = (options.ListAddresses ?? List)(
+            options.Seeds.Select(seed => seed.Literal?.Address).OfType<IPAddress>()
+        );
+        var best = OwnAddress.Best(all, options.AdvertiseWithin);
+
+        // An interface without an address may get one yet. So may a network.
+        Bounds.Require(
+            best.Count > 0
+                || options.AdvertiseWithin is not { } within
+                || within.Contains('/')
+                || Interfaces().Any(network => network.Name == within),
+            nameof(options.AdvertiseWithin),
+            $"must be an address, a network or an interface of this machine, but is '{options.AdvertiseWithin}'. It has {string.Join(", ", all)}"
+        );
+
+        // Seeds tell later which one it is.
+        Bounds.Require(
+            best.Count < 2 || best[0].IsBridge || options.AdvertiseWithin is not null || hasSeeds,
+            nameof(options.AdvertiseEndPoint),
+            $"must be set when listening on {options.BindEndPoint.Address}, because this machine has several addresses: {string.Join(", ", best)}. Choose the one that the other members can reach"
+        );
+
+        return best.Count > 0 ? best[0].Address : IPAddress.Loopback;
+    }
+
+    // Some kinds of interfaces do not say whether they are up.
+    private static IEnumerable<OwnAddress> OfInterfaces() =>
+        from network in Interfaces()
+        where network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
+        from unicast in network.GetIPProperties().UnicastAddresses
+        select new OwnAddress(unicast.Address, network.Name);
+
+    private static NetworkInterface[] Interfaces()
+    {
+        try
+        {
+            return NetworkInterface.GetAllNetworkInterfaces();
+        }
+        catch (Exception exception)
+            when (exception is NetworkInformationException or IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    private static List<IPAddress> Sources(IEnumerable<IPAddress> destinations) =>
+        [
+            .. destinations
+                .Select(to => LocalAddress(to, socket => socket.Connect(to, AddressText.DefaultPort)))
+                .OfType<IPAddress>(),
+        ];
+
+    private static IPAddress? LocalAddress(IPAddress like, Action<Socket> prepare)
+    {
+        try
+        {
+            using var socket = new Socket(like.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            prepare(socket);
+            return
+                socket.LocalEndPoint is IPEndPoint { Address: var address } && !SwimNodeOptions.IsAny(address)
+                ? address
+                : null;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Swim.Partitioning;
+
+namespace Swim.Host.Tests.Hosting;
+
+/// <summary>A member takes on work after it has joined, and ends it before it leaves.</summary>
+public sealed class OwnerLifetimeTests
+{
+    [Fact]
+    public async Task A_member_owns_nothing_until_it_has_joined()
+    {
+        using var silent = new RawPeer();
+        await using var cluster = new TestCluster();
+        var node = cluster.Start(
+            TestCluster.Options with
+            {
+                Seeds = [SeedAddress.Parse($"{silent.EndPoint}")],
+                AloneAfter = TimeSpan.FromHours(1),
+            }
+        );
+        await using var ownership = ClusterOwnership.Start(node);
+        var joined = node.WaitWhileJoiningAsync(Deadline.Token);
+        Assert.Equal((true, false, null), (node.IsJoining, joined.IsCompleted, ownership.OwnerOf("key")));
+
+        cluster.Start(node);
+        await joined;
+        Assert.Equal(2, ownership.Current.Members.Count);
+    }
+
+    [Fact]
+    public async Task A_job_ends_before_its_member_leaves_also_if_services_stop_at_once()
+    {
+        var job = new Lingering();
+        using var host = TestHost.Create(
+            (ISwimBuilder swim) =>
+                swim.AddClusterJob<Lingering>(options => options.SettleTime = TimeSpan.FromMilliseconds(1))
+                    .Services.AddSingleton(job)
+                    .Configure<HostOptions>(options => options.ServicesStopConcurrently = true)
+        );
+        await host.StartAsync(Deadline.Token);
+        await job.Began.Task.Within("the job begins");
+        var stopping = host.StopAsync(Deadline.Token);
+
+        // It comes after a farewell that was asked for already, and would be refused then.
+        var refusal = await Record.ExceptionAsync(() =>
+            host.Cluster().PublishAsync("still here", "", Deadline.Token)
+        );
+        job.MayEnd.SetResult();
+        await stopping;
+        Assert.Null(refusal);
+        Assert.True(host.Cluster().Snapshot.HasLeft);
+    }
+
+    private sealed class Lingering : IClusterJob
+    {
+        public TaskCompletionSource Began { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource MayEnd { get; } = new();
+
+        public Task RunAsync(CancellationToken cancellationToken)
+        {
+            Began.SetResult();
+            return MayEnd.Task;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using System.Net;
+using static Swim.Host.Tests.Simulated.VirtualCluster;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>The address and the clock of a machine change under its member.</summary>
+public sealed class IdentityTests
+{
+    private static readonly OwnAddress Docker = new(IPAddress.Parse("172.17.0.1"), "docker0");
+    private readonly VirtualCluster _cluster = new();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_address_that_comes_late_replaces_that_of_a_bridge_or_of_loopback(bool hasDocker)
+    {
+        var one = _cluster.Add(null, _cluster.Start());
+        (one.Addresses, one.HasRoute) = (hasDocker ? [Docker] : [], false);
+        one.Start();
+        _cluster.Run(20);
+        Assert.Equal(hasDocker, one.Hint(SwimHintKind.NoAddress) is null);
+
+        (one.Addresses, one.HasRoute) = ([Docker, new(one.EndPoint.Address, "eth0")], true);
+        _cluster.Within(4, () => one.EndPoint.Equals(one.Identity.EndPoint));
+        _cluster.Within(30, () => _cluster.IsWhole);
+        Assert.Empty(one.Hints);
+    }
+
+    [Theory]
+    [InlineData(SwimSigning.None)]
+    [InlineData(SwimSigning.Required)]
+    public void A_member_keeps_its_address_while_the_machine_has_it_and_then_takes_the_next(
+        SwimSigning signing
+    )
+    {
+        var all = _cluster.Form(
+            4,
+            Defaults with
+            {
+                Signing = signing,
+                Name = "web",
+                Keys = [_cluster.DrawKey()],
+            },
+            one => one.Addresses = [new(one.EndPoint.Address, "eth0")]
+        );
+        var (before, next) = (
+            all[0].Identity,
+            new OwnAddress(IPAddress.Parse("10.0.0.99"), "eth1", ReachesSeeds: true)
+        );
+        all[0].Addresses = [next, .. all[0].Addresses!];
+        all[3].Crash();
+        _cluster.Run(30);
+        Assert.Equal(before, all[0].Identity);
+        Assert.InRange(all[0].Process.Errands.Count, 2, 6);
+
+        (all[0].Addresses, all[0].EndPoint) = ([next], new(next.Address, 7946));
+        _cluster.Within(
+            8,
+            () =>
+                _cluster.IsWhole
+                && all[1].Member.Snapshot.GetMetadata(all[0].Identity).Name == "web"
+                && all[0].Identity != before
+        );
+        Assert.True(all[1].Member.Snapshot.TryGetMember(before, out var former) && former.HasLeft);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_clock_that_was_in_2106_locks_no_member_out(bool restarts)
+    {
+        var one = _cluster.Add(Defaults with { MembersPath = "members" }, _cluster.Start());
+        one.ClockError = TimeSpan.FromDays(80 * 365);
+        one.Start();
+        _cluster.Run(10);
+        Assert.False(_cluster.IsWhole);
+        one.ClockError = default;
+        _cluster.After(restarts ? 0 : 1000, () => one.Start());
+        _cluster.Within(restarts ? 1 : 20, () => _cluster.IsWhole);
+        _cluster.Run(30);
+        Assert.True(_cluster.IsWhole);
+        Assert.Empty(one.Hints);
+    }
+
+    [Theory]
+    [InlineData(0, 0, 1)]
+    [InlineData(60, 0, 2)]
+    [InlineData(-60, 0, 2)]
+    [InlineData(0, 7, 2)]
+    public void A_jump_of_either_clock_begins_a_new_session(int jumpSeconds, int pauseSeconds, int count)
+    {
+        var all = _cluster.Form(2, Defaults with { Keys = [_cluster.DrawKey()] });
+        var sessions = new HashSet<(int, ulong)>();
+        _cluster.Tap = (from, _, bytes) => sessions.Add((from.Number, Envelope.Number(bytes).Session));
+        _cluster.Run(3);
+        all[0].ClockError = TimeSpan.FromSeconds(jumpSeconds);
+        all[0].Process.Pause(pauseSeconds);
+        _cluster.Run(30);
+        Assert.Equal((count + 1, true), (sessions.Count, _cluster.IsWhole));
+    }
+}

@@ -1,0 +1,92 @@
+using System.Text;
+
+namespace Swim.Host.Tests.Starting;
+
+/// <summary>Files as people save them, and as they find them after the node has written there.</summary>
+public sealed class FileTests : IDisposable
+{
+    private readonly Folder _folder = new();
+    private readonly SwimKey _key = SwimKey.Create();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("utf-8", "\uFEFF", "{0}\r\n")]
+    [InlineData("utf-8", "\n", " {0}\t\u00A0\r\r")]
+    [InlineData("utf-8", "# ours\n", "\"{0}\";;\n;;\n")]
+    [InlineData("utf-16", "", "{0}\r\n")]
+    [InlineData("utf-16BE", "\uFEFF", "{0},\n")]
+    [InlineData("latin1", "# Z\u00FCrich\n", "{0}\u00A0\n\u001A")]
+    public async Task Keys_seeds_and_members_are_read(string encoding, string head, string line)
+    {
+        using var keys = new FileKeyProvider(Save("keys", "Key", _key.Reveal()));
+        using var seeds = new FileSeedProvider(Save("seeds", "Host;Port", "a;1", "b:2, c", "fd00::1\t3"));
+        var members = Save("members", "swim-members 1", "generation 7", "10.0.0.1:1", "end 1");
+
+        Assert.Equal([_key], keys.GetKeys());
+        Assert.Equal(
+            "a:1 b:2 c:7946 [fd00::1]:3",
+            string.Join(' ', await seeds.GetSeedsAsync(Deadline.Token))
+        );
+        Assert.Null(seeds.Fault);
+        Assert.Single(Errands.ReadMembers(TestCluster.Options with { MembersPath = members })!.Members);
+
+        string Save(string name, params string[] lines)
+        {
+            File.WriteAllBytes(
+                _folder[name],
+                Encoding
+                    .GetEncoding(encoding)
+                    .GetBytes(head + string.Concat(lines.Select(text => line.Replace("{0}", text))))
+            );
+            return _folder[name];
+        }
+    }
+
+    [Theory]
+    [InlineData("-s")]
+    [InlineData("-f")]
+    public void A_file_that_is_replaced_keeps_its_mode_and_its_links(string kindOfLink)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            Assert.Skip("It needs links and modes.");
+            return;
+        }
+
+        const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead;
+        File.WriteAllText(_folder["real"], "what was there");
+        File.SetUnixFileMode(_folder["real"], Mode);
+        System.Diagnostics.Process.Start("ln", [kindOfLink, _folder["real"], _folder["link"]]).WaitForExit();
+        TextFile.Replace(_folder["link"], ["new"], isSecret: true);
+        Assert.Equal(["new\n", "new\n"], Directory.GetFiles(_folder["."]).Select(File.ReadAllText));
+        Assert.Equal(Mode, File.GetUnixFileMode(_folder["real"]));
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData(" # reinstate", 0)]
+    public void A_file_of_keys_remembers_what_was_retired_for_the_next_process(string comment, int retired)
+    {
+        using FileKeyProvider first = new(_folder["keys"]),
+            next = new(_folder["keys"]);
+        first.SaveKeys([_key]);
+        first.SaveKeys([SwimKey.Create()]);
+        var (ring, former) = (new KeyRing(default, next.GetKeys()), new FormerKeys(next));
+        File.WriteAllText(_folder["keys"], _key.Reveal() + comment);
+        Assert.Equal(retired, former.RetiredAmong(next.GetKeys(), ring).Length);
+    }
+
+    [Fact]
+    public async Task A_file_that_cannot_be_watched_is_polled()
+    {
+        var changed = new TaskCompletionSource();
+        using var seeds = new FileSeedProvider(_folder["later/seeds"]);
+        seeds.SeedsChanged += (_, _) => changed.TrySetResult();
+        Assert.Empty(await seeds.GetSeedsAsync(Deadline.Token));
+        Assert.Contains("does not exist", seeds.Fault);
+        Directory.CreateDirectory(_folder["later"]);
+        File.WriteAllText(_folder["later/seeds"], "a:1");
+        await changed.Task.Within("the file is found");
+    }
+}
