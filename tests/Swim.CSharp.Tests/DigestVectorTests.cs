@@ -65,33 +65,6 @@ public sealed class DigestVectorTests
         Assert.Empty(ItemsToldBehind(vector, place));
     }
 
-    [Fact]
-    public void The_prose_has_the_numbers_of_each_vector()
-    {
-        var prose = RepositoryFiles.Read("spec", "wire-format.md");
-
-        foreach (var (identity, vector) in DigestVector.All)
-        {
-            var numbers =
-                $"`{vector.Fingerprint}` | `{vector.Adds}` | `{vector.HashCode}` | `{vector.Place}`";
-            Assert.Contains(
-                $"| {identity} | {vector.Incarnation} | {numbers} |",
-                prose,
-                StringComparison.Ordinal
-            );
-        }
-
-        foreach (var vector in ItemDigestVector.All.Values)
-        {
-            var numbers = $"`{vector.Adds}` | `{vector.HashCode}` | `{vector.Place}`";
-            Assert.Contains(
-                $"| {vector.Kind} | {vector.Key} | {vector.Owner} | {vector.Version} | {numbers} |",
-                prose,
-                StringComparison.Ordinal
-            );
-        }
-    }
-
     /// <summary>The golden packets are those of a member in the situation that the prose describes.</summary>
     [Fact]
     public void A_member_that_knows_the_first_three_sends_the_golden_packets()

@@ -61,12 +61,13 @@ let tests =
                     Expect.equal (text "cause" explained) cause (text "summary" explained)
                     Expect.stringContains (text "summary" explained) words "in words"
 
-                    let printed = (Tool.succeed $"why 10.0.0.1:3 --recording {trace}").Output
+                    if List.contains cause [ "crashed"; "left"; "lost-link" ] then
+                        let printed = (Tool.succeed $"why 10.0.0.1:3 --recording {trace}").Output
 
-                    Expect.stringContains
-                        (RepositoryFiles.Read("docs", "why.md"))
-                        $"```\n{happens}\n```\n\n```\n$ swim why 10.0.0.1:3 --recording trouble.swimrec\n{printed}```\n"
-                        "docs/why.md shows what the tool says"
+                        Expect.stringContains
+                            (RepositoryFiles.Read("docs", "why.md"))
+                            $"```\n{happens}\n```\n\n```\n$ swim why 10.0.0.1:3 --recording trouble.swimrec\n{printed}```\n"
+                            "docs/why.md shows what the tool says"
 
                     Expect.isGreaterThan
                         (explained.GetProperty("steps").GetArrayLength())

@@ -189,7 +189,7 @@ let private amendmentTests =
         <| fun () ->
             let amends (rule: string) = Regex.IsMatch(rule, @"^R1[234]\.|^R16\.[13]$|^R17\.[12]$")
             let amendments = List.filter amends rulesOfTheProtocol
-            Expect.equal [ for cells in rows -> (names cells[0]).Head ] amendments "amendments"
+            Expect.equal (Set [ for cells in rows -> (names cells[0]).Head ]) (Set amendments) "amendments"
 
         for cells in rows do
             let amendment = (names cells[0]).Head

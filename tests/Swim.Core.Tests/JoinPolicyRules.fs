@@ -1,4 +1,4 @@
-/// R12.3 and the decisions 0024 and 0026: whom a joining member asks, when again, and when it knows enough.
+/// R12.3: whom a joining member asks, when again, and when it knows enough.
 module Swim.Core.Tests.JoinPolicyRules
 
 open System

@@ -12,7 +12,6 @@ type Model =
         Kind: string
         Name: string
         Module: string
-        Shows: string
         Rules: string list
         Specification: string
         /// The constants, each with its value as JSON.
@@ -23,8 +22,6 @@ type Model =
         Expect: string
         /// What breaks if it does not pass.
         Property: string
-        /// How many states it has, if it passes.
-        States: string
     }
 
     member this.Passes = this.Expect = "pass"
@@ -84,7 +81,6 @@ let private modelOf kind row =
         Kind = kind
         Name = textOf "model" row
         Module = name
-        Shows = textOf "shows" row
         Rules = (textOf "rule" row).Split ", " |> List.ofArray
         Specification =
             tryField "specification" row
@@ -96,7 +92,6 @@ let private modelOf kind row =
         Checks = if property <> "" then [ property ] else List.collect expand checks
         Expect = textOf "expect" row
         Property = property
-        States = textOf "states" row
     }
 
 /// All models, of all kinds.

@@ -4,7 +4,7 @@ using Swim.Recording.Format;
 
 namespace Swim.CSharp.Tests.Recording;
 
-/// <summary>The example of <c>spec/recording-format.md</c>, both ways: it holds the library to the format.</summary>
+/// <summary>The example of <c>spec/vectors/recording.txt</c>, both ways: it holds the library to the format.</summary>
 public sealed class RecordingFormatTests
 {
     private static readonly NodeIdentity Self = Nodes.At(1, generation: 1_764_000_000_000_001);
@@ -15,7 +15,9 @@ public sealed class RecordingFormatTests
         ProductVersion = "0.1.0",
     };
 
-    private static readonly byte[] Example = ExampleIn(RepositoryFiles.Read("spec", "recording-format.md"));
+    private static readonly byte[] Example = ExampleIn(
+        RepositoryFiles.Read("spec", "vectors", "recording.txt")
+    );
 
     [Fact]
     public void The_example_is_what_is_written()
@@ -86,12 +88,9 @@ public sealed class RecordingFormatTests
     }
 
     // In the one block of the text that begins with the magic; what follows a semicolon is a comment.
-    private static byte[] ExampleIn(string prose)
+    private static byte[] ExampleIn(string text)
     {
-        var block = prose
-            .Split("```text\n")
-            .Single(part => part.StartsWith("5357494d", StringComparison.Ordinal));
-        var lines = block.Split("```")[0].Split('\n');
+        var lines = text.Split('\n');
         return Convert.FromHexString(
             string.Concat(lines.Select(line => line.Split(';')[0].Replace(" ", "")))
         );

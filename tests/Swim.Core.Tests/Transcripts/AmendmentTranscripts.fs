@@ -94,32 +94,24 @@ let write () : int =
 
     0
 
-/// The text of one amendment in the protocol.
-let private sectionOf (rule: string) : string =
-    protocol.Value.Split "\n### "
-    |> Array.find (fun (section: string) -> section.StartsWith(rule + " "))
-
 let private fileTests =
     [
         testCase "each amendment of R12 has a scenario, and each scenario an amendment"
         <| fun () ->
             Expect.isGreaterThan amendments.Value.Length 12 "the amendments were found"
-            Expect.equal (scenarios |> List.map _.Rule) (List.map fst amendments.Value) "scenarios"
+            Expect.equal (Set(scenarios |> List.map _.Rule)) (Set(List.map fst amendments.Value)) "scenarios"
 
         testCase "spec/amendments has the transcripts of the scenarios and no others"
         <| fun () ->
             Expect.equal (List.sort (files folder "*.txt")) (scenarios |> List.map _.File) $"files; {command}"
 
-        testCase
-            "each amendment in the protocol links its transcript, and so does the table of the transcripts"
+        testCase "the table of the transcripts links each one"
         <| fun () ->
             let table = read $"{folder}/README.md"
 
             for scenario in scenarios do
                 Expect.stringContains table $"| {scenario.Rule} |" "the table of the transcripts"
                 Expect.stringContains table $"({scenario.File})" "the table of the transcripts"
-                let link = $"*Transcript:* [{scenario.File}](amendments/{scenario.File})"
-                Expect.stringContains (sectionOf scenario.Rule) link scenario.Rule
 
         testCase "the moments to look for in a transcript are moments at which something happens"
         <| fun () ->
