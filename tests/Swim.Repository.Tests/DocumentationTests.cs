@@ -5,44 +5,49 @@ namespace Swim.Repository.Tests;
 /// <summary>What the documents say of the repository is so.</summary>
 public sealed partial class DocumentationTests
 {
-    private static readonly string[] Rooms =
+    private static readonly string[] Pages =
     [
-        "docs",
-        "spec",
-        "tla",
-        "samples",
-        "Swim.AspNetCore",
-        "Swim.Aspire",
-        "Swim.Aspire.Hosting",
-        "Swim.CSharp",
-        "Swim.Caching",
-        "Swim.Cli",
-        "Swim.Core",
-        "Swim.Foca",
-        "Swim.Host",
-        "Swim.Partitioning",
-        "Swim.ServiceDiscovery",
+        .. RepositoryTexts.All.Where(file => file.EndsWith(".md", StringComparison.Ordinal)),
     ];
 
     [Fact]
-    public void Every_link_leads_somewhere()
-    {
-        var pages = Rooms
-            .SelectMany(room => RepositoryFiles.Files(room, ".md"))
-            .Concat(["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"]);
-
-        Offenders.AssertNone(pages.SelectMany(BrokenLinks));
-    }
+    public void Every_link_leads_to_a_file_and_its_heading() =>
+        Offenders.AssertNone(Pages.SelectMany(BrokenLinks));
 
     /// <summary>The page of a package has no repository around it.</summary>
     [Fact]
     public void The_readme_of_a_package_has_no_relative_link() =>
         Offenders.AssertNone(
-            from room in Rooms
-            where room.StartsWith("Swim.", StringComparison.Ordinal)
-            from link in Link().Matches(RepositoryFiles.Read(room, "README.md"))
+            from page in Pages
+            where page.StartsWith("Swim.", StringComparison.Ordinal) || page == "spec/conformance.md"
+            from link in Link().Matches(RepositoryFiles.Read(page))
             where !link.Groups["target"].Value.StartsWith('#')
-            select $"{room}: {link}"
+            select $"{page}: {link}"
+        );
+
+    [Fact]
+    public void Every_page_and_source_file_that_a_page_names_exists()
+    {
+        var files = RepositoryTexts.All.Select(file => $"/{file}").ToList();
+
+        Offenders.AssertNone(
+            from page in Pages
+            from name in FileName().Matches(RepositoryFiles.Read(page))
+            where !files.Any(file => file.EndsWith($"/{name}", StringComparison.Ordinal))
+            select $"{page}: {name}"
+        );
+    }
+
+    [Theory]
+    [InlineData("README.md", 550)]
+    [InlineData("docs/", 700)]
+    public void A_page_for_users_is_short(string prefix, int maxWords) =>
+        Offenders.AssertNone(
+            from page in Pages
+            where page.StartsWith(prefix, StringComparison.Ordinal)
+            let words = Regex.Count(RepositoryFiles.Read(page), @"\S+")
+            where words > maxWords
+            select $"{page} has {words} words"
         );
 
     [Theory]
@@ -52,7 +57,7 @@ public sealed partial class DocumentationTests
     [InlineData("../Swim.Aspire.Hosting/README.md", "AspireCluster")]
     [InlineData("getting-started.md", "PeerList")]
     [InlineData("discovery.md", "CallByName")]
-    [InlineData("discovery.md", "Gateway")]
+    [InlineData("yarp.md", "Gateway")]
     [InlineData("aspire.md", "AspireCluster")]
     public void The_program_of_a_guide_is_the_sample_that_is_built(string guide, string sample)
     {
@@ -68,14 +73,23 @@ public sealed partial class DocumentationTests
         foreach (Match link in Link().Matches(RepositoryFiles.Read(page)))
         {
             var target = link.Groups["target"].Value;
-            var path = target.Split('#')[0];
+            var parts = target.Split('#');
+            var path = parts[0].Length > 0 ? Path.Combine(folder, parts[0]) : RepositoryFiles.PathOf(page);
 
-            if (path.Length > 0 && !Path.Exists(Path.Combine(folder, path)))
+            if (!Path.Exists(path) || (parts is [_, var anchor] && !Anchors(path).Contains(anchor)))
             {
                 yield return $"{page}: {target} does not exist";
             }
         }
     }
+
+    private static IEnumerable<string> Anchors(string path) =>
+        from line in File.ReadLines(path)
+        where line.StartsWith('#')
+        select Regex.Replace(line.ToLowerInvariant(), @"^#+ |[^\w -]", "").Replace(' ', '-');
+
+    [GeneratedRegex(@"(?<=`)\w[\w./-]*\.(?:md|cs|fs|tla)(?=`)")]
+    private static partial Regex FileName();
 
     // Not to other sites, and not the names of TLA+ records, [x |-> y](z).
     [GeneratedRegex(@"\]\((?!https?:)(?<target>[\w./#-]+)\)")]

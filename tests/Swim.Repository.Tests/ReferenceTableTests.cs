@@ -1,0 +1,128 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Logging;
+using Microsoft.FSharp.Reflection;
+using Swim.Host;
+
+namespace Swim.Repository.Tests;
+
+/// <summary>The lists in the manual have what the code has, and nothing else.</summary>
+public sealed class ReferenceTableTests
+{
+    private const string Protocol = "spec/protocol.md";
+    private const string Recordings = "spec/recording-format.md";
+
+    [Theory]
+    [InlineData(Protocol, "event", typeof(Core.Event<int>))]
+    [InlineData(Protocol, "effect", typeof(Core.Effect<int>))]
+    [InlineData(Protocol, "timer", typeof(Core.Timer<int>))]
+    [InlineData(Protocol, "kind", typeof(SwimEventKind))]
+    [InlineData(Protocol, "cause", typeof(ChangeCause))]
+    [InlineData(Protocol, "message", typeof(MessageKind))]
+    [InlineData(Protocol, "field", typeof(SwimConfig))]
+    [InlineData(Protocol, "parameter", typeof(SwimConfig))]
+    [InlineData(Recordings, "event", typeof(Core.Event<int>))]
+    [InlineData(Recordings, "effect", typeof(Core.Effect<int>))]
+    [InlineData(Recordings, "timer", typeof(Core.Timer<int>))]
+    [InlineData("docs/health.md", "hint", typeof(SwimHintKind))]
+    [InlineData("docs/settings.md", "setting", typeof(SwimOptions))]
+    public void A_table_names_every_member_of_its_type(string page, string column, Type type) =>
+        AssertSame(NamesOf(type), Rows(page, column).SelectMany(row => Find(@"`(\w+)[`(]", row[column])));
+
+    [Fact]
+    public void The_protocol_has_every_error_with_its_code() =>
+        AssertSame(
+            Enum.GetValues<SwimError>().Except([SwimError.None]).Select(error => $"`{error}` {error:D}"),
+            Rows(Protocol, "error").Select(row => $"{row["error"]} {row["code"]}")
+        );
+
+    [Fact]
+    public void The_wire_format_has_every_message_with_its_number() =>
+        AssertSame(
+            Enum.GetValues<MessageKind>().Select(kind => $"{kind} {kind:D}"),
+            from row in Rows("spec/wire-format.md", "message")
+            from pair in row["message"].Split(", ").Zip(row["kind"].Split(", "))
+            select $"{pair.First} {pair.Second}"
+        );
+
+    [Fact]
+    public void The_page_on_logs_has_every_id_with_its_level() =>
+        AssertSame(
+            from type in typeof(SwimNode).Assembly.DefinedTypes
+            from method in type.DeclaredMethods
+            from entry in method.GetCustomAttributes<LoggerMessageAttribute>()
+            select $"{entry.EventId} {Hyphenated(entry.Level.ToString())}",
+            from row in Rows("docs/logs.md", "id")
+            from id in row["id"].Split(", ")
+            select $"{id} {row["level"]}"
+        );
+
+    [Fact]
+    public void The_help_on_why_has_every_cause() =>
+        AssertSame(
+            Enum.GetNames<SwimCause>().Except([nameof(SwimCause.None)]).Select(Hyphenated),
+            Find(@"(?m)^    ([a-z-]+(?:, [a-z-]+)*)  ", RepositoryFiles.Read("docs/help/why.md"))
+                .SelectMany(causes => causes.Split(", "))
+        );
+
+    [Fact]
+    public void The_readme_of_the_tool_has_every_command() =>
+        AssertSame(
+            Cli.CommandLine.entries().Select(command => command.Name),
+            Rows("Swim.Cli/README.md", "command").SelectMany(row => Find(@"`swim (\w+)", row["command"]))
+        );
+
+    [Fact]
+    public void Every_option_that_a_page_gives_to_the_tool_exists() =>
+        Offenders.AssertNone(
+            from page in RepositoryFiles.Files(".", ".md")
+            let text = RepositoryFiles.Read(page)
+            from command in Cli.CommandLine.entries()
+            from arguments in Find($@"\bswim {command.Name} ([^`|;\n]*)", text)
+            from option in UnknownOptions(command, arguments)
+            select $"{page}: swim {command.Name} {option}"
+        );
+
+    [Fact]
+    public void Every_option_beside_a_setting_is_one_of_the_agent()
+    {
+        var agent = Cli.CommandLine.entries().Single(command => command.Name == "agent");
+        Offenders.AssertNone(
+            Rows("docs/settings.md", "setting").SelectMany(row => UnknownOptions(agent, row["`swim agent`"]))
+        );
+    }
+
+    private static IEnumerable<string> UnknownOptions(Cli.CommandEntry command, string text) =>
+        Find("(--[a-z-]+)", text).Except(command.Options.Select(option => option.Name).Append("--help"));
+
+    private static IEnumerable<string> NamesOf(Type type) =>
+        type.IsEnum ? Enum.GetNames(type)
+        : FSharpType.IsUnion(type, null) ? FSharpType.GetUnionCases(type, null).Select(one => one.Name)
+        : type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(property => !property.PropertyType.IsSubclassOf(typeof(Delegate)))
+            .Select(property => property.Name);
+
+    /// <summary>The rows of the first table that has this column, each by the names of its columns.</summary>
+    private static IEnumerable<Dictionary<string, string>> Rows(string page, string column)
+    {
+        var table = Find(@"(?m)((?:^\|.*\n)+)", RepositoryFiles.Read(page))
+            .Select(text => text.TrimEnd().Split('\n').Select(Cells).ToList())
+            .First(rows => rows[0].Contains(column));
+
+        return table.Skip(2).Select(cells => table[0].Zip(cells).ToDictionary());
+    }
+
+    private static string[] Cells(string line) => line.Split('|', StringSplitOptions.TrimEntries)[1..^1];
+
+    private static IEnumerable<string> Find(string pattern, string text) =>
+        Regex.Matches(text, pattern).Select(match => match.Groups[1].Value);
+
+    private static string Hyphenated(string name) => JsonNamingPolicy.KebabCaseLower.ConvertName(name);
+
+    private static void AssertSame(IEnumerable<string> inCode, IEnumerable<string> onPage) =>
+        Offenders.AssertNone([
+            .. inCode.Except(onPage).Select(name => $"the page lacks {name}"),
+            .. onPage.Except(inCode).Select(name => $"the code lacks {name}"),
+        ]);
+}
