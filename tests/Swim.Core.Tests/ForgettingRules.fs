@@ -271,7 +271,7 @@ let private buddyTests =
             Expect.equal updates.Head (Given.suspect 2) "first"
             Expect.equal updates.Length 13 "and the rest of the packet is filled"
 
-        testCase "R12.14 so does the ping of a helper"
+        testCase "R12.14 the ping of a helper carries the Suspect record"
         <| fun () ->
             let core = Given.knowing [ Given.suspect 2; Given.alive 3 ]
             let effects = core.Step(Given.from (Given.peer 3) (Message.pingReq two 1u))

@@ -90,7 +90,7 @@ let private leavingTests =
                     core.Step(Given.apply [ MemberRecord.create two incarnation status ]) |> ignore
                     Expect.equal (core.RecordAt 2) (Some(Given.left 2)) $"{status} at {incarnation}"
 
-        testCase "R13.2 a newer identity does"
+        testCase "R13.2 a newer identity replaces one that left"
         <| fun () ->
             let core = knowing [ Given.left 2; Given.alive 3 ]
             let next = MemberRecord.alive (Given.newer two) 0us

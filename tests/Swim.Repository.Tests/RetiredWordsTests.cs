@@ -55,6 +55,7 @@ public sealed class RetiredWordsTests
     [Theory]
     [InlineData("whoever", "Whoever asks\nis whoever was asked", "1 Whoever, 2 whoever")]
     [InlineData("laws?", "a lawn, flaws; the law", "1 law")]
+    [InlineData("goes on", "A_job_goes_on_alone", "1 goes on")]
     [InlineData("Draft", "a draft of a Draft", "1 Draft")]
     [InlineData("(?:is|are) out(?! of)", "it is out of bounds, a timer is out", "1 is out")]
     public void A_word_is_found_as_a_whole_and_in_any_case_unless_it_has_a_capital_letter(

@@ -69,7 +69,7 @@ public sealed partial class SwimInstance<TIdentity>
     /// </param>
     /// <param name="runtime">Sends packets, sets timers and receives events.</param>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NoRoom"/>: <see cref="SwimConfig.MaxMembers"/> are known, and none gives way to a new one (R18.4).
+    /// <see cref="SwimError.NoRoom"/>: <see cref="SwimConfig.MaxMembers"/> are known, and none can be displaced (R18.4).
     /// </exception>
     public void ApplyMany(
         IEnumerable<MemberRecord<TIdentity>> members,

@@ -77,7 +77,7 @@ type JoinProgress =
         Random: RandomGenerator
     }
 
-/// Joining, as a pure function: whom to ask, when again, and when enough is known (R12.3, decisions 0024, 0026). The
+/// Joining, as a pure function: whom to ask, when again, and when enough is known (R12.3). The
 /// host runs it over sockets, the simulator over its virtual network.
 [<RequireQualifiedAccess>]
 module JoinPolicy =

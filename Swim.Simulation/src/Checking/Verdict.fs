@@ -124,7 +124,7 @@ module Verdict =
         ]
 
     /// Whether every custom broadcast fits into a packet without updates. A larger one stays pending until
-    /// the caller broadcasts, or without end if packets became smaller meanwhile (decision 14).
+    /// the caller broadcasts, or without end if packets became smaller meanwhile (R8.7).
     let private broadcastsFit (node: Node<'Id>) =
         let header =
             {

@@ -39,7 +39,7 @@ public sealed class ReceiveQueueTests
     [Theory]
     [InlineData(10)]
     [InlineData(2_000)]
-    public async Task After_a_pause_the_loop_goes_on_by_itself(int waiting)
+    public async Task After_a_pause_the_loop_continues_by_itself(int waiting)
     {
         await using var cluster = new TestCluster();
         using var peer = new RawPeer();

@@ -108,7 +108,7 @@ public sealed class BroadcastTests
 
     /// <summary>An item from the network that the handler rejects is counted.</summary>
     [Fact]
-    public async Task A_rejected_item_is_counted_and_the_node_goes_on()
+    public async Task A_rejected_item_is_counted_and_the_node_continues()
     {
         await using var cluster = new TestCluster();
         using var peer = new RawPeer();

@@ -4,7 +4,7 @@ namespace Swim.Host.Tests.Node;
 public sealed class ConcurrencyTests
 {
     [Fact]
-    public async Task Waiting_to_become_active_can_be_cancelled_and_the_node_goes_on_trying()
+    public async Task Waiting_to_become_active_can_be_cancelled_and_the_node_continues_trying()
     {
         await using var cluster = new TestCluster();
         using var silent = new RawPeer();

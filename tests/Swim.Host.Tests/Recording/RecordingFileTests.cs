@@ -97,7 +97,7 @@ public sealed class RecordingFileTests
     }
 
     [Fact]
-    public async Task A_disk_that_fails_later_is_logged_once_and_the_node_goes_on()
+    public async Task A_disk_that_fails_later_is_logged_once_and_the_node_continues()
     {
         using var folder = new Folder();
         FailingDisk disk = null!;

@@ -54,7 +54,7 @@ public sealed class RotatedRecordingTests
     }
 
     [Fact]
-    public async Task A_node_that_knows_too_many_ends_its_recording_and_goes_on()
+    public async Task A_node_that_knows_too_many_ends_its_recording_and_continues()
     {
         using var folder = new Folder();
         await using var cluster = new TestCluster();

@@ -4,7 +4,7 @@ namespace Swim.Partitioning.Tests.Keys;
 public sealed class LogarithmTests
 {
     [Fact]
-    public void It_is_the_logarithm()
+    public void The_cost_of_a_draw_is_its_negative_logarithm()
     {
         var random = new Random(1);
 

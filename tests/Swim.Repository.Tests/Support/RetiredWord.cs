@@ -38,10 +38,10 @@ internal sealed partial record RetiredWord(string Word, string Instead, string[]
                 $"The line '{line}' of {List} is not 'word | what to write instead | where it is allowed'."
             );
 
-    /// <summary>Where a text has the word.</summary>
+    /// <summary>Where a text has the word. In the name of a test, <c>_</c> is a space.</summary>
     public IEnumerable<RetiredUse> In(string file, string text) =>
         _pattern
-            .Matches(text)
+            .Matches(text.Replace('_', ' '))
             .Select(match => new RetiredUse(
                 this,
                 file,
