@@ -72,7 +72,7 @@ module internal ReceiveChecks =
     let private applied (seen: Observation<'Id>) : ArraySegment<MemberRecord<'Id>> =
         match seen.Event with
         | _ when isFull seen -> ArraySegment.Empty
-        | ApplyMany(updates, _) when seen.Before.PendingReply.IsNone -> updates
+        | ApplyMany(updates, _) when updates.Count > 0 && seen.Before.PendingReply.IsNone -> updates
         | PacketReceived packet when
             packet.Updates.Count > 0
             && (Observation.downIsFinal seen || packet.Header.Kind <> MessageKind.TurnUndead)
