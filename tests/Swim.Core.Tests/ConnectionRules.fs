@@ -13,7 +13,7 @@ let private config =
     }
 
 let private defunct () =
-    let core = Given.knowingAlive [ 2; 3 ]
+    let core = Given.finalKnowingAlive [ 2; 3 ]
     core.Step(Given.apply [ MemberRecord.down Given.me 0us ]) |> ignore
     core
 
@@ -109,7 +109,7 @@ let tests =
 
             testCase "R4.4 becoming Defunct ends the timers, clears the probe and is notified"
             <| fun () ->
-                let core = Given.knowingAlive [ 2; 3 ]
+                let core = Given.finalKnowingAlive [ 2; 3 ]
                 Given.probe core |> ignore
                 let token = core.State.Token
                 let effects = core.Step(Given.apply [ MemberRecord.down Given.me 0us ])

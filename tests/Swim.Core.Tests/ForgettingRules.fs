@@ -22,7 +22,7 @@ let private tombstoneTests =
     [
         testCase "R12.7 a delayed packet does not bring back a forgotten member"
         <| fun () ->
-            let core = forgotten two
+            let core = forgottenWith Given.final two
             let older = { two with Generation = 0 }
 
             let words =
@@ -114,7 +114,7 @@ let private orderTests =
         <| fun () ->
             let raw = MemberRecord.down two 9us
 
-            let core = Given.coreWith Given.simple Given.me
+            let core = Given.coreWith Given.final Given.me
             core.Step(Given.apply [ raw ]) |> ignore
             Expect.equal (Seen.records core) [ Given.down 2 ] "in the table"
             Expect.equal (Seen.backlog core |> List.map fst) [ Given.down 2 ] "and in what is told"
@@ -130,14 +130,14 @@ let private orderTests =
                 ]
 
             for order in [ updates; List.rev updates; updates.Tail @ [ updates.Head ] ] do
-                let core = Given.coreWith Given.simple Given.me
+                let core = Given.coreWith Given.final Given.me
                 core.Step(Given.apply order) |> ignore
                 Expect.equal (Seen.records core) [ Given.down 2 ] $"%A{order}"
 
         testCase "R12.9 at the highest incarnation only a suspicion of that incarnation counts"
         <| fun () ->
             let me = Given.renewableMe
-            let core = Given.coreWith Given.simple me
+            let core = Given.coreWith Given.final me
             core.Step(Given.restore [ Given.alive 2 ]) |> ignore
             core.Step(Given.apply [ MemberRecord.suspect me 65534us ]) |> ignore
             Expect.equal core.State.Incarnation 65535us "the highest"

@@ -30,14 +30,17 @@ let left address = MemberRecord.left (peer address)
 let changed isSame (before: MemberRecord<TestId>) (after: MemberRecord<TestId>) cause =
     SwimEvent.changed isSame &before &after cause
 
-/// Down is final, as R1 to R12 have it.
-let simple = { SwimConfig.Simple() with DownIsFinal = true }
+/// The order of records that ships: a Down can be refuted (R13). Tests switch on the other options that they need.
+let simple = { SwimConfig.Simple() with DownIsFinal = false }
 
-/// A Down can be refuted (R13), and members that are Down are told so.
-let refutable = { simple with DownIsFinal = false; NotifyDownMembers = true }
+/// foca's order: Down is final (R19.3).
+let final = { simple with DownIsFinal = true }
 
 /// As `simple`, and members that are Down are told so.
-let notifying = { simple with NotifyDownMembers = true }
+let refutable = { simple with NotifyDownMembers = true }
+
+/// As `final`, and members that are Down are told so.
+let notifying = { final with NotifyDownMembers = true }
 
 /// This configuration with all of R14 and R15: local health, confirmed suspicions, sizes that follow from the
 /// members that are known, and early questions to Down members.
@@ -126,6 +129,9 @@ let knowing records = knowingWith simple records
 
 /// As `knowing`, with all of these addresses Alive.
 let knowingAlive addresses = knowing (List.map alive addresses)
+
+/// The same where Down is final.
+let finalKnowingAlive addresses = knowingWith final (List.map alive addresses)
 
 /// Lets the probe period end and the next begin; who is probed now, and with which number.
 let probe (core: CheckedMember) : TestId * uint32 =

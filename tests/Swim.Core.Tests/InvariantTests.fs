@@ -7,7 +7,7 @@ open Swim.Core
 
 /// A step in which all is well: a core with a member of each status and a full backlog gossips.
 let private sane () : Observation<TestId> =
-    let core = Given.knowing [ Given.alive 2; Given.suspect 3; Given.down 4 ]
+    let core = Given.knowingWith Given.final [ Given.alive 2; Given.suspect 3; Given.down 4 ]
     core.Step(Given.apply [ Given.down 5 ]) |> ignore
     let before = core.State
     let struct (after, effects) = Protocol.step core.Rules before GossipNow

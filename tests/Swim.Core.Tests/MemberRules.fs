@@ -10,7 +10,7 @@ let private statuses = [ MemberStatus.Alive; MemberStatus.Suspect; MemberStatus.
 let private record status incarnation =
     MemberRecord.normal true (MemberRecord.create (Given.peer 2) incarnation status)
 
-/// The table of R2.2: for what is known with incarnation 5, whether an update with incarnation 4, 5
+/// The table of R19.3: for what is known with incarnation 5, whether an update with incarnation 4, 5
 /// and 6 replaces it.
 let private precedence =
     [
@@ -31,7 +31,7 @@ let private precedenceTests =
             testCase $"R2.2 {update} after {known}"
             <| fun () ->
                 for incarnation, expected in List.zip [ 4us; 5us; 6us ] replaced do
-                    let core = Given.knowing [ record known 5us ]
+                    let core = Given.knowingWith Given.final [ record known 5us ]
                     core.Step(Given.apply [ record update incarnation ]) |> ignore
 
                     let after = if expected then record update incarnation else record known 5us
@@ -62,7 +62,7 @@ let tests =
             testCase "R2.2 holds at the highest incarnation"
             <| fun () ->
                 let highest = System.UInt16.MaxValue
-                let core = Given.knowing [ record MemberStatus.Alive highest ]
+                let core = Given.knowingWith Given.final [ record MemberStatus.Alive highest ]
                 core.Step(Given.apply [ record MemberStatus.Alive 0us ]) |> ignore
                 Expect.equal (Seen.records core) [ record MemberStatus.Alive highest ] "it does not wrap"
                 core.Step(Given.apply [ record MemberStatus.Suspect highest ]) |> ignore
@@ -83,7 +83,7 @@ let tests =
                 for known in statuses do
                     for update in statuses do
                         let winner = MemberRecord.create (Given.newer (Given.peer 2)) 0us update
-                        let core = Given.knowing [ record known 9us ]
+                        let core = Given.knowingWith Given.final [ record known 9us ]
                         core.Step(Given.apply [ winner ]) |> ignore
                         Expect.equal (Seen.records core) [ winner ] $"{update} after {known}"
 

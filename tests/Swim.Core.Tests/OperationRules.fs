@@ -6,7 +6,7 @@ open Swim
 open Swim.Core
 
 let private coreOf identity =
-    let core = Given.coreWith Given.simple identity
+    let core = Given.coreWith Given.final identity
     core.Step(Given.restore (List.map Given.alive [ 2..6 ])) |> ignore
     core
 
@@ -36,7 +36,7 @@ let private leaveTests =
 
         testCase "R6.1 leaving alone is Defunct too"
         <| fun () ->
-            let core = Given.coreWith Given.simple Given.me
+            let core = Given.coreWith Given.final Given.me
             let effects = core.Step LeaveCluster
 
             let left =
@@ -112,7 +112,7 @@ let private changeTests =
 
         testCase "R6.2 alone: Idle, and a member that comes later is told of the change"
         <| fun () ->
-            let core = Given.coreWith Given.simple Given.me
+            let core = Given.coreWith Given.final Given.me
             let next = Given.newer Given.me
             Expect.isEmpty (core.Step(ChangeIdentity next)) "no effects"
             Expect.equal core.State.Connection ConnectionState.Idle "Idle"

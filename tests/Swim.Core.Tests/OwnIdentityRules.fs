@@ -10,7 +10,7 @@ let private highest = UInt16.MaxValue
 
 /// A core of this identity that knows the members 2 to 6.
 let private core identity =
-    let core = Given.coreWith Given.simple identity
+    let core = Given.coreWith Given.final identity
     core.Step(Given.restore (List.map Given.alive [ 2..6 ])) |> ignore
     core
 
@@ -25,7 +25,7 @@ let private coreAt identity incarnation =
 
 let private coreWhoseRenewalIs (renew: TestId -> TestId voption) =
     let identities = TestId.operationsWith id renew
-    let core = CheckedMember(Rules.create Given.simple identities TestId.sizes, Given.me, 1UL)
+    let core = CheckedMember(Rules.create Given.final identities TestId.sizes, Given.me, 1UL)
     core.Step(Given.restore [ Given.alive 2 ]) |> ignore
     core
 
@@ -75,7 +75,7 @@ let private refutationTests =
             let core = core Given.me
             let effects = core.Step(Given.apply [ MemberRecord.suspect Given.me 4us ])
             let packets = Seen.packets effects
-            Expect.equal packets.Length Given.simple.IndirectProbes "as many as R8.2 chooses"
+            Expect.equal packets.Length Given.final.IndirectProbes "as many as R8.2 chooses"
             let receivers = Seen.receivers Message.gossip effects
             Expect.equal (List.distinct receivers) receivers "each to another member"
 
@@ -138,7 +138,7 @@ let private rejoinTests =
         testCase "R5.3 a packet that ends our last peer and us tells Idle of the old identity, then Rejoined"
         <| fun () ->
             let me, next = Given.renewableMe, Given.newer Given.renewableMe
-            let core = Given.coreWith Given.simple me
+            let core = Given.coreWith Given.final me
             core.Step(Given.restore [ Given.alive 2 ]) |> ignore
             let effects = core.Step(Given.apply [ Given.down 2; MemberRecord.down me 0us ])
 

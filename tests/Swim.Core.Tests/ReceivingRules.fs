@@ -38,7 +38,7 @@ let private addressTests =
             for destination in [ Given.peer 9; Given.newer Given.me; { Given.me with Generation = 0 } ] do
                 for message in
                     [ Message.ping 1u; Message.gossip; Message.feed; Message.turnUndead; Message.broadcast ] do
-                    let core = Given.knowingAlive [ 2 ]
+                    let core = Given.finalKnowingAlive [ 2 ]
                     let packet = Given.packet two 5us destination message [ Given.alive 3 ] []
                     Expect.isEmpty (refused core (PacketReceived packet)) $"%A{message}"
 
@@ -110,7 +110,7 @@ let private senderTests =
 
         testCase "R9.4 a TurnUndead of a Down sender is still obeyed"
         <| fun () ->
-            let core = Given.knowing [ Given.down 2; Given.alive 3 ]
+            let core = Given.knowingWith Given.final [ Given.down 2; Given.alive 3 ]
             let effects = core.Step(Given.from two Message.turnUndead)
             Expect.equal (Seen.events effects) [ SwimEventKind.Defunct, Given.me ] "R5.3 for Down"
 
@@ -186,7 +186,7 @@ let private answerTests =
 
         testCase "R9.6 while Defunct no member is answered"
         <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
+            let core = Given.finalKnowingAlive [ 2 ]
             core.Step(Given.apply [ MemberRecord.down Given.me 0us ]) |> ignore
             Expect.isEmpty (core.Step(Given.from two (Message.ping 1u))) "no Ack"
 
@@ -210,10 +210,10 @@ let private answerTests =
 
         testCase "R9.6 TurnUndead of an active member: R5.3 for Down"
         <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
+            let core = Given.finalKnowingAlive [ 2 ]
             let effects = core.Step(Given.from two Message.turnUndead)
             Expect.equal (Seen.events effects) [ SwimEventKind.Defunct, Given.me ] "Defunct"
-            let renewing = Given.coreWith Given.simple Given.renewableMe
+            let renewing = Given.coreWith Given.final Given.renewableMe
             renewing.Step(Given.restore [ Given.alive 2 ]) |> ignore
             let packet = Given.packet two 0us Given.renewableMe Message.turnUndead [] []
             let effects = renewing.Step(PacketReceived packet)

@@ -14,7 +14,7 @@ let private suspicionTests =
     [
         testCase "R7.5 a suspicion that expired becomes Down"
         <| fun () ->
-            let core = Given.knowing [ MemberRecord.suspect two 3us; Given.alive 3 ]
+            let core = Given.knowingWith Given.final [ MemberRecord.suspect two 3us; Given.alive 3 ]
             let effects = expire 3us core
             Expect.equal (core.RecordAt 2) (Some(Given.down 2)) "Down"
 
@@ -23,10 +23,7 @@ let private suspicionTests =
             Expect.equal (Seen.wholeEvents effects) [ down ] "told"
             Expect.equal (Seen.backlog core |> List.map fst) [ Given.down 2 ] "disseminated"
 
-            Expect.equal
-                (Seen.schedules effects)
-                [ RemoveDown(two, 0us), Given.simple.RemoveDownAfter ]
-                "R3.2"
+            Expect.equal (Seen.schedules effects) [ RemoveDown(two, 0us), Given.final.RemoveDownAfter ] "R3.2"
 
         testCase "R7.5 another incarnation was refuted meanwhile"
         <| fun () ->
@@ -47,7 +44,7 @@ let private suspicionTests =
 
         testCase "R7.5 the member is told if NotifyDownMembers"
         <| fun () ->
-            let silent = Given.knowing [ Given.suspect 2; Given.alive 3 ]
+            let silent = Given.knowingWith Given.final [ Given.suspect 2; Given.alive 3 ]
             Expect.isEmpty (Seen.messages (expire 0us silent)) "not without it"
             let telling = Given.knowingWith Given.notifying [ Given.suspect 2; Given.alive 3 ]
             Expect.equal (Seen.messages (expire 0us telling)) [ two, Message.turnUndead ] "with it"

@@ -35,7 +35,7 @@ let private delivered
     dice.Shuffle(updates @ again) |> List.chunkBySize (dice.Between(1, 5))
 
 let private coreAfter (batches: MemberRecord<TestId> list list) =
-    let core = Given.coreWith Given.simple Given.me
+    let core = Given.coreWith Given.final Given.me
 
     for batch in batches do
         core.Step(Given.apply batch) |> ignore
@@ -59,7 +59,7 @@ let private deliveryProperties =
         <| fun (randomSeed: uint64) (raw: Raw) ->
             let updates = List.map recordOf raw
             let senders = List.map Given.peer [ 8; 9 ]
-            let core = Given.coreWith Given.simple Given.me
+            let core = Given.coreWith Given.final Given.me
             let dice = Dice(randomSeed)
 
             for sender in senders do
@@ -118,7 +118,7 @@ let private buriedProperties =
         property "R12.7 what a tombstone keeps out does not depend on the order"
         <| fun (randomSeed: uint64) (raw: Raw) ->
             let updates = List.map recordOf raw
-            let core = Given.knowing [ Given.down 2 ]
+            let core = Given.knowingWith Given.final [ Given.down 2 ]
             core.Fire(RemoveDown(Given.peer 2, 0us)) |> ignore
 
             for batch in delivered randomSeed updates do

@@ -155,7 +155,7 @@ let private eventTests =
         testCase "R3.3 an update that changes no record is not told"
         <| fun () ->
             Expect.isNone (told [ Given.down 2 ] (Given.down 2)) "Down, Down"
-            Expect.isNone (told [ Given.down 2 ] (MemberRecord.alive first 9us)) "Down, Alive"
+            Expect.isNone (told [ Given.down 2 ] (Given.alive 2)) "Down, Alive at the same incarnation"
             Expect.isNone (told [ Given.suspect 2 ] (Given.alive 2)) "Suspect, Alive at the same incarnation"
             Expect.isNone (told [ newlyAlive ] (Given.down 2)) "an identity that loses"
     ]
@@ -188,7 +188,7 @@ let private batchTests =
         <| fun () ->
             for status in [ MemberStatus.Alive; MemberStatus.Suspect; MemberStatus.Down ] do
                 for other in [ Given.newer Given.me; { Given.me with Generation = 0 } ] do
-                    let core = Given.knowingAlive [ 2 ]
+                    let core = Given.finalKnowingAlive [ 2 ]
                     core.Step(Given.apply [ MemberRecord.create other 7us status ]) |> ignore
                     Expect.equal (core.RecordAt 1) (Some(MemberRecord.down other 0us)) $"{other} {status}"
                     Expect.equal core.Identity Given.me "we stay who we are"
