@@ -20,7 +20,7 @@ public sealed class RoomTests
         ["Text"] = [],
         ["Codec"] = ["Identity"],
         ["Broadcasts"] = [],
-        ["Instance"] = ["Broadcasts", "Codec"],
+        ["Instance"] = ["Broadcasts", "Codec", "Identity.StateMark"],
         ["Recording"] = ["Codec"],
     };
 
@@ -230,7 +230,7 @@ public sealed class RoomTests
     {
         var table = new Dictionary<string, string[]>(CSharp)
         {
-            ["Instance"] = ["Broadcasts", "Codec.ICodec"],
+            ["Instance"] = ["Broadcasts", "Codec.ICodec", "Identity.StateMark"],
         };
         var offences = new RoomTable(Of("Swim.CSharp"), table).Offences().ToList();
         Assert.Contains("Swim.SwimInstance`1 uses Swim.WireProtocol`1", offences);

@@ -90,7 +90,9 @@ public sealed partial class SwimInstance<TIdentity>
             SwimError.NotUndead => "The identity is in use. Only a Defunct member can reuse its identity.",
             SwimError.NoRoom when request.IsShare || request.IsAnswerEvent =>
                 $"This member knows as many states or events as it has room for: {SharedItem.MaxItems / 2} of each, with "
-                    + $"{SharedItem.MaxTotalLength / 2} bytes.",
+                    + $"{SharedItem.MaxTotalLength / 2} bytes. Remove keys that are done with (RemoveStateAsync), or set them with a "
+                    + "lifetime: their room comes back within minutes, if all members run a version that can remove keys. "
+                    + "Events make room after two minutes: publish fewer.",
             SwimError.NoRoom => "The member table is full (MaxMembers). The records that fit were applied.",
             SwimError.Encode =>
                 "The codec did not keep to its sizes, or a header alone exceeds MaxPacketSize.",

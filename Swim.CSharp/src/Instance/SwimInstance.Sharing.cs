@@ -70,7 +70,33 @@ public sealed partial class SwimInstance<TIdentity>
         Ask(Event<TIdentity>.NewAnswerEvent(asked, Copied(answer)), runtime);
     }
 
-    private void Share(SharedItemKind kind, string key, byte[] content, ISwimRuntime<TIdentity> runtime)
+    /// <summary>R17.4: sets a key, with a mark in place of the owner.</summary>
+    internal void SetMarkedState(
+        string key,
+        TIdentity mark,
+        ReadOnlyMemory<byte> value,
+        ISwimRuntime<TIdentity> runtime
+    ) => Share(StateChanges.request(StateChange.Say, Checked(key), mark, 0, Copied(value)), runtime);
+
+    /// <summary>R17.4: takes a state and passes it on, if it is newer than the known one and has room.</summary>
+    internal void Restate(SharedItem<TIdentity> state, ISwimRuntime<TIdentity> runtime) =>
+        Change(StateChange.Restate, state, runtime);
+
+    /// <summary>R17.4: a removal is not shared any more, but still keeps older values out.</summary>
+    internal void SpendState(SharedItem<TIdentity> removal, ISwimRuntime<TIdentity> runtime) =>
+        Change(StateChange.Spend, removal, runtime);
+
+    /// <summary>R17.4: a spent removal gives up its room.</summary>
+    internal void DropState(SharedItem<TIdentity> removal, ISwimRuntime<TIdentity> runtime) =>
+        Change(StateChange.Drop, removal, runtime);
+
+    private void Change(StateChange change, SharedItem<TIdentity> state, ISwimRuntime<TIdentity> runtime) =>
+        Share(StateChanges.request(change, state.Key, state.Owner, state.Version, state.Content), runtime);
+
+    private void Share(SharedItemKind kind, string key, byte[] content, ISwimRuntime<TIdentity> runtime) =>
+        Share(Event<TIdentity>.NewShare(kind, key, content), runtime);
+
+    private void Share(in Event<TIdentity> request, ISwimRuntime<TIdentity> runtime)
     {
         if (!_protocol.HasSharedItems)
         {
@@ -79,7 +105,7 @@ public sealed partial class SwimInstance<TIdentity>
             );
         }
 
-        Ask(Event<TIdentity>.NewShare(kind, key, content), runtime);
+        Ask(request, runtime);
     }
 
     private static string Checked(string key, [CallerArgumentExpression(nameof(key))] string? name = null)

@@ -136,8 +136,21 @@ public sealed class SwimSnapshot<TIdentity>
 
         var position = ItemTable.find(_identities, wanted, _state.Shared.Items);
         value = position < 0 ? ReadOnlyMemory<byte>.Empty : _state.Shared.Items[position].Content;
-        return position >= 0;
+        return position >= 0 && !StateMark.IsRemoval(_state.Shared.Items[position]);
     }
+
+    /// <summary>The keys that take room, removed ones included (R17.4).</summary>
+    internal int StateCount => _state.Shared.Items.States.Items;
+
+    /// <summary>How full the table of states is, from 0 to 1: by keys or by bytes, whichever is more (R17.2).</summary>
+    internal double StateUtilization =>
+        Math.Max(
+            2.0 * StateCount / SharedItem.MaxItems,
+            2.0 * _state.Shared.Items.States.Length / SharedItem.MaxTotalLength
+        );
+
+    /// <summary>What decides between two values of one version (R17.2).</summary>
+    internal ulong FingerprintOf(TIdentity owner) => _identities.Fingerprint(owner);
 
     /// <summary>
     /// The values that members have set (R17.2), in no particular order, without those of the library itself.
@@ -152,6 +165,7 @@ public sealed class SwimSnapshot<TIdentity>
             {
                 if (
                     items[position].Kind == SharedItemKind.State
+                    && !StateMark.IsRemoval(items[position])
                     && !items[position].Key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
                 )
                 {

@@ -182,7 +182,7 @@ module internal Checkpoint =
     /// answer that waits to be asked for.
     let private isKept (row: ItemRow<'Id>) =
         match row.Item.Kind with
-        | SharedItemKind.State -> not row.IsSpent && not row.Item.IsNotice
+        | SharedItemKind.State -> (not row.IsSpent || row.Item.Length = 0) && not row.Item.IsNotice
         | SharedItemKind.Metadata -> row.IsSpent && row.Item.Length = 0
         | SharedItemKind.Answer -> row.IsSpent && not row.Item.IsNotice
         | kind -> kind = SharedItemKind.Event

@@ -9,7 +9,8 @@ open Swim
 type internal ItemRow<'Id> =
     {
         Item: SharedItem<'Id>
-        /// Whether it is an event that is not fresh any more: it is remembered only so that it is not told twice.
+        /// Whether it is an event that is not fresh any more, or a removal that all have (R17.4): it is remembered only
+        /// so that it is not told twice.
         IsSpent: bool
     }
 

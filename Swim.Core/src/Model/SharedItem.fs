@@ -6,7 +6,7 @@ open System
 type SharedItemKind =
     /// What a member says of itself (R17.1). Only the member itself changes it, and it lasts as long as the member.
     | Metadata = 0uy
-    /// The latest value of a key, which any member may change (R17.2). It lasts.
+    /// The latest value of a key, which any member may change (R17.2). It lasts until it is removed or expires (R17.4).
     | State = 1uy
     /// Something that happened. Each member is told once, and forgets it after a while (R17.2).
     | Event = 2uy
@@ -31,7 +31,7 @@ type SharedItem<'TIdentity>
     /// The key of a state, the name of an event, or what an answer is to; empty for metadata.
     member _.Key = key
 
-    /// The member that said it.
+    /// The member that said it. A state that has a lifetime, or was removed, has a mark here that is no member (R17.4).
     member _.Owner = owner
 
     /// Of two items about one thing the higher version is newer. Versions of states and events are Lamport times.

@@ -90,7 +90,10 @@ module Protocol =
             Receiving.applyMany step (if disseminate then UpdateOrigin.gossip else UpdateOrigin.known) updates
         | HealthObserved isHealthy -> Health.observe step isHealthy
         | StreamFailed peer -> Syncing.continueByDatagrams step peer
-        | Share(kind, key, content) -> unlessLeft step (fun step -> Sharing.share step kind key content)
+        | Share(kind, key, content) ->
+            unlessLeft step (fun step -> Sharing.share step step.State.Identity kind key content)
+        | AnswerEvent(asked, content) when StateChanges.isChange asked.Kind ->
+            Sharing.change step asked content
         | AnswerEvent(asked, content) ->
             unlessLeft step (fun step -> Answering.answerEvent step asked content)
         | BroadcastAccepted(key, payload) -> acceptBroadcast step state key payload

@@ -89,8 +89,8 @@ module internal Sharing =
     let private hasRoom (step: StepContext<'Id>) (item: SharedItem<'Id>) : bool =
         ItemTable.hasRoom step.Identities item step.State.Shared.Items
 
-    /// R17: says something to all members, and begins with a few.
-    let share (step: StepContext<'Id>) kind (key: string) (content: Payload) : unit =
+    /// R17: says something to all members, and begins with a few. `owner` is that of a state or an event.
+    let share (step: StepContext<'Id>) (owner: 'Id) kind (key: string) (content: Payload) : unit =
         let shared = step.State.Shared
 
         let said =
@@ -103,7 +103,7 @@ module internal Sharing =
                 ValueSome(describe step version content)
             else
                 let version = shared.Clock + 1UL
-                let item = SharedItem(kind, key, step.State.Identity, version, content.Length, content)
+                let item = SharedItem(kind, key, owner, version, content.Length, content)
 
                 if hasRoom step item then
                     keep step item
@@ -255,7 +255,7 @@ module internal Sharing =
         if missing.Count > 0 then
             Answering.sendAll step Message.itemRequest source PacketChannel.Stream missing
 
-    /// R17.2: an event that is not fresh any more is not passed on.
+    /// R17.2, R17.4: what is spent is not passed on.
     let private withdraw (step: StepContext<'Id>) (event: SharedItem<'Id>) : unit =
         let queue = step.State.Shared.Queue
         let slot = slotOf step event
@@ -300,6 +300,32 @@ module internal Sharing =
             step.SetShared { shared with Items = items }
             withdraw step event
             step.Schedule(ForgetEvent(owner, version), SharedKnowledge.Freshness)
+
+    /// R17.4: changes a state as the host asks. What a later value has overtaken does nothing.
+    let change (step: StepContext<'Id>) (asked: SharedItem<'Id>) (content: Payload) : unit =
+        let item =
+            SharedItem(SharedItemKind.State, asked.Key, asked.Owner, asked.Version, content.Length, content)
+
+        let shared = step.State.Shared
+        let position = ItemTable.find step.Identities item shared.Items
+        let isCurrent = position >= 0 && shared.Items[position].Version = item.Version
+
+        match LanguagePrimitives.EnumOfValue<byte, StateChange>(byte asked.Kind) with
+        | StateChange.Say when step.State.HasLeft -> step.Report SwimError.NotConnected
+        | StateChange.Say -> share step item.Owner item.Kind item.Key content
+        | StateChange.Restate when (placeOf step item).IsSome && hasRoom step item ->
+            keep step item
+            enqueue step item
+            deliver step item
+        | StateChange.Spend when isCurrent && shared.Items[position].Length = 0 ->
+            let spent = { Item = shared.Items[position]; IsSpent = true }
+            let items = ItemTable.put step.Identities step.Owner position spent shared.Items
+            step.SetShared { shared with Items = items }
+            withdraw step item
+        | StateChange.Drop when isCurrent && shared.Items.Rows[position].IsSpent ->
+            let items = ItemTable.remove step.Identities step.Owner position shared.Items
+            step.SetShared { shared with Items = items }
+        | _ -> ()
 
     /// What a packet of a sync says of an item: its content too if that is short.
     let forSync (item: SharedItem<'Id>) : SharedItem<'Id> =

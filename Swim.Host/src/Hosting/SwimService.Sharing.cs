@@ -49,6 +49,23 @@ internal sealed partial class SwimService
         await node.SetStateAsync(key, value, cancellationToken).ConfigureAwait(false);
     }
 
+    public async Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        TimeSpan lifetime,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await node.SetStateAsync(key, value, lifetime, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task RemoveStateAsync(string key, CancellationToken cancellationToken = default)
+    {
+        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await node.RemoveStateAsync(key, cancellationToken).ConfigureAwait(false);
+    }
+
     public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => Node.TryGetState(key, out value);
 
     public IAsyncEnumerable<QueryAnswer> QueryAsync(

@@ -56,4 +56,7 @@ public enum SwimHintKind
 
     /// <summary>This machine has no address to advertise.</summary>
     NoAddress,
+
+    /// <summary>The shared state takes most of its room (R17.2).</summary>
+    StateFills,
 }

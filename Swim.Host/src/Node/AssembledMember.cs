@@ -60,6 +60,7 @@ internal sealed class AssembledMember
             Joiner,
             silent,
             Asking,
+            .. StateFeatures(Lifetimes = new(Member)),
             new QueryAnswering(Member),
             new ClusterEvents(Member, world.Published),
             options.MembersPath is { } path
@@ -80,6 +81,7 @@ internal sealed class AssembledMember
     public HostedMember Member { get; }
     public ClusterKeys Keys { get; }
     public QueryAsking Asking { get; }
+    public StateLifetimes Lifetimes { get; }
     public Diagnosis Diagnosis { get; }
 
     public Arrival Arrival { get; }
@@ -128,6 +130,18 @@ internal sealed class AssembledMember
         member.Metadata.PublicKey = signatures?.PublicKey ?? default;
         member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);
         return member;
+    }
+
+    private Feature[] StateFeatures(StateLifetimes lifetimes)
+    {
+        var removed = new RemovedStates(Member, lifetimes);
+        return
+        [
+            lifetimes,
+            removed,
+            new StateSweeper(Member, removed, Asking),
+            new StateRoomHint(Member, Diagnosis.Hints),
+        ];
     }
 
     private static NodeIdentity FirstIdentity(IPEndPoint advertised, Surroundings world)

@@ -95,8 +95,20 @@ public interface ISwimCluster
         CancellationToken cancellationToken = default
     ) => SubscribeAsync(name, cancellationToken);
 
-    /// <inheritdoc cref="SwimNode.SetStateAsync"/>
+    /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, CancellationToken)"/>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, TimeSpan, CancellationToken)"/>
+    Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        TimeSpan lifetime,
+        CancellationToken cancellationToken = default
+    ) => Task.FromException(new NotSupportedException($"{GetType()} has no keys with a lifetime."));
+
+    /// <inheritdoc cref="SwimNode.RemoveStateAsync"/>
+    Task RemoveStateAsync(string key, CancellationToken cancellationToken = default) =>
+        Task.FromException(new NotSupportedException($"{GetType()} cannot remove keys."));
 
     /// <inheritdoc cref="SwimNode.TryGetState"/>
     bool TryGetState(string key, out ReadOnlyMemory<byte> value);

@@ -50,13 +50,23 @@ public static class SwimClusterExtensions
     ) => cluster.PublishAsync(name, Encoding.UTF8.GetBytes(payload), cancellationToken);
 
     /// <summary>Sets a key to a text, in UTF-8, at all members; <see cref="GetStateText"/> reads it.</summary>
-    /// <inheritdoc cref="SwimNode.SetStateAsync"/>
+    /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, CancellationToken)"/>
     public static Task SetStateAsync(
         this ISwimCluster cluster,
         string key,
         string value,
         CancellationToken cancellationToken = default
     ) => cluster.SetStateAsync(key, Encoding.UTF8.GetBytes(value), cancellationToken);
+
+    /// <summary>Sets a key to a text, in UTF-8, at all members, and removes it after a time.</summary>
+    /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, TimeSpan, CancellationToken)"/>
+    public static Task SetStateAsync(
+        this ISwimCluster cluster,
+        string key,
+        string value,
+        TimeSpan lifetime,
+        CancellationToken cancellationToken = default
+    ) => cluster.SetStateAsync(key, Encoding.UTF8.GetBytes(value), lifetime, cancellationToken);
 
     /// <summary>The value of a key as text, in UTF-8; null if no member has set it.</summary>
     /// <param name="cluster">The member that runs here.</param>

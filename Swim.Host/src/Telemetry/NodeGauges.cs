@@ -42,6 +42,8 @@ internal sealed class NodeGauges(
 
     public Measurement<int> Tombstones() => new(snapshot().TombstoneCount, node);
 
+    public Measurement<double> StateUtilization() => new(snapshot().StateUtilization, node);
+
     public Measurement<int> QueueLength() => new(queueLength(), node);
 
     public Measurement<int> OpenStreams() => new(openStreams(), node);

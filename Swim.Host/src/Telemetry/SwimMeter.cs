@@ -137,6 +137,12 @@ internal sealed class SwimMeter
             "1",
             "The member's view of its own health; 0 is good."
         );
+        meter.CreateObservableGauge(
+            "swim.state.utilization",
+            () => Volatile.Read(ref _nodes).Select(node => node.StateUtilization()),
+            "1",
+            "How full the table of shared state is; at 1 new keys are refused."
+        );
         meter.CreateObservableUpDownCounter(
             "swim.tombstones",
             () => Volatile.Read(ref _nodes).Select(node => node.Tombstones()),

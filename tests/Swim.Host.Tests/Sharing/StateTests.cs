@@ -5,6 +5,36 @@ namespace Swim.Host.Tests.Sharing;
 /// <summary>R17.2: members agree on the values of keys.</summary>
 public sealed class StateTests
 {
+    [Fact]
+    public async Task A_node_removes_keys_and_lets_them_expire()
+    {
+        await using var cluster = new TestCluster();
+        var node = cluster.Start();
+#pragma warning disable xUnit1051 // Programs of the first release may have these calls, and mean no lifetime.
+        await node.SetStateAsync("empty", ReadOnlyMemory<byte>.Empty, default);
+        await node.SetStateAsync("removed", "text", default);
+#pragma warning restore xUnit1051
+        await node.SetStateAsync("brief", "text", TimeSpan.FromMilliseconds(1), Deadline.Token);
+        await node.RemoveStateAsync("removed", Deadline.Token);
+
+        for (var deadline = Deadline.Token; node.TryGetState("brief", out _); )
+        {
+            await Task.Delay(5, deadline);
+        }
+
+        Assert.Equal("empty", Assert.Single(node.Snapshot.States).Key);
+        await Assert.ThrowsAsync<ArgumentException>(
+            "lifetime",
+            () => node.SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
+        );
+        await Assert.ThrowsAsync<ArgumentException>(
+            "key",
+            () => node.RemoveStateAsync("swim:keys", Deadline.Token)
+        );
+        await node.LeaveAsync(Deadline.Token);
+        await Assert.ThrowsAsync<SwimException>(() => node.RemoveStateAsync("empty", Deadline.Token));
+    }
+
     [Theory]
     [InlineData(0, 0, "key must have from 1 to 80 characters")]
     [InlineData(81, 0, "key must have from 1 to 80 characters")]

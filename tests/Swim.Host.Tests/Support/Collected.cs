@@ -87,6 +87,7 @@ internal sealed class Collected : IMeterFactory
         {
             MetricType.Histogram => point.GetHistogramCount(),
             MetricType.LongGauge => point.GetGaugeLastValueLong(),
+            MetricType.DoubleGauge => point.GetGaugeLastValueDouble(),
             MetricType.LongSum or MetricType.LongSumNonMonotonic => point.GetSumLong(),
             var other => throw new InvalidOperationException($"{metric.Name} is a {other}"),
         };

@@ -23,6 +23,7 @@ internal enum EventKind : byte
     StreamFailed = 13,
     Share = 14,
     AnswerEvent = 15,
+    ChangeState = 16,
 }
 
 /// <summary>The kind of each event of the core.</summary>
@@ -35,7 +36,8 @@ internal static class EventKinds
     public static EventKind Of<TIdentity>(in Event<TIdentity> happened) =>
         happened.IsPacketReceived && happened.packet.Channel == PacketChannel.Stream
             ? EventKind.StreamReceived
-            : OfTag[happened.Tag];
+        : happened.IsAnswerEvent && StateChanges.isChange(happened.asked!.Kind) ? EventKind.ChangeState
+        : OfTag[happened.Tag];
 
     private static EventKind[] MakeTable()
     {

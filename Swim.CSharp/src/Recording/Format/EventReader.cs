@@ -59,6 +59,8 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
                     ReadOnlyMemory<byte>.Empty
                 );
                 return Event<TIdentity>.NewAnswerEvent(asked, reader.Remainder().ToArray());
+            case EventKind.ChangeState:
+                return ReadChange(ref reader);
             case EventKind.BroadcastAccepted:
                 var key = new RecordedKey(reader.Bits());
                 return Event<TIdentity>.NewBroadcastAccepted(key, reader.Remainder().ToArray());
@@ -70,6 +72,24 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
                 reader.Fail();
                 return null;
         }
+    }
+
+    private Event<TIdentity> ReadChange(ref ByteReader reader)
+    {
+        var (change, owner, version) = (reader.Byte(), reader.ReadIdentity(codec), reader.Varint());
+
+        if (!StateChanges.isChange((SharedItemKind)change))
+        {
+            reader.Fail();
+        }
+
+        return StateChanges.request(
+            (StateChange)change,
+            reader.Text(),
+            owner,
+            version,
+            reader.Remainder().ToArray()
+        );
     }
 
     private Event<TIdentity>? ReadFrame(ref ByteReader reader, PacketChannel channel)

@@ -54,6 +54,9 @@ internal sealed class EventWriter<TIdentity>(ICodec<TIdentity> codec, bool keeps
                 writer.Text(happened.name!);
                 writer.Bytes(keepsPayloads ? happened.content.Span : Zeros(happened.content.Length));
                 break;
+            case EventKind.ChangeState:
+                writer.Byte((byte)happened.asked!.Kind);
+                goto case EventKind.AnswerEvent;
             case EventKind.AnswerEvent:
                 writer.WriteIdentity(codec, happened.asked!.Owner!);
                 writer.Varint(happened.asked.Version);

@@ -1,0 +1,93 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Removes keys: when asked to, and when their lifetime is over (R17.4). Each member counts a lifetime from when it got the value, and
+/// never by the time of day. So none is early, and the first that is done removes the key at all.
+/// </summary>
+internal sealed class StateLifetimes(HostedMember member) : Feature
+{
+    /// <summary>A stage of this one takes three hours, which some member must last.</summary>
+    public static readonly TimeSpan Longest = TimeSpan.FromDays(30);
+
+    // So often the members say how much of a lifetime is over. Or each deployment would begin it anew.
+    private static readonly TimeSpan Restating = TimeSpan.FromHours(1);
+
+    private readonly StateAgenda _stages = new();
+    private NodeIdentity? _removed;
+    private (StateMark Mark, NodeIdentity Owner)? _last;
+
+    private NodeIdentity Removed => _removed ??= OwnerOf(StateMark.Removed);
+
+    public void Set(string key, ReadOnlyMemory<byte> value, TimeSpan lifetime)
+    {
+        var writer = member.Snapshot.FingerprintOf(member.Instance.Identity) >> 16;
+        var mark = new StateMark((uint)Math.Ceiling(lifetime.TotalMilliseconds), 0, writer);
+        member.Instance.SetMarkedState(key, OwnerOf(mark), value, member.Runtime);
+    }
+
+    public void Remove(string key)
+    {
+        try
+        {
+            // Also if the key is unknown: its value may be on its way.
+            member.Instance.SetMarkedState(key, Removed, default, member.Runtime);
+        }
+        catch (SwimException refusal) when (refusal.Error == SwimError.NoRoom)
+        {
+            // Only a key that is not there needs room.
+        }
+    }
+
+    public SharedItem<NodeIdentity> RemovalOf(string key, ulong version) =>
+        new(SharedItemKind.State, key, Removed, version, 0, default);
+
+    public override void Delivered(SharedItem<NodeIdentity> item)
+    {
+        if (item.Kind != SharedItemKind.State)
+        {
+            return;
+        }
+
+        _stages.Remove(item.Key);
+
+        if (StateMark.Of(item) is { Stage: < StateMark.LastStage, Milliseconds: > 0 } mark)
+        {
+            var lifetime = mark.Milliseconds * TimeSpan.TicksPerMillisecond;
+            _stages.Add(
+                item,
+                member.Clock.Now + (lifetime * (Next(mark).Stage - mark.Stage) / StateMark.LastStage)
+            );
+        }
+
+        DueAt = _stages.Earliest;
+    }
+
+    public override void Tick()
+    {
+        foreach (var state in _stages.Until(member.Clock.Now))
+        {
+            _stages.Remove(state.Key);
+            var next = Next(StateMark.Of(state)!.Value);
+            var later =
+                next.Stage == StateMark.LastStage
+                    ? RemovalOf(state.Key, state.Version)
+                    : new(state.Kind, state.Key, OwnerOf(next), state.Version, state.Length, state.Content);
+            member.Instance.Restate(later, member.Runtime);
+        }
+
+        DueAt = _stages.Earliest;
+    }
+
+    private static StateMark Next(StateMark mark)
+    {
+        var stages = Math.Ceiling(StateMark.LastStage * Restating.TotalMilliseconds / mark.Milliseconds);
+        return mark with { Stage = (byte)Math.Min(StateMark.LastStage, mark.Stage + stages) };
+    }
+
+    // The search takes some hundred fingerprints, and most keys have the lifetime of the one before.
+    private NodeIdentity OwnerOf(StateMark mark)
+    {
+        _last = _last?.Mark == mark ? _last : (mark, mark.ToOwner(member.Snapshot.FingerprintOf));
+        return _last.Value.Owner;
+    }
+}

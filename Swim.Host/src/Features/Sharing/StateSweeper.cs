@@ -1,0 +1,123 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Gets the room of removed keys back (R17.5). The oldest member asks all to confirm a list of removals, and then tells them to forget
+/// those. If each forgot by itself, syncs would bring the removals back without end. Two that sweep at once do no harm.
+/// </summary>
+internal sealed class StateSweeper(HostedMember member, RemovedStates removed, QueryAsking asking) : Feature
+{
+    private const int QuickTries = 3;
+
+    // For the envelope, and the heads of packet, item and query.
+    private const int Overhead = 300;
+
+    private static readonly TimeSpan KeptWithRoom = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SlowPeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ShortLists = TimeSpan.FromMinutes(10);
+
+    // Of all tries, as in a large cluster some answer is lost each time.
+    private readonly HashSet<NodeIdentity> _confirmed = [];
+    private List<SharedItem<NodeIdentity>> _list = [];
+    private bool _hasAsked;
+    private int _tries;
+    private long _shortUntil;
+
+    /// <summary>Removals that came up to this time may be forgotten.</summary>
+    private long Horizon =>
+        member.Snapshot.StateCount <= SharedItem.MaxItems / 4 ? member.Clock.Now - KeptWithRoom.Ticks
+        : member.Clock.Now < removed.WaitsUntil ? member.Clock.Now - RemovedStates.Absence.Ticks
+        : member.Clock.Now;
+
+    public override void Delivered(SharedItem<NodeIdentity> item)
+    {
+        if (!_hasAsked && DueAt == MemberClock.Never && StateMark.IsRemoval(item))
+        {
+            DueAt = member.Clock.After(Period);
+        }
+    }
+
+    public override void Tick()
+    {
+        try
+        {
+            DueAt = member.Clock.After(_hasAsked ? Conclude() : Ask());
+        }
+        catch (SwimException)
+        {
+            // This member has left, or events have no room.
+            DueAt = member.Clock.After(Period);
+        }
+    }
+
+    /// <summary>Returns when to look again; null if the end of the query, or the next removal, will tell.</summary>
+    private TimeSpan? Ask()
+    {
+        if (removed.Kept.Earliest > Horizon || member.IsDefunct || !IsOldest())
+        {
+            _list = [];
+            return removed.Kept.Earliest == MemberClock.Never ? null : Period;
+        }
+
+        if (_list.Count == 0)
+        {
+            (_list, _tries) = (removed.Kept.Until(Horizon), 0);
+            _confirmed.Clear();
+        }
+
+        var isLong = member.Options.Streams && member.Clock.Now >= _shortUntil;
+        _list = RemovalsFormat.Fitting(
+            _list,
+            (isLong ? SharedItem.MaxLength : member.Options.Config.MaxPacketSize) - Overhead
+        );
+        asking.Ask(RemovalsFormat.Encode(RemovalsFormat.Confirm, _list), Answered);
+        _hasAsked = true;
+        return null;
+    }
+
+    private void Answered(QueryAnswer? answer)
+    {
+        if (answer is null)
+        {
+            DueAt = 0;
+            return;
+        }
+
+        _confirmed.Add(answer.Member);
+        removed.TakeWait(answer);
+    }
+
+    private TimeSpan Conclude()
+    {
+        _hasAsked = false;
+        _confirmed.IntersectWith(member.Snapshot.Members.Select(other => other.Identity));
+
+        // A member may have gone Down since the list was made.
+        _list.RemoveAll(removal => !removed.Kept.Has(removal, Horizon));
+
+        if (_confirmed.Count < member.Snapshot.Members.Count)
+        {
+            // It is of the first release, or no stream leads to it. A list that fits into a datagram suits both.
+            _shortUntil = ++_tries < QuickTries ? _shortUntil : member.Clock.After(ShortLists);
+            return _tries <= QuickTries ? TimeSpan.Zero : SlowPeriod;
+        }
+
+        if (_list.Count > 0)
+        {
+            var forget = RemovalsFormat.Encode(RemovalsFormat.Forget, _list);
+            member.Instance.PublishEvent(QueryFormat.EventName, forget.Encode(), member.Runtime);
+            _list = [];
+        }
+
+        // Soon if it is behind; otherwise a list has time to grow.
+        return removed.Kept.Earliest < Horizon - (2 * Period.Ticks) ? Period / 50 : Period;
+    }
+
+    private bool IsOldest()
+    {
+        var own = Age(member.Instance.Identity);
+        return member.Snapshot.Members.All(other => own.CompareTo(Age(other.Identity)) < 0);
+
+        static (ulong, UInt128, int) Age(NodeIdentity one) => (one.Generation, one.AddressBits, one.Port);
+    }
+}

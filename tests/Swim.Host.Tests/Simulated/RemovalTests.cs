@@ -1,0 +1,196 @@
+using static Swim.Host.Tests.Simulated.VirtualCluster;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>R17.4 and R17.5: keys are removed and expire, and their room comes back.</summary>
+public sealed class RemovalTests
+{
+    private const int Room = SharedItem.MaxItems / 2;
+    private const int Hour = 3600;
+
+    private VirtualCluster _cluster = new();
+
+    [Fact]
+    public void R17_4_a_removed_key_is_gone_at_all_an_empty_one_stays_and_the_recordings_replay()
+    {
+        _cluster = new() { ChecksSteps = true };
+        var all = _cluster.Form(2, Defaults with { RecordingPath = "recording" });
+        all[0].SetState("empty");
+        all[0].SetState("order", 1);
+        Lease(all[0], "lease", 5);
+        _cluster.Run(1);
+        Remove(all[1], "order");
+        _cluster.Run(Hour - 10);
+        Assert.All(all, one => Assert.Equal("empty", Assert.Single(one.Member.Snapshot.States).Key));
+        Assert.True(NoneHas("order") && AllHave("empty") && AllKeep(3));
+        _cluster.Within(100, () => AllKeep(1));
+        _cluster.Run(5);
+        Assert.All(all, one => ReplayedNode.Of(new MemoryStream(one.Process.Recording.ToArray())));
+    }
+
+    [Fact]
+    public void R17_4_a_lifetime_ends_on_time_whatever_the_clocks_say_and_without_its_writer()
+    {
+        var all = _cluster.Form(3, prepare: one => one.ClockError = TimeSpan.FromDays(400 * one.Number));
+        Lease(all[0], "lease", 60);
+        _cluster.Run(30);
+        all[0].Crash();
+        all[1].ClockError *= 2;
+        _cluster.Start(Defaults, all[1]);
+        _cluster.Run(29);
+        Assert.True(AllHave("lease"));
+        _cluster.Within(3, () => NoneHas("lease"));
+    }
+
+    [Fact]
+    public void R17_4_a_member_that_missed_a_renewal_does_not_remove_it()
+    {
+        var all = _cluster.Form(3);
+        Lease(all[0], "lease", 10);
+        _cluster.Run(2);
+        _cluster.Split(all[2]);
+        Lease(all[0], "lease", 1000);
+        _cluster.Within(20, () => !Has(all[2], "lease"));
+        _cluster.Network.Heal();
+        _cluster.Within(60, () => AllHave("lease"));
+    }
+
+    [Fact]
+    public void R17_4_a_lifetime_ends_although_no_member_lasts_as_long()
+    {
+        var first = _cluster.Start();
+        Lease(first, "lease", 3 * Hour);
+
+        for (var deployment = 0; deployment < 2; deployment++)
+        {
+            _cluster.Run(Hour + 10);
+            var next = _cluster.Start(Defaults, first);
+            _cluster.Within(10, () => AllHave("lease"));
+            first.Stop();
+            first = next;
+        }
+
+        Assert.InRange(_cluster.Within(Hour + 10, () => NoneHas("lease")), Hour - 10, Hour + 10);
+    }
+
+    [Fact]
+    public void R17_5_a_full_table_is_seen_coming_and_has_room_again_after_removals()
+    {
+        var first = _cluster.Start();
+        Fill(first, 0, Room * 3 / 4);
+        Assert.Null(first.Hint(SwimHintKind.StateFills));
+        Fill(first, Room * 3 / 4, Room * 7 / 8);
+        Assert.NotNull(first.Hint(SwimHintKind.StateFills));
+        Fill(first, Room * 7 / 8, Room);
+        var second = _cluster.Start(Defaults, first);
+        _cluster.Within(30, () => AllKeep(Room));
+        var refusal = Assert.Throws<SwimException>(() => first.SetState("new"));
+        Assert.Contains("RemoveStateAsync", refusal.Message, StringComparison.Ordinal);
+        Remove(second, "unknown");
+        Enumerable.Range(0, 10_000).ToList().ForEach(key => Remove(second, $"{key}"));
+        _cluster.Within(120, () => AllKeep(Room - 10_000));
+        second.SetState("new");
+        _cluster.Within(10, () => AllHave("new") && first.Hint(SwimHintKind.StateFills) is null);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R17_5_nine_minutes_apart_bring_no_key_back(bool newcomerSweeps)
+    {
+        var all = HalfFull();
+        _cluster.Split(all[2]);
+        _cluster.Run(newcomerSweeps ? 60 : 0);
+
+        if (newcomerSweeps)
+        {
+            var newcomer = _cluster.Add(Defaults, all[0]);
+            newcomer.ClockError = TimeSpan.FromDays(-1);
+            newcomer.Start();
+        }
+
+        Remove(all[1], "0");
+        _cluster.Run(newcomerSweeps ? 480 : 540);
+        _cluster.Network.Heal();
+        _cluster.Within(300, () => NoneHas("0") && AllKeep(Room / 2));
+    }
+
+    [Fact]
+    public void R17_5_a_key_that_is_set_while_its_removal_is_forgotten_stays()
+    {
+        var all = HalfFull();
+        Remove(all[1], "0");
+        _cluster.Run(30);
+        var late = _cluster.Start(Defaults, all[0]);
+        _cluster.Run(5);
+        Assert.Equal(Room / 2, late.Member.Snapshot.StateCount);
+        late.SetState("0");
+        _cluster.Within(5, () => AllHave("0"));
+        _cluster.Run(120);
+        Assert.True(AllHave("0"));
+    }
+
+    [Fact]
+    public void R17_5_a_member_that_does_not_confirm_keeps_the_room_taken_and_causes_no_syncs()
+    {
+        var all = HalfFull();
+
+        // Without features it treats states as one of the first release does.
+        all[2].Do(() => all[2].Member.Start([]));
+        Remove(all[1], "0");
+        _cluster.Run(5);
+        var frames = Exchanges();
+        _cluster.Run(700);
+        Assert.Equal(frames, Exchanges());
+        Assert.True(AllKeep((Room / 2) + 1));
+        all[2].Stop();
+        _cluster.Within(180, () => AllKeep(Room / 2));
+
+        int Exchanges() => all.Sum(one => one.Process.Frames.Count(frame => frame == StreamPurpose.Exchange));
+    }
+
+    [Fact]
+    public void R17_5_a_member_takes_the_removals_that_it_confirms_but_none_of_the_library_or_the_future()
+    {
+        var one = _cluster.Start();
+        Array.ForEach(["order", "swim:own", "future"], key => one.SetState(key, 1));
+        one.Publish("later");
+        var removal = one.Parts.Lifetimes.RemovalOf;
+        var query = RemovalsFormat.Encode(
+            RemovalsFormat.Confirm,
+            [removal("order", 4), removal("swim:own", 4), removal("future", 99)]
+        );
+        one.Do(() => one.Parts.Asking.Ask(query, _ => { }));
+        _cluster.Run(1);
+        Assert.True(NoneHas("order") && AllHave("swim:own") && AllHave("future"));
+    }
+
+    internal static void Remove(VirtualMachine one, string key) =>
+        one.Do(() => one.Parts.Lifetimes.Remove(key));
+
+    private static void Lease(VirtualMachine one, string key, int seconds) =>
+        one.Do(() => one.Parts.Lifetimes.Set(key, new byte[] { 1 }, TimeSpan.FromSeconds(seconds)));
+
+    private static void Fill(VirtualMachine one, int from, int to) =>
+        Enumerable.Range(from, to - from).ToList().ForEach(key => one.SetState($"{key}", 1));
+
+    private static bool Has(VirtualMachine one, string key) => one.Member.Snapshot.TryGetState(key, out _);
+
+    private bool AllHave(string key) => _cluster.Running.All(one => Has(one, key));
+
+    private bool NoneHas(string key) => !_cluster.Running.Any(one => Has(one, key));
+
+    private bool AllKeep(int keys) => _cluster.Running.All(one => one.Member.Snapshot.StateCount == keys);
+
+    /// <summary>Three members with one key more than half. The writer is gone, so that no gossip waits, and is not missed any more.</summary>
+    private VirtualMachine[] HalfFull()
+    {
+        var writer = _cluster.Start();
+        Fill(writer, 0, (Room / 2) + 1);
+        _cluster.Form(3);
+        _cluster.Within(30, () => AllKeep((Room / 2) + 1));
+        writer.Stop();
+        _cluster.Run(630);
+        return _cluster.Running;
+    }
+}
