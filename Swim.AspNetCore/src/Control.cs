@@ -143,7 +143,7 @@ internal sealed class Control(SwimDashboardOptions options, TimeProvider clock)
             return (
                 StatusCodes.Status403Forbidden,
                 $"only the dashboard's own page and tools may do this; send the header {Protection.ControlHeader}: 1, "
-                    + "and no Origin of another site"
+                    + "and no Origin of another site; a proxy without TLS must pass on the header Host"
             );
         }
 
@@ -168,6 +168,7 @@ internal sealed class Control(SwimDashboardOptions options, TimeProvider clock)
         }
 
         _wrongTokens.Add(address);
+        request.HttpContext.Response.Headers.WWWAuthenticate = "Bearer realm=\"swim\"";
         return (
             StatusCodes.Status401Unauthorized,
             "this needs the control token of the dashboard; send the header Authorization: Bearer TOKEN, or set "

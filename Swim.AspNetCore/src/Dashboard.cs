@@ -162,7 +162,7 @@ internal sealed class Dashboard
         {
             Protection.AddHeaders(context.Response.Headers);
 
-            return _options.RequireLoopbackHost && !Protection.IsLoopback(context.Request.Host)
+            return _options.RequireLoopbackHost && !Protection.IsLoopback(context.Request.Host.Host)
                 ? Answer.ErrorAsync(
                     context,
                     StatusCodes.Status403Forbidden,

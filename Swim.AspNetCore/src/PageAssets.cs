@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 
 namespace Swim.AspNetCore;
 
@@ -38,10 +39,17 @@ internal static class PageAssets
     {
         var asset = All[name];
         var (request, response) = (context.Request, context.Response);
-        response.Headers.ETag = asset.Tag;
+        response.Headers.ETag = asset.Tag.ToString();
         response.Headers.CacheControl = "no-cache";
 
-        if (request.Headers.IfNoneMatch == asset.Tag)
+        // A proxy that compresses makes the tag weak.
+        if (
+            request
+                .GetTypedHeaders()
+                .IfNoneMatch.Any(tag =>
+                    tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(asset.Tag, useStrongComparison: false)
+                )
+        )
         {
             response.StatusCode = StatusCodes.Status304NotModified;
             return Task.CompletedTask;
@@ -66,8 +74,8 @@ internal static class PageAssets
             _ => "image/svg+xml",
         };
 
-        return new Asset(content, type, $"\"{XxHash3.HashToUInt64(content):x16}\"");
+        return new Asset(content, type, new($"\"{XxHash3.HashToUInt64(content):x16}\""));
     }
 
-    private sealed record Asset(byte[] Content, string ContentType, string Tag);
+    private sealed record Asset(byte[] Content, string ContentType, EntityTagHeaderValue Tag);
 }

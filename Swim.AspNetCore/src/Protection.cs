@@ -28,31 +28,33 @@ internal static class Protection
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
     }
 
-    /// <summary>Whether a Host header names this machine.</summary>
-    public static bool IsLoopback(HostString host)
-    {
-        var name = host.Host;
-
-        return name.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-            || (IPAddress.TryParse(name.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
-    }
+    /// <summary>Whether a host is this machine, as are all names below <c>localhost</c> (RFC 6761).</summary>
+    public static bool IsLoopback(string host) =>
+        $".{host.TrimEnd('.')}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
 
     /// <summary>
     /// Whether a request that changes something comes from the dashboard's own page or from a tool, by the control
-    /// header, and by the Origin and Sec-Fetch-Site headers if a browser sent them.
+    /// header, and by Sec-Fetch-Site if a browser sent it. Only without that Origin decides, as proxies replace the Host
+    /// that it is compared with.
     /// </summary>
     public static bool IsOwnRequest(HttpRequest request)
     {
         var site = request.Headers["Sec-Fetch-Site"].ToString();
 
-        return request.Headers[ControlHeader] == "1" && site is "" or "same-origin" && HasOwnOrigin(request);
+        return request.Headers[ControlHeader] == "1"
+            && (site.Length == 0 ? HasOwnOrigin(request) : site == "same-origin");
     }
 
     /// <summary>Whether a request has the token. How long the answer takes says nothing about how much of it is right.</summary>
     public static bool HasToken(HttpRequest request, string token) =>
-        CryptographicOperations.FixedTimeEquals(
-            Encoding.UTF8.GetBytes(request.Headers.Authorization.ToString()),
-            Encoding.UTF8.GetBytes($"Bearer {token}")
+        request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries)
+            is [var scheme, { Length: > 0 } given]
+        && scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)
+        // A token that was read from a file has a line end, which no header can have.
+        && CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(given),
+            Encoding.UTF8.GetBytes(token.Trim())
         );
 
     private static bool HasOwnOrigin(HttpRequest request)
@@ -63,7 +65,8 @@ internal static class Protection
         return origin.Length == 0
             || (
                 Uri.TryCreate(origin, UriKind.Absolute, out var uri)
-                && uri.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase)
+                && uri.Host.Equals(request.Host.Host, StringComparison.OrdinalIgnoreCase)
+                && (request.Host.Port is { } port ? uri.Port == port : uri.IsDefaultPort)
             );
     }
 }

@@ -16,7 +16,7 @@ public sealed record SwimDashboardOptions
     public string? ControlToken { get; init; }
 
     /// <summary>
-    /// Whether only requests to <c>localhost</c>, <c>127.0.0.0/8</c> or <c>[::1]</c> are answered, by their Host
+    /// Whether only requests to <c>localhost</c>, <c>*.localhost</c>, <c>127.0.0.0/8</c> or <c>[::1]</c> are answered, by their Host
     /// header; others get 403. For a server that listens at loopback without authorization: a web site whose name
     /// resolves to 127.0.0.1 (DNS rebinding) then cannot read it.
     /// </summary>

@@ -1,0 +1,35 @@
+namespace Swim.AspNetCore.Tests;
+
+/// <summary>A browser has six connections to a server, for all of its tabs.</summary>
+[Collection(nameof(Alone))]
+[Trait("Tier", "Long")]
+public sealed class HiddenPageTests(Chromium browser) : IClassFixture<Chromium>
+{
+    // A browser without windows hides no tab by itself.
+    private const string Script = """
+        const sources = [];
+        window.EventSource = class extends EventSource {
+          constructor(url) { super(url); sources.push(this); }
+        };
+        window.streamsIfHidden = (value) => {
+          Object.defineProperty(document, "hidden", { value, configurable: true });
+          document.dispatchEvent(new Event("visibilitychange"));
+          return sources.filter((source) => source.readyState !== EventSource.CLOSED).length;
+        };
+        """;
+
+    [Fact]
+    public async Task A_hidden_page_holds_no_stream_and_catches_up_when_it_is_shown()
+    {
+        await using var scene = await Scene.StartAsync(2);
+        var page = await browser.OpenAsync(scene.Url);
+        await page.AddInitScriptAsync(Script);
+        await page.ReloadAsync();
+        await page.IsLiveAsync();
+
+        Assert.Equal(0, await page.EvaluateAsync<int>("streamsIfHidden(true)"));
+        await scene.JoinAsync(2);
+        Assert.Equal(1, await page.EvaluateAsync<int>("streamsIfHidden(false)"));
+        await page.ReadsAsync("#count-alive", "3");
+    }
+}
