@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.Host;
 
 namespace Microsoft.Extensions.Hosting;
@@ -11,7 +12,7 @@ public static class SwimHostApplicationBuilderExtensions
 
     /// <summary>
     /// Makes the service a member of the cluster that the section <c>Swim</c> of its configuration describes, and adds the health
-    /// check <c>swim</c> and the metrics and traces of the member. To be called once.
+    /// check <c>swim</c>, unless the service adds its own, and the metrics and traces of the member. To be called once.
     /// </summary>
     /// <param name="builder">The builder of the service.</param>
     /// <returns>A builder for further options, seeds and handlers.</returns>
@@ -19,12 +20,35 @@ public static class SwimHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
 
-        builder.Services.AddHealthChecks().AddSwim();
+        new UnlessPresent(builder.Services.AddHealthChecks()).AddSwim();
         builder
             .Services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics.AddMeter(TelemetryName))
             .WithTracing(tracing => tracing.AddSource(TelemetryName));
 
         return builder.Services.AddSwim().Bind(builder.Configuration.GetSection(SwimOptions.SectionName));
+    }
+
+    /// <summary>Adds checks that give way to others of their name, whether those are added before or after.</summary>
+    private sealed class UnlessPresent(IHealthChecksBuilder checks) : IHealthChecksBuilder
+    {
+        public IServiceCollection Services => checks.Services;
+
+        public IHealthChecksBuilder Add(HealthCheckRegistration registration)
+        {
+            checks.Add(registration);
+            Services.PostConfigure<HealthCheckServiceOptions>(options =>
+            {
+                if (
+                    options.Registrations.Count(other =>
+                        other.Name.Equals(registration.Name, StringComparison.OrdinalIgnoreCase)
+                    ) > 1
+                )
+                {
+                    options.Registrations.Remove(registration);
+                }
+            });
+            return this;
+        }
     }
 }

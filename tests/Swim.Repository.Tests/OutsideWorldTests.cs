@@ -37,7 +37,7 @@ public sealed class OutsideWorldTests
         ["System.Diagnostics.Metrics.Counter"] = ["Swim.Host/Telemetry"],
         ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
         ["Microsoft.Extensions.Configuration"] = ["Swim.Aspire/.", "Swim.Host/Hosting"],
-        ["Microsoft.Extensions.Diagnostics"] = ["Swim.Host/Hosting"],
+        ["Microsoft.Extensions.Diagnostics"] = ["Swim.Aspire/.", "Swim.Host/Hosting"],
         ["Microsoft.Extensions.Hosting"] =
         [
             "Swim.AspNetCore/.",
