@@ -1,12 +1,13 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Swim.ServiceDiscovery;
 
 /// <summary>Tells the other members which services this one has.</summary>
-public static class SwimAnnouncementExtensions
+public static partial class SwimAnnouncementExtensions
 {
     private static readonly TimeSpan DefaultDrainTime = TimeSpan.FromSeconds(5);
 
@@ -22,7 +23,7 @@ public static class SwimAnnouncementExtensions
     /// </param>
     /// <param name="addresses">
     /// Where others call it, such as <c>https://10.0.0.5:8443</c>, or <c>http://*:8080</c> at the address of the member.
-    /// Without any, where the server of this host listens.
+    /// Without any, where the server of this host listens; if that is nowhere, as with a test server, nothing is announced.
     /// </param>
     /// <exception cref="ArgumentException">The name or an address cannot be used; the message says why.</exception>
     public static ISwimBuilder AnnounceService(
@@ -52,25 +53,36 @@ public static class SwimAnnouncementExtensions
         return builder.AddTags(services =>
         {
             var called = addresses.Length > 0 ? addresses : ListeningAddresses(services, name);
-            return new Dictionary<string, string> { [ServiceName.ToTag(name)] = string.Join(' ', called) };
+            return called.Length == 0
+                ? []
+                : new Dictionary<string, string> { [ServiceName.ToTag(name)] = string.Join(' ', called) };
         });
     }
 
     private static string[] ListeningAddresses(IServiceProvider services, string name)
     {
-        var listening = services
-            .GetService<IServer>()
-            ?.Features.Get<IServerAddressesFeature>()
-            ?.Addresses.Select(ToOthers)
-            .Where(ServiceAddress.IsValid)
-            .ToArray();
-
-        return listening is { Length: > 0 }
-            ? listening
-            : throw new InvalidOperationException(
-                $"The server of this host listens at no address where others could call '{name}'. Give AnnounceService its addresses."
+        var server =
+            services.GetService<IServer>()
+            ?? throw new InvalidOperationException(
+                $"This host has no server where others could call '{name}'. Give AnnounceService its addresses."
             );
+        var addresses = server.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
+        var listening = addresses.Select(ToOthers).Where(ServiceAddress.IsValid).ToArray();
+
+        if (listening.Length == 0 && services.GetService<ILoggerFactory>() is { } loggers)
+        {
+            LogNotAnnounced(loggers.CreateLogger("Swim.ServiceDiscovery"), name);
+        }
+
+        return listening;
     }
+
+    [LoggerMessage(
+        10,
+        LogLevel.Warning,
+        "The service {Service} is not announced, as its server listens at no address that others could call. Unless this is a test, give AnnounceService its addresses"
+    )]
+    private static partial void LogNotAnnounced(ILogger logger, string service);
 
     /// <summary>An address that stands for all of the machine is called at that of the member.</summary>
     private static string ToOthers(string address) =>
