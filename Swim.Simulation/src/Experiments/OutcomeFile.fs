@@ -35,6 +35,11 @@ module OutcomeFile =
 
         start
 
+    /// The whole lines of a file as they are written here, however an editor saved them since.
+    let private wholeLines (path: string) : string =
+        let text = File.ReadAllText path |> SavedText.lines |> String.concat "\n"
+        text.Substring(0, interruptedAt path text)
+
     /// The line of a case and its outcome. Durations are ticks of 100 ns.
     let line (case: Case) (outcome: Outcome) : string =
         use stream = new MemoryStream()
@@ -140,13 +145,13 @@ module OutcomeFile =
         let outcomes = Dictionary()
 
         if File.Exists path then
-            let text = File.ReadAllText path
-            let lines = text.Substring(0, interruptedAt path text).Split '\n'
+            let lines = (wholeLines path).Split '\n'
 
             for index in 0 .. lines.Length - 2 do
                 try
-                    let struct (key, randomSeed, outcome) = parse lines[index]
-                    outcomes[struct (key, randomSeed)] <- outcome
+                    if lines[index] <> "" then
+                        let struct (key, randomSeed, outcome) = parse lines[index]
+                        outcomes[struct (key, randomSeed)] <- outcome
                 with
                 | :? JsonException
                 | :? KeyNotFoundException
@@ -161,10 +166,15 @@ module OutcomeFile =
     /// ends otherwise stays as it is, and throws `InvalidDataException`.
     let append (path: string) : StreamWriter =
         if File.Exists path then
-            // Each byte is a character, so that places in the text are places in the file.
-            let start = interruptedAt path (Encoding.Latin1.GetString(File.ReadAllBytes path))
-            use stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite)
-            stream.SetLength(int64 start)
+            let whole = Encoding.UTF8.GetBytes(wholeLines path)
+
+            if ReadOnlySpan(File.ReadAllBytes path).StartsWith(ReadOnlySpan whole) then
+                use stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite)
+                stream.SetLength whole.LongLength
+            else
+                // Beside it first, so that a full disk costs no results.
+                File.WriteAllBytes($"{path}.new", whole)
+                File.Move($"{path}.new", path, true)
 
         let writer = new StreamWriter(path, true, UTF8Encoding false)
         writer.AutoFlush <- true

@@ -175,6 +175,14 @@ module ConfigText =
                 let names = settings |> List.map _.Name |> String.concat ", "
                 Error $"unknown parameter '{key}'; type one of {names}, as in {name} probe-period=500ms"
             | nearest -> Error $"unknown parameter '{key}'; type {nearest}={value}"
+        // Other systems count in milliseconds.
+        | Some setting when
+            value.Length > 3
+            && Seq.forall Char.IsAsciiDigit value
+            && (setting.TryChange value).IsSome
+            && (setting.TryChange $"{value}ms").IsSome
+            ->
+            Error $"'{text}' needs a unit; type {value}ms or {value}s"
         | Some setting ->
             apply setting value config
             |> Result.mapError (fun meant -> $"'{text}' cannot be read; type {setting.Name}={meant}")

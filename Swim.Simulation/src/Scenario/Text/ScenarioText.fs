@@ -53,11 +53,18 @@ module ScenarioText =
         let text = withoutSpaces.Replace((line.Split '#')[0], "$1")
         let text = withSpaces.Replace(text, " $1 ")
 
-        text.Split([| ' '; '\t'; '\r' |], StringSplitOptions.RemoveEmptyEntries) |> List.ofArray
+        // No separators stand for all blanks of Unicode.
+        text.Split(Array.empty<char>, StringSplitOptions.RemoveEmptyEntries) |> List.ofArray
+
+    /// A spreadsheet ends a row with its empty cells, and quotes a cell that has a comma.
+    let private firstCell (row: string) : string =
+        match row.TrimEnd(',', ';') with
+        | cell when cell.Length > 1 && cell.StartsWith '"' && cell.EndsWith '"' -> cell[1 .. cell.Length - 2]
+        | cell -> cell
 
     let private linesOf (text: string) : Line list =
-        text.Split '\n'
-        |> Seq.mapi (fun index line -> { Number = index + 1; Words = words line })
+        SavedText.lines text
+        |> Seq.mapi (fun index line -> { Number = index + 1; Words = words (firstCell line) })
         |> Seq.filter (fun line -> not line.Words.IsEmpty)
         |> List.ofSeq
 
@@ -75,7 +82,7 @@ module ScenarioText =
 
     let private beginsWith word (line: Line) = line.Words.Head = word
 
-    let private checkWord (line: Line) =
+    let private checkWord (index: int) (line: Line) =
         let word = line.Words.Head
 
         if word <> "at" && not (List.exists (fun (name, _) -> name = word) settings) then
@@ -85,7 +92,8 @@ module ScenarioText =
             | Some(_, example) -> fail line.Number $"the time is missing; type at 10s {example}"
             | None ->
                 let all = settings |> List.map fst |> String.concat ", "
-                fail line.Number $"no line begins with '{word}'; type one of {all}, or at 10s crash 3"
+                let title = if index = 0 then ", or put # before a title" else ""
+                fail line.Number $"no line begins with '{word}'; type one of {all}, or at 10s crash 3{title}"
 
     /// The line that begins with this word, if any; fails if there are several.
     let private tryOnly word lines =
@@ -156,7 +164,7 @@ module ScenarioText =
         | [] -> []
 
     let private readLines (lines: Line list) : Scenario =
-        lines |> List.iter checkWord
+        lines |> List.iteri checkWord
         let nodes = required "nodes" lines |> single ValueText.tryNode
         let length = required "length" lines |> single tryLength
 
