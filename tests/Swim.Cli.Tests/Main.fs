@@ -29,6 +29,10 @@ let private tests =
                 RotatedRecordingTests.tests
                 RuleChangeTests.tests
                 TypingTests.tests
+                OutputTests.tests
+                SurroundingsTests.tests
+                SavedFileTests.tests
+                ExampleTests.tests
             ]
     )
 

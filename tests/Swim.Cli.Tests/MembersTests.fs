@@ -149,17 +149,6 @@ let tests =
                 Expect.equal (misused.Exit()) 2 "misused"
                 Expect.stringContains (Seq.exactlyOne misused.Errors) "at least 16 characters" "what is wrong"
 
-            long testCase "an agent reports a dashboard port that is taken"
-            <| fun () ->
-                use taker = new TcpListener(IPAddress.Loopback, 0)
-                taker.Start()
-                let taken = taker.LocalEndpoint
-                use agent = new Run($"agent --bind 127.0.0.1:0 --dashboard {taken}")
-                Expect.equal (agent.Exit()) 2 "misused"
-                let error = Seq.exactlyOne agent.Errors
-                Expect.stringContains error $"the dashboard cannot listen on {taken}" "what"
-                Expect.stringContains error "type --dashboard 127.0.0.1:0 for a free port" "what to type"
-
             testCase "an agent serves no dashboard with --no-dashboard, and a signal ends it"
             <| fun () ->
                 use quiet = new Run("agent --bind 127.0.0.1:0 --no-dashboard")
@@ -169,13 +158,7 @@ let tests =
                 Expect.isFalse (quiet.Lines |> List.exists (fun line -> line.Contains "http")) "no dashboard"
 
             for words, what, advice in
-                [
-                    // An address for documents, which no machine has.
-                    "--dashboard 192.0.2.1:8080",
-                    "the dashboard cannot listen on 192.0.2.1:8080",
-                    "type --dashboard 127.0.0.1:0 for a free port, or --no-dashboard"
-                    "--cluster \"\"", "ClusterName must have", "; type --cluster orders"
-                ] do
+                [ "--cluster \"\"", "ClusterName must have", "; type --cluster orders" ] do
                 long testCase $"an agent that cannot run with {words} says what to type instead"
                 <| fun () ->
                     use agent = new Run($"agent --bind 127.0.0.1:0 {words}")

@@ -30,7 +30,8 @@ let closedPort () : Socket =
     socket
 
 /// A running `swim`, with a control token if one is given. Disposing kills it, unless it exited before.
-type Run(words: string, ?token: string) =
+/// `shell` is a script that starts it, by `exec "$@"`.
+type Run(words: string, ?token: string, ?shell: string) =
     let lines = ResizeArray<string>()
     let errors = ResizeArray<string>()
 
@@ -53,6 +54,11 @@ type Run(words: string, ?token: string) =
                 RedirectStandardOutput = true,
                 RedirectStandardError = true
             )
+
+        for script in Option.toList shell do
+            let escaped = script.Replace("\"", "\\\"")
+            start.FileName <- "/bin/sh"
+            start.Arguments <- $"-c \"{escaped}\" sh \"{program}\" {start.Arguments}"
 
         token |> Option.iter (fun token -> start.Environment["SWIM_CONTROL_TOKEN"] <- token)
 

@@ -23,18 +23,6 @@ let private words =
         testCase "swim alone prints the help"
         <| fun () -> Expect.equal (Tool.runWith "" []).Output (Tool.succeed "--help").Output "the same"
 
-        testCase "every example of the help is understood"
-        <| fun () ->
-            for command in CommandLine.entries () do
-                for example in (Guide.find command.Name).Examples do
-                    let line = example.Split([| '|'; '>'; '&' |]).[0].Trim()
-
-                    if line.StartsWith "swim " then
-                        CommandLine.read (line.Split ' ' |> List.ofArray |> List.tail) |> ignore
-
-                    if line.Contains "simulate --config" then
-                        Tool.succeed (line.Substring(5).Replace("--json", "--print")) |> ignore
-
         testCase "names have any case, and durations any unit"
         <| fun () ->
             Expect.equal

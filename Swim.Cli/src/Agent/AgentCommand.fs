@@ -74,7 +74,7 @@ module AgentCommand =
         | :? UnauthorizedAccessException as error ->
             Fail.usage $"--keys {path} cannot be read: {error.Message}"
 
-    let private start (options: Options) (keys: FileKeyProvider option) (loggers: ILoggerFactory) =
+    let private start (options: Options) (keys: ISwimKeyProvider option) (loggers: ILoggerFactory) =
         try
             SwimNode.Start(
                 SwimNodeOptions(
@@ -82,8 +82,7 @@ module AgentCommand =
                     AdvertiseEndPoint = Option.toObj options.Advertise,
                     Seeds = Array.ofList options.Seeds,
                     ClusterName = options.ClusterName,
-                    KeyProvider =
-                        (keys |> Option.map (fun provider -> provider :> ISwimKeyProvider) |> Option.toObj),
+                    KeyProvider = Option.toObj keys,
                     WantedEncryption = (keys |> Option.map (fun _ -> options.Encryption) |> Option.toNullable),
                     Signing = options.Signing,
                     WireProtocol = Option.toObj options.Wire,
@@ -100,19 +99,25 @@ module AgentCommand =
         | :? ArgumentException as error -> Fail.usage (explainArgument error)
 
     /// Prints the statistics once per period, until cancelled.
-    let private printStatistics (node: SwimNode) (output: IOutput) period (stop: CancellationToken) =
+    let private printStatistics
+        (node: SwimNode)
+        (output: IOutput)
+        (lines: TextWriter)
+        period
+        (stop: CancellationToken)
+        =
         task {
             use timer = new PeriodicTimer(period)
 
             try
                 while! timer.WaitForNextTickAsync stop do
-                    output.Statistics("statistics", node.Snapshot, node.Statistics)
+                    lines.WriteLine(output.Statistics("statistics", node.Snapshot, node.Statistics))
             with :? OperationCanceledException ->
                 ()
         }
 
     /// Prints the events that members publish, until the node is disposed.
-    let private printPublished (node: SwimNode) (output: IOutput) : Task =
+    let private printPublished (node: SwimNode) (output: IOutput) (lines: TextWriter) : Task =
         let events = node.SubscribeAsync()
 
         Task.Run<unit>(fun () ->
@@ -120,7 +125,7 @@ module AgentCommand =
                 use reader = events.GetAsyncEnumerator()
 
                 while! reader.MoveNextAsync() do
-                    output.Published(reader.Current, node.Snapshot)
+                    lines.WriteLine(output.Published(reader.Current, node.Snapshot))
             })
 
     /// The dashboard of an agent without one.
@@ -129,63 +134,108 @@ module AgentCommand =
             member _.DisposeAsync() = ValueTask.CompletedTask
         }
 
-    /// Waits for the signal, or for the end of the node if it fails first.
-    let private waitAsync (node: SwimNode) (stop: CancellationToken) =
+    /// Waits for the signal, or until the node fails or its dashboard made it leave.
+    let private waitAsync (node: SwimNode) (stop: CancellationToken) : Task<unit> =
         task {
             try
-                do! node.Completion.WaitAsync stop
+                use reader = node.WatchAsync(stop).GetAsyncEnumerator()
+
+                // By the snapshot, as a reader can miss the event.
+                while not node.Snapshot.HasLeft && not node.Completion.IsCompleted do
+                    let! isRunning = reader.MoveNextAsync()
+
+                    if not isRunning then
+                        do! node.Completion.WaitAsync stop
+
+                if node.Completion.IsFaulted then
+                    do! node.Completion
             with :? OperationCanceledException when stop.IsCancellationRequested ->
                 ()
         }
 
-    /// Serves the dashboard, if it is asked for, and prints its URL.
-    let rec private serve
-        (endPoints: IPEndPoint list)
+    /// Serves the dashboard at the first of its endpoints that is free, and tells its URL.
+    let private serve
+        (options: Options)
         (node: SwimNode)
-        (output: IOutput)
         (loggers: ILoggerFactory)
+        (tell: string -> unit)
+        : Task<Result<Dashboard option, string>> =
+        task {
+            let mutable outcome = Ok None
+
+            for endPoint in options.Dashboard do
+                if not (Result.exists Option.isSome outcome) then
+                    let! started = Dashboard.StartAsync(endPoint, options.ControlToken, node, loggers)
+                    started |> Result.iter (fun dashboard -> tell dashboard.Url)
+                    outcome <- Result.map Some started
+
+            return outcome
+        }
+
+    /// Says once why there is no dashboard, and tries again until there is one or the agent stops.
+    let private retry
+        (first: Result<Dashboard option, string>)
+        (again: unit -> Task<Result<Dashboard option, string>>)
+        (stop: CancellationToken)
         : Task<IAsyncDisposable> =
         task {
-            match endPoints with
-            | endPoint :: others ->
-                try
-                    let! dashboard = Dashboard.StartAsync(endPoint, node, loggers)
-                    output.Dashboard(dashboard.Url, node.Snapshot)
-                    return dashboard :> IAsyncDisposable
-                with CommandFailure _ when not others.IsEmpty ->
-                    return! serve others node output loggers
-            | [] -> return noDashboard
+            match first with
+            | Error reason -> Console.Error.WriteLine $"swim: {reason}"
+            | Ok _ -> ()
+
+            let mutable outcome = first
+            let mutable seconds = 1.0
+
+            try
+                while Result.isError outcome do
+                    do! Task.Delay(TimeSpan.FromSeconds seconds, stop)
+                    seconds <- min 10.0 (2.0 * seconds)
+                    let! next = again ()
+                    outcome <- next
+            with :? OperationCanceledException ->
+                ()
+
+            match outcome with
+            | Ok(Some dashboard) -> return dashboard :> IAsyncDisposable
+            | _ -> return noDashboard
         }
 
     /// Runs the agent until a signal or its dashboard makes it leave, and returns the exit code.
     let runAsync (arguments: ParseResults<AgentArgument>) (signal: CancellationToken) : Task<int> =
         task {
+            use reload = new Reload()
             let options = Options.read arguments
             let output = if options.Json then Output.json else Output.text
+            use _errors = StandardStreams.replaceError ()
             use loggers = logging options.LogLevel
             let keys = options.Keys |> Option.map readKeys
             use _keys = Option.toObj keys
-            use node = start options keys loggers
-            output.Listening(node.LocalEndPoint, node.Snapshot)
-            use! _dashboard = serve options.Dashboard node output loggers
+            use node = start options (keys |> Option.map (fun file -> reload.Keys file)) loggers
+            use lines = StandardStreams.output (fun count -> output.Lost(count, node.Snapshot))
+            lines.WriteLine(output.Listening(node.LocalEndPoint, node.Snapshot))
+
+            Options.doubts options
+            |> List.iter (fun doubt -> Console.Error.WriteLine $"swim: {doubt}")
+
             use stop = CancellationTokenSource.CreateLinkedTokenSource signal
 
-            let following =
-                NodeEvents.follow node (fun event ->
-                    output.Event event
+            let attempt () =
+                serve options node loggers (fun url -> lines.WriteLine(output.Dashboard(url, node.Snapshot)))
 
-                    // The dashboard can make the node leave: then the agent ends, too.
-                    if event.Kind = SwimEventKind.Defunct && event.Cause = Some ChangeCause.Leave then
-                        stop.Cancel())
-
-            let telling = printPublished node output
+            // Scripts read the URL from the second line, so events wait for the first attempt.
+            let! first = attempt ()
+            let serving = retry first attempt stop.Token
+            let following = NodeEvents.follow node (fun event -> lines.WriteLine(output.Event event))
+            let telling = printPublished node output lines
 
             let printing =
                 match options.Stats with
-                | Some period -> printStatistics node output period stop.Token
+                | Some period -> printStatistics node output lines period stop.Token
                 | None -> Task.FromResult()
 
             do! waitAsync node stop.Token
+            stop.Cancel()
+            use! _dashboard = serving
             do! printing
             do! node.DisposeAsync()
             // All events are printed before the last line.
@@ -196,6 +246,6 @@ module AgentCommand =
                 Fail.runtime
                     "the member stopped without leaving its cluster; the other members will detect that by probing"
 
-            output.Statistics("left", node.Snapshot, node.Statistics)
+            lines.WriteLine(output.Statistics("left", node.Snapshot, node.Statistics))
             return ExitCode.success
         }

@@ -12,7 +12,6 @@ open Microsoft.Extensions.DependencyInjection
 open Microsoft.Extensions.Hosting
 open Microsoft.Extensions.Logging
 open Swim.AspNetCore
-open Swim.Cli
 open Swim.Host
 
 /// Leaves signals to the agent: the server stops when the agent stops it.
@@ -28,9 +27,8 @@ type Dashboard private (app: WebApplication) =
     static let stopWithin = TimeSpan.FromSeconds 2.0
 
     /// Clients on this machine may make the member leave; clients elsewhere may only read, unless they have the token.
-    static let optionsFor (endPoint: IPEndPoint) =
+    static let optionsFor (endPoint: IPEndPoint) (token: string option) =
         let isLocal = IPAddress.IsLoopback endPoint.Address
-        let token = ControlToken.read ()
 
         SwimDashboardOptions(
             AllowControl = (isLocal || token.IsSome),
@@ -41,16 +39,22 @@ type Dashboard private (app: WebApplication) =
     /// Why it cannot listen, in terms of the command line.
     static let explain (endPoint: IPEndPoint) (error: exn) =
         let reason = error.Message.TrimEnd '.'
-        $"the dashboard cannot listen on {endPoint} ({reason}); type --dashboard 127.0.0.1:0 for a free port, or --no-dashboard"
+        $"the dashboard cannot listen on {endPoint} ({reason}); the member runs without it and tries again. Free that address, or type --dashboard 127.0.0.1:0 for a free port, or --no-dashboard"
 
     /// The URL that it is served at.
     member _.Url = Seq.head app.Urls + "/"
 
-    /// Serves it until disposed. Fails with exit code 2 if it cannot listen there.
-    static member StartAsync(endPoint: IPEndPoint, node: SwimNode, loggers: ILoggerFactory) =
+    /// Serves it until disposed, or says why it cannot listen there.
+    static member StartAsync
+        (endPoint: IPEndPoint, token: string option, node: SwimNode, loggers: ILoggerFactory)
+        : Task<Result<Dashboard, string>> =
         task {
             // Empty: neither the environment nor files in the current folder configure it, and it prints nothing.
-            let builder = WebApplication.CreateEmptyBuilder(WebApplicationOptions())
+            // The current folder may even be deleted, or closed to this user.
+            let builder =
+                WebApplication.CreateEmptyBuilder(
+                    WebApplicationOptions(ContentRootPath = AppContext.BaseDirectory)
+                )
 
             builder.WebHost.UseKestrelCore().ConfigureKestrel(fun options -> options.Listen endPoint)
             |> ignore
@@ -58,15 +62,15 @@ type Dashboard private (app: WebApplication) =
             builder.Services.AddRoutingCore().AddSingleton<ILoggerFactory>(loggers) |> ignore
             builder.Services.AddSingleton<IHostLifetime, NoLifetime>() |> ignore
             let app = builder.Build()
-            app.MapSwim("/", node, optionsFor endPoint) |> ignore
+            app.MapSwim("/", node, optionsFor endPoint token) |> ignore
 
             try
                 do! app.StartAsync()
-                return new Dashboard(app)
+                return Ok(new Dashboard(app))
             // That a port is taken comes as an IOException, all else as it is.
             with error when (error :? IOException || error :? SocketException) ->
                 do! app.DisposeAsync()
-                return Fail.usage (explain endPoint error)
+                return Error(explain endPoint error)
         }
 
     interface IAsyncDisposable with

@@ -29,10 +29,11 @@ type Options =
         LogLevel: LogLevel
         /// The interval at which the statistics are printed, if they are.
         Stats: TimeSpan option
-        /// The file to record the member's inputs in, which does not exist yet.
+        /// The file to record the member's inputs in.
         Record: string option
         /// The dashboard is served on the first of these that is free.
         Dashboard: IPEndPoint list
+        ControlToken: string option
         /// How many bytes of recordings to keep.
         RecordMaxBytes: int64 option
         Json: bool
@@ -54,6 +55,13 @@ module Options =
             Fail.usage
                 $"--nodes is for --config foca-lan and foca-wan, as {name} needs no size; leave --nodes out"
         | _ -> Values.config "--config" (Option.defaultValue 16 nodes) words
+
+    /// What becomes of the recording of an earlier start is up to the member.
+    let private recording (text: string) : string =
+        if File.Exists text then
+            Path.GetFullPath text
+        else
+            Values.newFile "--record" text
 
     let private recordMaxBytes (arguments: ParseResults<AgentArgument>) =
         match arguments.TryGetResult AgentArgument.RecordMaxBytes with
@@ -162,6 +170,23 @@ module Options =
             ]
         |> Option.map (fun format -> FocaProtocol.ForNodes(format, ignoresRefutedDowns = true))
 
+    /// What a service would understand, and an agent does not. It may be meant as it is, so the agent starts.
+    let doubts (options: Options) : string list =
+        let variables =
+            Environment.GetEnvironmentVariables().Keys
+            |> Seq.cast<string>
+            |> Seq.filter _.StartsWith("Swim__", StringComparison.OrdinalIgnoreCase)
+            |> String.concat ", "
+
+        [
+            if variables <> "" then
+                $"an agent does not read {variables}; type options such as --keys and --join, which swim agent --help lists"
+
+            for tag in options.Tags do
+                if tag.Value.Split ',' |> Seq.skip 1 |> Seq.exists _.Contains('=') then
+                    $"{tag.Key}={tag.Value} is one tag; for several type --tag {tag.Key}={tag.Value.Replace(',', ' ')}"
+        ]
+
     /// Reads the options; fails with exit code 2 if a value cannot be used.
     let read (arguments: ParseResults<AgentArgument>) : Options =
         let bind =
@@ -210,8 +235,13 @@ module Options =
             Stats =
                 arguments.TryGetResult AgentArgument.Stats
                 |> Option.map (Values.number "--stats" 1 86_400 10 >> float >> TimeSpan.FromSeconds)
-            Record = arguments.TryGetResult AgentArgument.Record |> Option.map (Values.newFile "--record")
+            Record = arguments.TryGetResult AgentArgument.Record |> Option.map recording
             Dashboard = dashboard arguments
+            ControlToken =
+                if arguments.Contains AgentArgument.NoDashboard then
+                    None
+                else
+                    ControlToken.read ()
             RecordMaxBytes = recordMaxBytes arguments
             Json = arguments.Contains AgentArgument.Json
         }

@@ -14,27 +14,27 @@ open Swim.Host
 /// What the agent prints on stdout, each as one line.
 type IOutput =
     /// The member listens.
-    abstract Listening: endPoint: IPEndPoint * snapshot: SwimSnapshot<NodeIdentity> -> unit
+    abstract Listening: endPoint: IPEndPoint * snapshot: SwimSnapshot<NodeIdentity> -> string
     /// The dashboard is served there.
-    abstract Dashboard: url: string * snapshot: SwimSnapshot<NodeIdentity> -> unit
+    abstract Dashboard: url: string * snapshot: SwimSnapshot<NodeIdentity> -> string
     /// The node raised an event.
-    abstract Event: event: NodeEvent -> unit
+    abstract Event: event: NodeEvent -> string
+
+    /// That many lines could not be printed.
+    abstract Lost: lines: int64 * snapshot: SwimSnapshot<NodeIdentity> -> string
 
     /// A member told all members that something happened.
-    abstract Published: published: ClusterEvent * snapshot: SwimSnapshot<NodeIdentity> -> unit
+    abstract Published: published: ClusterEvent * snapshot: SwimSnapshot<NodeIdentity> -> string
 
     /// What the member has done so far; `event` names the occasion.
     abstract Statistics:
-        event: string * snapshot: SwimSnapshot<NodeIdentity> * figures: SwimNodeStatistics -> unit
+        event: string * snapshot: SwimSnapshot<NodeIdentity> * figures: SwimNodeStatistics -> string
 
 /// Output as lines of text, and as lines of JSON.
 [<RequireQualifiedAccess>]
 module Output =
 
     let private now () = Timestamp.text DateTimeOffset.UtcNow
-
-    // The console's writer flushes each line, and lets one thread write at a time.
-    let private write (line: string) = Console.Out.WriteLine line
 
     let private lower (value: 'T) = (string value).ToLowerInvariant()
 
@@ -56,38 +56,38 @@ module Output =
     /// `2026-01-31T12:00:00.000Z member-up 127.0.0.1:7947#1767225600000000`, and so on.
     let text: IOutput =
         { new IOutput with
-            member _.Listening(endPoint, snapshot) =
-                write $"{now ()} listening {snapshot.Identity} on {endPoint}"
+            member _.Listening(endPoint, snapshot) = $"{now ()} listening {snapshot.Identity} on {endPoint}"
 
-            member _.Dashboard(url, _) = write $"{now ()} dashboard {url}"
+            member _.Dashboard(url, _) = $"{now ()} dashboard {url}"
 
             member _.Event event =
                 match event.Previous with
                 | Some previous ->
-                    write $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} previous {previous}"
+                    $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} previous {previous}"
                 | None when event.Kind = SwimEventKind.MemberDown && event.Cause = Some ChangeCause.Leave ->
-                    write $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} (left the cluster)"
-                | None -> write $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity}"
+                    $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} (left the cluster)"
+                | None -> $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity}"
+
+            member _.Lost(lines, _) =
+                $"{now ()} lines-lost {lines} (stdout was not read, or its disk was full)"
 
             member _.Published(published, _) =
                 let text = Printable.text $"{published.Name} from {published.Publisher}: {payload published}"
-                write $"{now ()} event {text}"
+                $"{now ()} event {text}"
 
             member _.Statistics(event, snapshot, figures) =
-                write (
-                    $"{now ()} {event} {snapshot.Identity} members={snapshot.Members.Count} "
-                    + $"connection={lower snapshot.ConnectionState} local_health={snapshot.LocalHealth} "
-                    + $"received={figures.PacketsReceived} "
-                    + $"received_bytes={figures.BytesReceived} sent={figures.PacketsSent} "
-                    + $"sent_bytes={figures.BytesSent} refused={refusedInText figures} "
-                    + $"receive_queue_drops={figures.ReceiveQueueDrops} "
-                    + $"send_failures={figures.SendFailures} receive_failures={figures.ReceiveFailures} "
-                    + $"probe_cycles_incomplete={figures.ProbeCyclesIncomplete}"
-                )
+                $"{now ()} {event} {snapshot.Identity} members={snapshot.Members.Count} "
+                + $"connection={lower snapshot.ConnectionState} local_health={snapshot.LocalHealth} "
+                + $"received={figures.PacketsReceived} "
+                + $"received_bytes={figures.BytesReceived} sent={figures.PacketsSent} "
+                + $"sent_bytes={figures.BytesSent} refused={refusedInText figures} "
+                + $"receive_queue_drops={figures.ReceiveQueueDrops} "
+                + $"send_failures={figures.SendFailures} receive_failures={figures.ReceiveFailures} "
+                + $"probe_cycles_incomplete={figures.ProbeCyclesIncomplete}"
         }
 
     /// One object in one line. Every object has the time, the event, the member, and what held right after.
-    let private writeObject
+    let private objectOf
         event
         (identity: NodeIdentity)
         (members: int)
@@ -108,29 +108,26 @@ module Output =
             writer.WriteString("connection", lower connection)
             writer.WriteEndObject())
 
-        write (Encoding.UTF8.GetString(buffer.ToArray()))
+        Encoding.UTF8.GetString(buffer.ToArray())
+
+    let private ofSelf
+        (event: string)
+        (snapshot: SwimSnapshot<NodeIdentity>)
+        (more: Utf8JsonWriter -> unit)
+        : string =
+        objectOf event snapshot.Identity snapshot.Members.Count snapshot.ConnectionState more
 
     /// The same in JSON.
     let json: IOutput =
         { new IOutput with
             member _.Listening(endPoint, snapshot) =
-                writeObject
-                    "listening"
-                    snapshot.Identity
-                    snapshot.Members.Count
-                    snapshot.ConnectionState
-                    (fun writer -> writer.WriteString("bound", string endPoint))
+                ofSelf "listening" snapshot (fun writer -> writer.WriteString("bound", string endPoint))
 
             member _.Dashboard(url, snapshot) =
-                writeObject
-                    "dashboard"
-                    snapshot.Identity
-                    snapshot.Members.Count
-                    snapshot.ConnectionState
-                    (fun writer -> writer.WriteString("url", url))
+                ofSelf "dashboard" snapshot (fun writer -> writer.WriteString("url", url))
 
             member _.Event event =
-                writeObject
+                objectOf
                     (EnumNames.Hyphenated event.Kind)
                     event.Identity
                     event.Active.Count
@@ -144,8 +141,11 @@ module Output =
                         | Some cause -> writer.WriteString("cause", EnumNames.Hyphenated cause)
                         | None -> ())
 
+            member _.Lost(lines, snapshot) =
+                ofSelf "lines-lost" snapshot (fun writer -> writer.WriteNumber("lines", lines))
+
             member _.Published(published, snapshot) =
-                writeObject
+                objectOf
                     "event"
                     published.Publisher
                     snapshot.Members.Count
@@ -155,25 +155,20 @@ module Output =
                         writer.WriteString("payload", payload published))
 
             member _.Statistics(event, snapshot, figures) =
-                writeObject
-                    event
-                    snapshot.Identity
-                    snapshot.Members.Count
-                    snapshot.ConnectionState
-                    (fun writer ->
-                        writer.WriteNumber("local_health", snapshot.LocalHealth)
-                        writer.WriteNumber("packets_received", figures.PacketsReceived)
-                        writer.WriteNumber("bytes_received", figures.BytesReceived)
-                        writer.WriteNumber("packets_sent", figures.PacketsSent)
-                        writer.WriteNumber("bytes_sent", figures.BytesSent)
-                        writer.WriteStartObject "packets_refused"
+                ofSelf event snapshot (fun writer ->
+                    writer.WriteNumber("local_health", snapshot.LocalHealth)
+                    writer.WriteNumber("packets_received", figures.PacketsReceived)
+                    writer.WriteNumber("bytes_received", figures.BytesReceived)
+                    writer.WriteNumber("packets_sent", figures.PacketsSent)
+                    writer.WriteNumber("bytes_sent", figures.BytesSent)
+                    writer.WriteStartObject "packets_refused"
 
-                        for entry in figures.PacketsRefused do
-                            writer.WriteNumber(string entry.Key, entry.Value)
+                    for entry in figures.PacketsRefused do
+                        writer.WriteNumber(string entry.Key, entry.Value)
 
-                        writer.WriteEndObject()
-                        writer.WriteNumber("receive_queue_drops", figures.ReceiveQueueDrops)
-                        writer.WriteNumber("send_failures", figures.SendFailures)
-                        writer.WriteNumber("receive_failures", figures.ReceiveFailures)
-                        writer.WriteNumber("probe_cycles_incomplete", figures.ProbeCyclesIncomplete))
+                    writer.WriteEndObject()
+                    writer.WriteNumber("receive_queue_drops", figures.ReceiveQueueDrops)
+                    writer.WriteNumber("send_failures", figures.SendFailures)
+                    writer.WriteNumber("receive_failures", figures.ReceiveFailures)
+                    writer.WriteNumber("probe_cycles_incomplete", figures.ProbeCyclesIncomplete))
         }

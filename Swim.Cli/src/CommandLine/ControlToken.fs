@@ -15,7 +15,12 @@ module ControlToken =
         match Environment.GetEnvironmentVariable Variable with
         | null
         | "" -> None
-        | token when token.Length < 16 || Seq.exists (fun letter -> letter <= ' ' || letter > '~') token ->
-            Fail.usage
-                $"{Variable} must have at least 16 characters, all of them visible ASCII; set it to the output of swim keygen"
-        | token -> Some token
+        | text ->
+            // A file gives it a line end, and swim keygen a comment.
+            let token = text.Split(" #").[0].Trim().TrimStart '\uFEFF'
+
+            if token.Length < 16 || Seq.exists (fun letter -> letter <= ' ' || letter > '~') token then
+                Fail.usage
+                    $"{Variable} must have at least 16 characters, all of them visible ASCII; set it to the output of swim keygen"
+
+            Some token

@@ -2,6 +2,7 @@ namespace Swim.Cli
 
 open System
 open System.Text.RegularExpressions
+open System.Threading.Tasks
 open Swim.Host
 
 /// Ends a command early. It is reported in one line on stderr, never with a stack trace.
@@ -50,7 +51,16 @@ module Fail =
 
     /// Writes to stderr why the command ended, and returns its exit code.
     let report (error: exn) : int =
-        Console.Error.WriteLine $"swim: {shorten (reason error)}"
+        let line = $"swim: {shorten (reason error)}"
+
+        // The exit code counts even if stderr is full or not read: WaitAny does not throw what the task threw.
+        let writing =
+            Task.Factory.StartNew(
+                Action(fun () -> Console.Error.WriteLine line),
+                TaskCreationOptions.LongRunning
+            )
+
+        Task.WaitAny([| writing |], TimeSpan.FromSeconds 5.0) |> ignore
 
         match error with
         | CommandFailure(exitCode, _) -> exitCode

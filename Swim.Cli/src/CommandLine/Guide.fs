@@ -34,7 +34,7 @@ module Guide =
                 "Runs one member of a cluster until SIGINT (Ctrl+C) or SIGTERM, on which it\n\
                  leaves and exits with 0, also in the background of a script. Prints a line when\n\
                  it listens, one with the URL of its dashboard, one for every event, and its\n\
-                 statistics at the end."
+                 statistics at the end. On SIGHUP it reads its keys again."
             Examples =
                 [
                     "swim agent --bind 127.0.0.1:7946"
@@ -278,7 +278,7 @@ module Guide =
                  put it."
             Examples =
                 [
-                    "source <(swim completion bash)"
+                    "eval \"$(swim completion bash)\""
                     "swim completion pwsh | Out-String | Invoke-Expression"
                 ]
             Usages = [ "SHELL", "swim completion bash" ]

@@ -53,7 +53,7 @@ module Script =
 
         lines
             [
-                "# Put this line into ~/.bashrc: source <(swim completion bash)"
+                "# Put this line into ~/.bashrc, on macOS ~/.bash_profile: eval \"$(swim completion bash)\""
                 "_swim() {"
                 "    local current=${COMP_WORDS[COMP_CWORD]} command='' words='' files=''"
                 "    ((COMP_CWORD == 1)) || command=${COMP_WORDS[1]}"

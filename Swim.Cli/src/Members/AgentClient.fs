@@ -13,7 +13,13 @@ open Swim.Cli
 type AgentClient(url: Uri, isNamed: bool) =
 
     let answerWithin = TimeSpan.FromSeconds 10.0
-    let client = new HttpClient(Timeout = Timeout.InfiniteTimeSpan)
+
+    // .NET sends even requests for this machine to http_proxy, and the token with them.
+    let isLocal: bool =
+        Protection.IsLoopback url.Host || url.Host = "0.0.0.0" || url.Host = "[::]"
+
+    let client =
+        new HttpClient(new SocketsHttpHandler(UseProxy = not isLocal), Timeout = Timeout.InfiniteTimeSpan)
 
     do
         ControlToken.read ()

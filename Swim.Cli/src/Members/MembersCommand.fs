@@ -23,15 +23,22 @@ module MembersCommand =
         task {
             let mutable printed = None
 
+            use lines =
+                StandardStreams.output (fun count ->
+                    if isJson then
+                        $"{{\"kind\":\"lines-lost\",\"lines\":{count}}}"
+                    else
+                        $"lines-lost {count}")
+
             let handle (name: string) (json: JsonElement) =
                 let message = DashboardJson.ReadMessage(name, json)
 
                 match printed with
-                | None -> print message.Members (json.GetProperty "members")
+                | None -> print lines message.Members (json.GetProperty "members")
                 | Some last ->
                     for event, sent in Seq.zip message.Events (json.GetProperty("events").EnumerateArray()) do
                         if event.Number > last then
-                            Console.Out.WriteLine(if isJson then sent.GetRawText() else Report.event event)
+                            lines.WriteLine(if isJson then sent.GetRawText() else Report.event event)
 
                 printed <- Some(lastNumber message.Events (defaultArg printed 0L))
 
@@ -50,9 +57,9 @@ module MembersCommand =
             let order = arguments.TryGetResult MembersArgument.Sort |> Report.order "--sort"
             let tags = arguments.GetResults MembersArgument.Tag |> Values.tags "--tag"
 
-            let print (members: IReadOnlyList<MemberView>) (json: JsonElement) =
+            let print (lines: IO.TextWriter) (members: IReadOnlyList<MemberView>) (json: JsonElement) =
                 let chosen = Report.choose order tags (Seq.zip members (json.EnumerateArray()))
-                Console.Out.WriteLine((if isJson then Report.json else Report.table) chosen)
+                lines.WriteLine((if isJson then Report.json else Report.table) chosen)
 
             use client = AgentClient.Parse(arguments.TryGetResult MembersArgument.Agent)
 
@@ -60,6 +67,6 @@ module MembersCommand =
                 return! watchAsync client isJson print stop
             else
                 let! members = client.GetAsync("members", stop)
-                print (client.Read members) members
+                print Console.Out (client.Read members) members
                 return ExitCode.success
         }

@@ -12,6 +12,7 @@ type Progress(describe: unit -> string) =
     static let silentFor = TimeSpan.FromSeconds 2.0
 
     let isTerminal = not Console.IsErrorRedirected
+    let error: IO.TextWriter = StandardStreams.error ()
     let watch = Stopwatch.StartNew()
     let gate = Lock()
     let mutable part = 0.0
@@ -32,10 +33,10 @@ type Progress(describe: unit -> string) =
             $"{Math.Floor(100.0 * part):F0}%%, {describe ()}, {watch.Elapsed.TotalSeconds:F0} s so far{left ()}"
 
         if isTerminal then
-            Console.Error.Write("\r" + line.PadRight shown)
+            error.Write("\r" + line.PadRight shown)
             shown <- line.Length
         else
-            Console.Error.WriteLine line
+            error.WriteLine line
 
     let tick (_: objnull) =
         lock gate (fun () ->
@@ -63,5 +64,7 @@ type Progress(describe: unit -> string) =
                 isOver <- true
 
                 if shown > 0 then
-                    Console.Error.Write("\r" + String(' ', shown) + "\r")
+                    error.Write("\r" + String(' ', shown) + "\r")
                     shown <- 0)
+
+            error.Dispose()

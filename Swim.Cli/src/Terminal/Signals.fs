@@ -37,9 +37,15 @@ module InheritedInterrupt =
             setHandler (SIGINT, SIG_DFL) |> ignore
 
 /// Turns SIGINT (Ctrl+C) and SIGTERM into a cancellation, so that a command can end in good order. An ignored
-/// SIGINT stays ignored, unless `InheritedInterrupt.accept` was called before.
+/// SIGINT stays ignored, unless `InheritedInterrupt.accept` was called before. A command that does not end, as it waits
+/// for a reader of its output or for a disk, is ended.
 type Signals() =
+    // As shells report SIGINT.
+    static let interrupted: int = 130
+    static let endWithin: TimeSpan = TimeSpan.FromSeconds 15.0
+
     let stop = new CancellationTokenSource()
+    let overdue: Timer = new Timer(fun _ -> Environment.Exit interrupted)
 
     let registrations =
         [
@@ -48,7 +54,10 @@ type Signals() =
                     signal,
                     fun context ->
                         context.Cancel <- true
-                        stop.Cancel()
+
+                        if not stop.IsCancellationRequested then
+                            overdue.Change(endWithin, Timeout.InfiniteTimeSpan) |> ignore
+                            stop.Cancel()
                 )
         ]
 
@@ -57,6 +66,8 @@ type Signals() =
 
     interface IDisposable with
         member _.Dispose() =
+            overdue.Dispose()
+
             // The source is not disposed: a signal that is being handled at this moment may still cancel it.
             for registration in registrations do
                 registration.Dispose()
