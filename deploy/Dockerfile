@@ -8,7 +8,8 @@ RUN dotnet publish samples/PeerList -c Release -o /app
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app
 COPY --from=build /app .
-ENV Urls=http://0.0.0.0:8080
+# IPv4 and IPv6.
+ENV Urls=http://*:8080
 # 8080 for the service, 7946 for the cluster.
 EXPOSE 8080/tcp 7946/udp 7946/tcp
 USER $APP_UID

@@ -6,6 +6,8 @@ metadata:
   name: peers
 spec:
   clusterIP: None
+  # With two families, the first of services need not be the first of pods.
+  ipFamilyPolicy: PreferDualStack
   # Members have to find each other before they are ready.
   publishNotReadyAddresses: true
   selector:
@@ -37,23 +39,30 @@ spec:
       containers:
         - name: peer-list
           image: peer-list:latest
+          # For the tag latest the default is Always, which fails with an image that is in no registry.
+          imagePullPolicy: IfNotPresent
+          # What the Pod Security Standard "restricted" asks for.
+          securityContext:
+            runAsNonRoot: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+            seccompProfile:
+              type: RuntimeDefault
           ports:
             - name: http
               containerPort: 8080
+            # Members use this port by TCP too. It is listed once, as kubectl merges ports by their number.
             - name: swim
               containerPort: 7946
               protocol: UDP
-            - name: swim-streams
-              containerPort: 7946
-              protocol: TCP
           env:
             - name: POD_IP
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            # IPv4 or IPv6, with port 7946.
             - name: Swim__Bind
-              value: 0.0.0.0:7946
-            - name: Swim__Advertise
               value: $(POD_IP)
             - name: Swim__Seeds__0
               value: peers:7946
@@ -61,7 +70,8 @@ spec:
               value: "2"
           readinessProbe:
             httpGet:
-              path: /health
+              # Unlike /health, it fails with fewer than MinimumMembers.
+              path: /ready
               port: http
           resources:
             requests:

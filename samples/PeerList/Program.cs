@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.AspNetCore;
 using Swim.Host;
 
@@ -14,5 +15,6 @@ app.MapGet(
     (ISwimCluster cluster) => cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
 );
 app.MapHealthChecks("/health");
+app.MapHealthChecks("/ready", new() { ResultStatusCodes = { [HealthStatus.Degraded] = 503 } });
 app.MapSwim("/swim");
 app.Run();

@@ -38,7 +38,27 @@ public sealed class DeploymentTests
     }
 
     [Fact]
-    public void Every_setting_is_an_option_that_can_be_used()
+    public void The_pods_start_from_a_local_image_in_a_restricted_namespace()
+    {
+        var container = Manifests.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers.Single();
+        Assert.Equal("IfNotPresent", container.ImagePullPolicy);
+        Assert.Equal("/ready", container.ReadinessProbe.HttpGet.Path);
+        Assert.Distinct(container.Ports.Select(port => port.ContainerPort));
+        Assert.True(
+            container.SecurityContext
+                is {
+                    RunAsNonRoot: true,
+                    AllowPrivilegeEscalation: false,
+                    SeccompProfile.Type: "RuntimeDefault",
+                    Capabilities.Drop: ["ALL"]
+                }
+        );
+    }
+
+    [Theory]
+    [InlineData("10.0.0.7", "10.0.0.7:7946")]
+    [InlineData("fd00::7", "[fd00::7]:7946")]
+    public void Every_setting_is_an_option_that_can_be_used(string pod, string bound)
     {
         var container = Manifests.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers.Single();
         var settings = container
@@ -46,7 +66,7 @@ public sealed class DeploymentTests
             .Select(variable =>
                 (
                     Key: variable.Name["Swim__".Length..].Replace("__", ":", StringComparison.Ordinal),
-                    Value: variable.Value.Replace("$(POD_IP)", "10.0.0.7", StringComparison.Ordinal)
+                    Value: variable.Value.Replace("$(POD_IP)", pod, StringComparison.Ordinal)
                 )
             )
             .ToArray();
@@ -63,7 +83,6 @@ public sealed class DeploymentTests
                 .Bind(TestHost.Configuration(settings))
         );
         host.Services.GetRequiredService<IStartupValidator>().Validate();
-        Assert.Equal("10.0.0.7", node!.AdvertiseEndPoint!.Address.ToString());
-        Assert.Equal("0.0.0.0:7946", node.BindEndPoint.ToString());
+        Assert.Equal(bound, node!.BindEndPoint.ToString());
     }
 }
