@@ -20,7 +20,8 @@ internal static class KeyControl
                     use.Members
                 )),
             ],
-            [.. cluster.Keys.Awaited.Select(member => member.EndPoint.ToString())]
+            [.. cluster.Keys.Awaited.Select(member => member.EndPoint.ToString())],
+            [.. cluster.Keys.UnableToSave.Select(member => member.EndPoint.ToString())]
         );
 
     public static async Task RotateAsync(HttpContext context, ISwimCluster cluster)

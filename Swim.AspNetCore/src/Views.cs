@@ -193,7 +193,12 @@ internal sealed record KeyView(string Id, bool IsInstalled, int Accepting, int S
 /// <summary>The keys of the cluster.</summary>
 /// <param name="Keys">The keys that members accept; the one that all are to use first.</param>
 /// <param name="Awaited">The members that a change of keys waits for.</param>
-internal sealed record KeysView(IReadOnlyList<KeyView> Keys, IReadOnlyList<string> Awaited);
+/// <param name="UnableToSave">The members that cannot save new keys; null from the first release.</param>
+internal sealed record KeysView(
+    IReadOnlyList<KeyView> Keys,
+    IReadOnlyList<string> Awaited,
+    IReadOnlyList<string>? UnableToSave = null
+);
 
 /// <summary>The key that a step was about.</summary>
 internal sealed record KeyStepView(string Key);

@@ -32,7 +32,7 @@ module AgentCommand =
                 .AddConsole(fun options -> options.LogToStandardErrorThreshold <- LogLevel.Trace)
             |> ignore)
 
-    /// Why the agent could not start, in terms of the command line: the socket, or the file of the recording.
+    /// Why the agent could not start, in terms of the command line.
     let private explain (options: Options) (error: SwimStartException) =
         let code =
             match error.InnerException with
@@ -48,7 +48,7 @@ module AgentCommand =
             $"this machine has no address {bind.Address}; type --bind 127.0.0.1:{bind.Port}, or another address of its own"
         | SocketError.AccessDenied ->
             $"listening on port {bind.Port} is not permitted; type --bind {bind.Address}:7946, or another port from 1024 up"
-        | _ -> error.Message.Replace("another RecordingPath", "another file for --record")
+        | _ -> error.Message
 
     /// The same for an option that is out of bounds.
     let private explainArgument (error: ArgumentException) =
@@ -59,6 +59,8 @@ module AgentCommand =
         | "Name" -> $"{reason}; type --name web-1"
         | "Tags" -> $"{reason}; type --tag zone=eu-1"
         | "ClusterName" -> $"{reason}; type --cluster orders"
+        | ("AdvertiseEndPoint" | "AdvertiseWithin") as name ->
+            reason.Replace(string name, "--advertise").Replace("BindEndPoint", "--bind")
         | _ -> reason
 
     /// The keys in the file of `--keys`, which the member keeps up to date.
@@ -80,6 +82,7 @@ module AgentCommand =
                 SwimNodeOptions(
                     BindEndPoint = options.Bind,
                     AdvertiseEndPoint = Option.toObj options.Advertise,
+                    AdvertiseWithin = Option.toObj options.AdvertiseWithin,
                     Seeds = Array.ofList options.Seeds,
                     ClusterName = options.ClusterName,
                     KeyProvider = Option.toObj keys,
@@ -210,7 +213,8 @@ module AgentCommand =
             use loggers = logging options.LogLevel
             let keys = options.Keys |> Option.map readKeys
             use _keys = Option.toObj keys
-            use node = start options (keys |> Option.map (fun file -> reload.Keys file)) loggers
+            keys |> Option.iter reload.Add
+            use node = start options (keys |> Option.map (fun file -> file :> ISwimKeyProvider)) loggers
             use lines = StandardStreams.output (fun count -> output.Lost(count, node.Snapshot))
             lines.WriteLine(output.Listening(node.LocalEndPoint, node.Snapshot))
 

@@ -16,6 +16,8 @@ type Options =
     {
         Bind: IPEndPoint
         Advertise: IPEndPoint option
+        /// The interface or network, if `--advertise` names one.
+        AdvertiseWithin: string option
         Seeds: SeedAddress list
         ClusterName: string
         /// The file with the keys of the cluster.
@@ -74,26 +76,14 @@ module Options =
             )
 
     /// The endpoint at which others reach this member, if it is not the one that it listens on.
-    let private advertised (bind: IPEndPoint) (given: IPEndPoint option) =
-        let candidates = lazy (OwnAddress.Candidates(OwnAddress.List(), bind.Address) |> List.ofSeq)
-        let endPoint (own: OwnAddress) = IPEndPoint(own.Address, bind.Port)
+    let private advertised (text: string) : IPEndPoint =
+        let endPoint = Values.own "--advertise" 0 text
 
-        match given with
-        | Some endPoint when SwimNodeOptions.IsAny endPoint.Address ->
+        if SwimNodeOptions.IsAny endPoint.Address then
             Fail.usage
                 $"other members cannot send to {endPoint.Address}; type --advertise with an address of this machine, or leave it out"
-        | None when SwimNodeOptions.IsAny bind.Address ->
-            match candidates.Value with
-            | [ own ] -> Some(endPoint own)
-            | [] ->
-                Fail.usage
-                    $"this machine has no address that others can reach; type --bind 127.0.0.1:{bind.Port} for members on this machine"
-            | first :: _ as several ->
-                let all = several |> List.map string |> String.concat ", "
 
-                Fail.usage
-                    $"this machine has several addresses, {all}; type --advertise {endPoint first}, or another one that the other members can reach"
-        | _ -> given
+        endPoint
 
     let private dashboard (arguments: ParseResults<AgentArgument>) =
         match arguments.TryGetResult AgentArgument.Dashboard with
@@ -193,10 +183,10 @@ module Options =
             arguments.GetResult(AgentArgument.Bind, ":7946")
             |> Values.own "--bind" AddressText.DefaultPort
 
-        let advertise =
-            arguments.TryGetResult AgentArgument.Advertise
-            |> Option.map (Values.own "--advertise" 0)
-            |> advertised bind
+        let advertise, within =
+            match arguments.TryGetResult AgentArgument.Advertise with
+            | Some text when AddressText.IsInterfaceOrNetwork text -> None, Some text
+            | text -> Option.map advertised text, None
 
         let seeds =
             [
@@ -214,6 +204,7 @@ module Options =
         {
             Bind = bind
             Advertise = advertise
+            AdvertiseWithin = within
             Seeds = seeds
             ClusterName = arguments.GetResult(AgentArgument.Cluster, "swim")
             Keys = arguments.TryGetResult AgentArgument.Keys |> Option.map keysFile

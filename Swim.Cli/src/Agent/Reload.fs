@@ -7,31 +7,19 @@ open Swim.Host
 /// Until disposed SIGHUP, which `systemctl reload` and a closed terminal send, makes the agent read its files again.
 [<Sealed>]
 type Reload() =
-    let mutable handlers: EventHandler list = []
+    let mutable files: FileKeyProvider list = []
 
     let onSignal (context: PosixSignalContext) : unit =
         context.Cancel <- true
 
-        for handler in handlers do
-            handler.Invoke(null, EventArgs.Empty)
+        for file in files do
+            file.NotifyChanged()
 
     let registration: PosixSignalRegistration =
         PosixSignalRegistration.Create(PosixSignal.SIGHUP, onSignal)
 
-    /// The same keys, which may also have changed at each signal.
-    member _.Keys(file: ISwimKeyProvider) : ISwimKeyProvider =
-        { new ISwimKeyProvider with
-            member _.GetKeys() = file.GetKeys()
-            member _.SaveKeys keys = file.SaveKeys keys
-
-            member _.add_KeysChanged handler =
-                file.add_KeysChanged handler
-                handlers <- Option.toList (Option.ofObj handler) @ handlers
-
-            member _.remove_KeysChanged handler =
-                file.remove_KeysChanged handler
-                handlers <- handlers |> List.filter (fun known -> not (known.Equals handler))
-        }
+    /// Has the member read this file at each signal.
+    member _.Add(file: FileKeyProvider) : unit = files <- file :: files
 
     interface IDisposable with
         member _.Dispose() = registration.Dispose()

@@ -56,8 +56,8 @@ type AgentArgument =
                 "the address to listen on; 0.0.0.0:7946, all IPv4 addresses, if not given. Port 0 takes a free one. Write "
                 + "IPv6 as [::1]:7946"
             | Advertise _ ->
-                "the address at which other members reach this one, if it is not the one it listens on: behind NAT. On 0.0.0.0 it "
-                + "is the private address of this machine, if there is only one"
+                "the address at which other members reach this one, if it is not the one it listens on: behind NAT. Also an interface "
+                + "(eth1) or a network (10.0.2.0/24). If not given, the one from which this machine reaches the seeds"
             | Join _ ->
                 "the seeds: members to join through, by address, name or the name of SRV records (_swim._udp.example.org); "
                 + "one that answers is enough. Without any, this member starts a cluster"

@@ -17,6 +17,22 @@ module KeysCommand =
             return client.Read<KeyStepView>(answer).Key
         }
 
+    /// Names the members that a new key would lock out at their next start.
+    let private warnAsync (client: AgentClient) (stop: CancellationToken) : Task<unit> =
+        task {
+            let! answer = client.GetAsync("keys", stop)
+
+            match client.Read<KeysView>(answer).UnableToSave with
+            | NonNull unable when unable.Count > 0 ->
+                let members = String.concat ", " unable
+
+                Console.Error.WriteLine(
+                    $"warning: {members} cannot save the new key, and will be locked out after a restart. Before that, copy "
+                    + "the file of a member that can, or write a key from swim keygen into the files of all members"
+                )
+            | _ -> ()
+        }
+
     let private text (answer: KeysView) : string =
         let row (id: string) (state: string) (accepting: string) (sending: string) =
             $"{id, -10}{state, -17}{accepting, -16}{sending}".TrimEnd()
@@ -60,12 +76,14 @@ module KeysCommand =
                 let! answer = client.GetAsync("keys", stop)
                 print (answer.GetRawText()) (text (client.Read answer))
             | [ "rotate" ] ->
+                do! warnAsync client stop
                 let! id = stepAsync client "rotate" [] stop
 
                 printStep
                     id
                     $"the members change to the new key {id}; type the same without rotate to see how far they are"
             | [ "install" ] ->
+                do! warnAsync client stop
                 let! id = stepAsync client "install" [] stop
                 printStep id $"installed {id}; type swim keys use {id} when all members accept it"
             | [ "use" as step; id ]

@@ -25,7 +25,7 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
         _path = Path.GetFullPath(path);
         Bounds.Require(Bounds.IsInFolder(path), nameof(path), "must be a file in a folder that exists");
-        _watched = new WatchedFile(_path, () => KeysChanged?.Invoke(this, EventArgs.Empty));
+        _watched = new WatchedFile(_path, NotifyChanged);
     }
 
     /// <inheritdoc/>
@@ -106,6 +106,9 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
 
     /// <summary>Stops watching the file.</summary>
     public void Dispose() => _watched.Dispose();
+
+    /// <summary>Has the node read the file again.</summary>
+    internal void NotifyChanged() => KeysChanged?.Invoke(this, EventArgs.Empty);
 
     private void Remember(IEnumerable<uint> ids) =>
         _former = [.. _former.Union(ids).TakeLast(IKeyHistory.MaxIds)];

@@ -131,28 +131,17 @@ public sealed class AgentRecordingTests
     }
 
     [Fact]
-    public async Task An_agent_refuses_to_record_to_an_existing_file_or_a_missing_folder_in_one_line()
+    public async Task An_agent_refuses_to_record_to_a_missing_folder_in_one_line()
     {
         using var folder = new Folder();
-        await File.WriteAllTextAsync(folder["there"], "precious", Deadline.Token);
-        var nowhere = Path.Combine(folder["missing"], "agent");
-
-        foreach (
-            var (path, words) in new[]
-            {
-                (folder["there"], "exists already"),
-                (nowhere, "there is no folder"),
-            }
-        )
-        {
-            await using var agent = AgentProcess.Start("--bind", "127.0.0.1:0", "--record", path);
-            Assert.Equal(2, await agent.ExitAsync());
-            var line = Assert.Single(agent.Errors);
-            Assert.Contains(words, line);
-            Assert.Contains("--record", line);
-            Assert.Empty(agent.Events);
-        }
-
-        Assert.Equal("precious", await File.ReadAllTextAsync(folder["there"], Deadline.Token));
+        await using var agent = AgentProcess.Start(
+            "--bind",
+            "127.0.0.1:0",
+            "--record",
+            folder["missing/agent"]
+        );
+        Assert.Equal(2, await agent.ExitAsync());
+        Assert.Matches("there is no folder.*--record", Assert.Single(agent.Errors));
+        Assert.Empty(agent.Events);
     }
 }

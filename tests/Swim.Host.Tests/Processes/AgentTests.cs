@@ -127,23 +127,11 @@ public sealed class AgentTests
         Assert.Empty(agent.Events);
     }
 
-    /// <summary>What happens depends on the machine: the agent starts, or says which addresses there are.</summary>
     [Fact]
-    public async Task An_agent_at_all_addresses_is_known_by_the_only_one_or_lists_them()
+    public async Task An_agent_at_all_addresses_is_known_by_that_in_the_given_network()
     {
-        var candidates = OwnAddress.Best(MachineAddresses.List([]), null);
-        await using var agent = AgentProcess.Start("--bind", ":0");
-
-        if (candidates.Count == 1)
-        {
-            var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
-            Assert.StartsWith($"{candidates[0].Address}:", listening.Identity, StringComparison.Ordinal);
-        }
-        else
-        {
-            Assert.Equal(2, await agent.ExitAsync());
-            var line = Assert.Single(agent.Errors);
-            Assert.All(candidates, candidate => Assert.Contains($"{candidate}", line));
-        }
+        await using var agent = AgentProcess.Start("--bind", ":0", "--advertise", "127.0.0.0/8");
+        var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
+        Assert.StartsWith("127.0.0.1:", listening.Identity, StringComparison.Ordinal);
     }
 }
