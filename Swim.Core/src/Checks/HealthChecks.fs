@@ -87,7 +87,8 @@ module internal HealthChecks =
     /// R14.3: while our own health is poor, no member confirms a suspicion.
     let theCutOffConfirmNothing (seen: Observation<'Id>) =
         let isPoor =
-            seen.Rules.Config.MaxLocalHealth > 0
+            // A bound that was lowered meanwhile (R10.2) ends poor health at its next change.
+            seen.Rules.Config.MaxLocalHealth >= LocalHealth.PoorScore
             && seen.Rules.Config.AccountableAccusers
             && seen.Before.Health.Score >= LocalHealth.PoorScore
             // The Nack of a witness may end poor health before our own probe counts (R14.8).
