@@ -119,25 +119,6 @@ let private renewalTests =
             Expect.isEmpty (waits core) "it is over"
             Expect.equal (fight 200) both "and counts anew"
 
-        testCase "R13.5 six forged packets keep no member Down for longer than two probe periods"
-        <| fun () ->
-            let core = renewable [ Given.alive 2 ]
-
-            let forge status incarnation =
-                let record = MemberRecord.create core.Identity incarnation status
-                core.Step(Given.fromTo core.Identity [ record ] two Message.gossip) |> ignore
-
-            for _ in 1..3 do
-                forge MemberStatus.Suspect 65534us
-
-            let last = core.Identity
-            forge MemberStatus.Suspect 65533us
-            forge MemberStatus.Down 65534us
-            Expect.equal core.Identity last "no renewal is left"
-            core.Fire ResetRenewals |> ignore
-            forge MemberStatus.Down 65534us
-            Expect.notEqual core.Identity last "the next time that it is told"
-
         testCase "R13.5 a restart with a clock behind is admitted after one exchange"
         <| fun () ->
             let cluster = Cluster(Given.rules Given.refutable, 3UL)

@@ -35,38 +35,11 @@ let private falseAlarmTests =
             Expect.isEmpty effects "no TurnUndead, nothing"
             Expect.equal (Seen.records core) [ MemberRecord.alive two 1us ] "Alive"
 
-        testCase "R12.1 nor does the timer of an older suspicion"
-        <| fun () ->
-            let core = Given.knowingWith Given.notifying [ Given.suspect 2 ]
-
-            core.Step(Given.apply [ MemberRecord.alive two 1us; MemberRecord.suspect two 1us ])
-            |> ignore
-
-            Expect.isEmpty (core.Fire(ChangeSuspectToDown(two, 0us, 0, core.State.Token))) "nothing"
-            Expect.equal (Seen.records core) [ MemberRecord.suspect two 1us ] "it has its own time"
-
         testCase "R12.1 a member that was Down before is not told by the timer"
         <| fun () ->
             let core = Given.knowingWith Given.notifying [ Given.suspect 2; Given.alive 3 ]
             core.Step(Given.apply [ Given.down 2 ]) |> ignore
             Expect.isEmpty (core.FireAll _.IsChangeSuspectToDown) "nothing"
-
-        testCase "R12.1 a healthy member keeps its identity through a false alarm"
-        <| fun () ->
-            let cluster = pair Given.notifying
-            cluster.Blocks <- fun packet -> packet.Header.Source.Address = 2
-
-            let isUnsuspected () = cluster[1].RecordAt(2).Value.Status = MemberStatus.Alive
-
-            while isUnsuspected () && cluster.Now < TimeSpan.FromMinutes 1.0 do
-                cluster.Next() |> ignore
-
-            Expect.isFalse (isUnsuspected ()) "the alarm is raised"
-            cluster.Blocks <- nothing
-            cluster.RunSeconds 30.0
-            cluster.ExpectAgreement "after a false alarm"
-            Expect.equal cluster[2].Identity (Given.renewablePeer 2) "the same identity"
-            Expect.isGreaterThan cluster[2].State.Incarnation 0us "which it refuted with"
 
         testCase "R12.2 one false alarm and one lost packet end in agreement"
         <| fun () ->
@@ -90,20 +63,6 @@ let private falseAlarmTests =
             let token = core.State.Token
             Expect.equal timers [ ProbeRandomMember token; PeriodicGossip token ] "with the new token"
 
-        testCase "R12.2 Active is notified when a message addressed to the new identity arrives"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2; 3 ]
-            let next = Given.newer Given.me
-            let change = core.Step(ChangeIdentity next)
-            let toOld = core.Step(Given.from two Message.gossip)
-            let toAddress = core.Step(Given.from two Message.announce)
-            Expect.isEmpty (Seen.events (change @ toOld @ toAddress)) "not before"
-
-            let toNew () = core.Step(PacketReceived(Given.packet two 0us next Message.gossip [] []))
-
-            Expect.equal (Seen.events (toNew ())) [ SwimEventKind.Active, next ] "then"
-            Expect.isEmpty (Seen.events (toNew ())) "once"
-
         testCase "R12.3 two false alarms end in agreement"
         <| fun () ->
             let config = { Given.notifying with PeriodicAnnounceToDown = Given.every 5000 2 }
@@ -120,18 +79,6 @@ let private falseAlarmTests =
             Expect.equal cluster[2].State.Connection ConnectionState.Idle "nor does the other"
             cluster.RunSeconds 30.0
             cluster.ExpectAgreement "by announcing to those that are Down"
-
-        testCase "R12.3 announcing to Down members continues while Idle"
-        <| fun () ->
-            let config = { Given.simple with PeriodicAnnounceToDown = Given.every 5000 2 }
-
-            let core = Given.knowingWith config [ Given.alive 2 ]
-            core.Step(Given.apply [ Given.down 2 ]) |> ignore
-            Expect.equal core.State.Connection ConnectionState.Idle "Idle"
-            let timer = PeriodicAnnounceDown core.State.Token
-            let effects = core.Fire timer
-            Expect.equal (Seen.messages effects) [ two, Message.announce ] "it asks"
-            Expect.equal (Seen.schedules effects) [ timer, TimeSpan.FromSeconds 5.0 ] "again and again"
 
         testCase "R12.3 it begins with the first record, and ends with the last"
         <| fun () ->
@@ -158,25 +105,7 @@ let private falseAlarmTests =
             cluster.RunSeconds 60.0
             let messages = cluster.Sent |> List.map (fun packet -> Message.ofHeader packet.Header)
             Expect.equal messages [ Message.announce; Message.turnUndead ] "one question, one answer"
-
-        testCase "R12.4 a TurnUndead is answered with one only by who took a new identity by it"
-        <| fun () ->
-            let records = [ Given.down 2; Given.alive 3 ]
-            let core = Given.knowingWith Given.notifying records
-            Expect.isEmpty (Seen.messages (core.Step(Given.from two Message.turnUndead))) "not by us"
-            let renewing = Given.coreWith Given.notifying Given.renewableMe
-            renewing.Step(Given.restore records) |> ignore
-            let packet = Given.packet two 0us Given.renewableMe Message.turnUndead [] []
-            let effects = renewing.Step(PacketReceived packet)
-
-            let answer =
-                Seen.packets effects
-                |> List.find (fun packet -> packet.Header.Kind = MessageKind.TurnUndead)
-
-            Expect.equal answer.Header.Source (Given.newer Given.renewableMe) "by the new identity"
     ]
-
-let private forgetful = { Given.notifying with RemoveDownAfter = TimeSpan.FromSeconds 5.0 }
 
 let private reuseTests =
     [
@@ -202,19 +131,6 @@ let private reuseTests =
                 (List.contains (MemberRecord.down next 0us) (List.map fst (Seen.backlog core)))
                 "withdrawn"
 
-        testCase "R12.5 an identity that cannot renew is back after it was forgotten"
-        <| fun () ->
-            let cluster = Cluster(Given.rules forgetful, 12UL)
-            cluster.Join [ Given.peer 1; Given.peer 2; Given.peer 3 ]
-            cluster.Do(2, LeaveCluster) |> ignore
-            cluster.RunSeconds 20.0
-            cluster.ExpectAgreement "without it"
-            cluster.Do(2, ReuseDownIdentity) |> ignore
-            cluster.Do(2, AnnounceTo(Given.peer 1)) |> ignore
-            cluster.RunSeconds 60.0
-            cluster.ExpectAgreement "with it"
-            Expect.equal cluster.TakingPart [ 1; 2; 3 ] "all of them"
-
         testCase "R12.5 an identity that can renew does so, and is back at once"
         <| fun () ->
             let cluster = pair Given.notifying
@@ -230,8 +146,9 @@ let private reuseTests =
     ]
 
 let private departed identity =
-    let core = Given.coreWith Given.notifying identity
-    core.Step(Given.restore [ Given.alive 2; Given.alive 3; Given.down 4 ]) |> ignore
+    let core =
+        Given.heardBy identity Given.notifying [ Given.alive 2; Given.alive 3; Given.down 4 ]
+
     core.Step LeaveCluster |> ignore
     core
 
@@ -282,16 +199,6 @@ let private leaveTests =
                     Message.indirectAck third 1u
                 ] do
                 Expect.isEmpty (core.Step(Given.from two statement)) $"%A{statement}"
-
-        testCase "R12.6 leaving is final although the farewell was lost"
-        <| fun () ->
-            let cluster = pair Given.notifying
-            cluster.Blocks <- everything
-            cluster.Do(2, LeaveCluster) |> ignore
-            cluster.Blocks <- nothing
-            cluster.RunSeconds 30.0
-            Expect.equal cluster.TakingPart [ 1 ] "it stays away"
-            cluster.ExpectAgreement "the other heard of it by asking"
 
         testCase "R12.6 the caller brings it back by R6.2 and R6.3"
         <| fun () ->

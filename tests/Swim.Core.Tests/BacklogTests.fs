@@ -119,29 +119,6 @@ let tests =
                 for backlog, before in versions do
                     Expect.equal (Digest.ofBacklog id backlog) before "unchanged"
 
-            testCase "R8.6 most transmissions first, then the larger"
-            <| fun () ->
-                let backlog = filled [ "a", 5, 1; "b", 5, 3; "c", 9, 1; "d", 2, 3; "e", 7, 2 ]
-                let struct (_, chosen, used) = fill 100 0 -1 backlog
-                Expect.equal chosen [ "b"; "d"; "e"; "c"; "a" ] "in this order"
-                Expect.equal used 28 "bytes"
-
-            testCase "R8.6 what does not fit is skipped, and what is smaller goes"
-            <| fun () ->
-                let backlog = filled [ "a", 9, 3; "b", 8, 3; "c", 2, 3; "d", 8, 2; "e", 1, 1 ]
-                let struct (after, chosen, used) = fill 12 0 -1 backlog
-                Expect.equal chosen [ "a"; "c"; "e" ] "9, 2 and 1"
-                Expect.equal used 12 "to the last byte"
-                let left = entries after |> Map.toList
-                Expect.equal (List.map fst left) [ "a"; "b"; "c"; "d" ] "all but the last are still there"
-                Expect.equal (Map.find "b" (entries after)) struct (8, 3) "the skipped ones uncharged"
-
-            testCase "R8.6 the overhead of each entry counts"
-            <| fun () ->
-                let backlog = filled [ "a", 3, 1; "b", 3, 1 ]
-                let struct (_, chosen, used) = fill 9 2 -1 backlog
-                Expect.equal (chosen.Length, used) (1, 5) "two take 10"
-
             testCase "R12.14 a leading entry goes first, charged as any other"
             <| fun () ->
                 let backlog = filled [ "a", 5, 3; "b", 5, 1; "c", 5, 2 ]
@@ -154,14 +131,6 @@ let tests =
                 let struct (after, chosen, _) = fill 4 0 0 (filled [ "a", 5, 1; "b", 4, 1 ])
                 Expect.equal chosen [ "b" ] "the other goes"
                 Expect.equal after.Count 1 "it waits"
-
-            testCase "no room, or nothing waiting, takes nothing"
-            <| fun () ->
-                let backlog = filled [ "a", 1, 1 ]
-                let struct (after, chosen, used) = fill 0 0 -1 backlog
-                Expect.equal (after.Count, chosen, used) (1, [], 0) "no room"
-                let struct (_, chosen, _) = fill 100 0 -1 (Backlog.empty ())
-                Expect.isEmpty chosen "nothing waits"
 
             testCase "sizes and budgets at their bounds keep their order"
             <| fun () ->

@@ -30,6 +30,12 @@ type CheckedMember(initialRules: Rules<TestId>, identity: TestId, randomSeed: ui
             History = history
         }
 
+    /// How it takes a step: by the protocol, or with a mistake that the checks must find.
+    member val Protocol: Rules<TestId>
+        -> State<TestId>
+        -> Event<TestId>
+        -> struct (State<TestId> * Effects<TestId>) = Protocol.step with get, set
+
     /// The rules of its next step.
     member _.Rules
         with get () = rules
@@ -58,13 +64,13 @@ type CheckedMember(initialRules: Rules<TestId>, identity: TestId, randomSeed: ui
         State.allMembers state |> Seq.tryFind (fun record -> record.Identity.Address = address)
 
     /// One step; its effects, in order.
-    member _.Take(event: Event<TestId>) : Effects<TestId> =
+    member core.Take(event: Event<TestId>) : Effects<TestId> =
         let before = state
         steps <- steps + 1
 
         let struct (after, effects) =
             try
-                Protocol.step rules before event
+                core.Protocol rules before event
             with error ->
                 complain $"A step threw {error}" event
 

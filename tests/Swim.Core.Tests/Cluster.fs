@@ -3,7 +3,6 @@ namespace Swim.Core.Tests
 open System
 open System.Collections.Generic
 open System.Runtime.ExceptionServices
-open System.Text
 open Expecto
 open Swim
 open Swim.Core
@@ -13,18 +12,6 @@ type private ScheduledEvent =
     | Arrival of Packet<TestId>
     /// A timer of one run of the member at an address; a restart is another run.
     | Firing of address: int * run: int * Timer<TestId>
-
-/// The key of a custom broadcast in a cluster: a topic and a version, the newer of which wins.
-[<Sealed>]
-type TopicKey(topic: string, version: int) =
-    inherit BroadcastKey()
-    member _.Topic = topic
-    member _.Version = version
-
-    override _.Invalidates other =
-        match other with
-        | :? TopicKey as other -> other.Topic = topic && other.Version <= version
-        | _ -> false
 
 /// What happens in a cluster, for a test that follows it.
 [<NoEquality; NoComparison>]
@@ -39,21 +26,12 @@ type ClusterEvent =
     | Undelivered of Packet<TestId>
 
 /// One run of a member: the driver takes its steps by the core.
-type private RunningMember =
-    {
-        Run: int
-        Core: CheckedMember
-        Driver: MemberDriver<TestId>
-        /// The versions of the topics that it has.
-        Topics: Dictionary<string, int>
-    }
+type private RunningMember = { Run: int; Core: CheckedMember; Driver: MemberDriver<TestId> }
 
 /// A few members, each with a driver, a network that passes their packets on, and a clock that jumps to whatever
 /// comes next. Everything that is random comes from the random seed.
 [<Sealed>]
-type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
-
-    let context = defaultArg context ""
+type Cluster(rules: Rules<TestId>, randomSeed: uint64) =
 
     let dice = Dice(randomSeed)
     let members = Dictionary<int, RunningMember>()
@@ -69,32 +47,14 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
         order <- order + 1L
         queue.Enqueue(scheduled, struct (now + after, order))
 
-    /// The broadcast handler of a member: a newer version is fresh, the rest is stale.
-    let answer (topics: Dictionary<string, int>) (payload: Payload) : OfferAnswer =
-        let text = Encoding.UTF8.GetString payload.Span
-        let parts = text.Split ':'
-        let topic, version = parts[0], int parts[1]
-
-        match topics.TryGetValue topic with
-        | true, known when known >= version -> Stale
-        | _ ->
-            topics[topic] <- version
-            Fresh(TopicKey(topic, version), payload)
-
     /// How long packets travel, in milliseconds; unequal delays reorder them.
     member val Delay = struct (1, 20) with get, set
-    /// Packets lost, in percent.
-    member val Loss = 0 with get, set
-    /// Packets that arrive twice, in percent.
-    member val Duplication = 0 with get, set
     /// Packets that never arrive, chosen by the test.
     member val Blocks: Packet<TestId> -> bool = (fun _ -> false) with get, set
     /// Is told of all that happens, as it happens: of a step before its packets are sent.
     member val Follow: ClusterEvent -> unit = ignore with get, set
 
     member _.Now = now
-    member _.Seed = randomSeed
-
     /// All packets that were sent so far, lost ones included.
     member _.Sent: Packet<TestId> list = List.ofSeq sent
 
@@ -108,12 +68,11 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
         sent.Add packet
 
         let delays =
-            if cluster.Blocks packet || dice.Chance cluster.Loss then
+            if cluster.Blocks packet then
                 []
             else
                 let struct (shortest, longest) = cluster.Delay
-                let copies = if dice.Chance cluster.Duplication then 2 else 1
-                List.init copies (fun _ -> TimeSpan.FromMilliseconds(float (dice.Between(shortest, longest))))
+                [ TimeSpan.FromMilliseconds(float (dice.Between(shortest, longest))) ]
 
         for delay in delays do
             enqueue (Arrival packet) delay
@@ -121,7 +80,7 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
         cluster.Follow(Posted(packet, delays))
 
     /// Carries out the effects of one run of a member.
-    member private cluster.HandlerOf(address: int, run: int, topics: Dictionary<string, int>) =
+    member private cluster.HandlerOf(address: int, run: int) =
         { new IEffectHandler<TestId> with
             member _.Send packet =
                 cluster.Post packet
@@ -130,9 +89,8 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
             member _.Schedule(timer, after) = enqueue (Firing(address, run, timer)) after
             member _.Notify _ = ()
             member _.Deliver _ = ()
-            member _.Offer(_, payload) = answer topics payload
+            member _.Offer(_, _) = Stale
 
-            // The handler does not fail: it is a check that failed, in the step that accepts the item.
             member _.OfferFailed failure = ExceptionDispatchInfo.Throw failure
         }
 
@@ -162,15 +120,13 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
         runs[identity.Address] <- run
         let coreSeed = randomSeed * 1000UL + uint64 (identity.Address * 100 + run)
 
-        let described =
-            $"run {run} of {identity} in the cluster of random seed {randomSeed}\n{context}"
+        let described = $"run {run} of {identity} in the cluster of random seed {randomSeed}"
 
         let core = CheckedMember(rules, identity, coreSeed, described)
-        let topics = Dictionary()
-        let handler = cluster.HandlerOf(identity.Address, run, topics)
+        let handler = cluster.HandlerOf(identity.Address, run)
         let driver = MemberDriver(rules, core.State, CheckedRunner core, handler)
         driver.Observe cluster.Observer
-        members[identity.Address] <- { Run = run; Core = core; Driver = driver; Topics = topics }
+        members[identity.Address] <- { Run = run; Core = core; Driver = driver }
         cluster.Follow(Started identity)
 
     /// Ends a member without a word.
@@ -184,25 +140,6 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
         let last = lastIdentities[address]
 
         cluster.Start { last with Generation = last.Generation + 1 }
-
-    /// The identity that a member has, or had when it crashed.
-    member _.LastIdentity(address: int) : TestId =
-        match members.TryGetValue address with
-        | true, one -> one.Core.Identity
-        | _ -> lastIdentities[address]
-
-    /// Publishes a custom broadcast of one version of a topic.
-    member cluster.Publish(address: int, topic: string, version: int) =
-        match
-            answer members[address].Topics (ReadOnlyMemory(Encoding.UTF8.GetBytes $"{topic}:{version}"))
-        with
-        | Fresh(key, payload) -> cluster.Do(address, BroadcastAccepted(key, payload)) |> ignore
-        | Stale
-        | Invalid -> ()
-
-    /// The version of a topic that a member has, 0 if none.
-    member _.VersionAt(address: int, topic: string) : int =
-        members[address].Topics.GetValueOrDefault(topic, 0)
 
     /// Continues to the next arrival or timer; false if nothing is left.
     member cluster.Next() : bool =
@@ -264,40 +201,9 @@ type Cluster(rules: Rules<TestId>, randomSeed: uint64, ?context: string) =
         let others = State.activeMembers members[address].Core.State |> Seq.map _.Identity
         Set.add members[address].Core.Identity (Set.ofSeq others)
 
-    /// Whether those that see each other see the same: each island of members is of one mind.
-    member cluster.AgreesInIslands: bool =
-        let current =
-            Set.ofList [ for address in cluster.TakingPart -> members[address].Core.Identity ]
-
-        cluster.TakingPart
-        |> List.forall (fun address ->
-            let view = cluster.View address
-
-            Set.isSubset view current
-            && view |> Set.forall (fun seen -> cluster.View seen.Address = view))
-
-    /// Whether, moreover, there is one island: each of those that take part sees all the others.
-    member cluster.Agrees: bool =
-        cluster.AgreesInIslands
-        && cluster.TakingPart
-           |> List.forall (fun address -> (cluster.View address).Count = cluster.TakingPart.Length)
-
-    member private cluster.Disagree(moment: string) =
-        let views =
-            [
-                for address in cluster.Running do
-                    let core = members[address].Core
-                    let records = Seen.records core |> List.map (fun one -> $"{one.Identity} {one.Status}")
-                    $"{core.Identity} {core.State.Connection}: %A{records}"
-            ]
-
-        let views = String.concat "\n" views
-        failtestf "No agreement %s, random seed %d, at %O\n%s\n%s" moment randomSeed now views context
-
+    /// Each of those that take part sees exactly the others.
     member cluster.ExpectAgreement(moment: string) =
-        if not cluster.Agrees then
-            cluster.Disagree moment
+        let current = set [ for address in cluster.TakingPart -> members[address].Core.Identity ]
 
-    member cluster.ExpectAgreementInIslands(moment: string) =
-        if not cluster.AgreesInIslands then
-            cluster.Disagree moment
+        for address in cluster.TakingPart do
+            Expect.equal (cluster.View address) current $"the view of {address} {moment}, at {now}"

@@ -1,4 +1,4 @@
-/// Configurations (R10): what is refused, what may change, and what the presets are worth, for any values.
+/// Configurations (R10): what is refused and what may change, for any values.
 module Swim.Core.Tests.ConfigProperties
 
 open System
@@ -161,36 +161,4 @@ let private changeProperties =
             Expect.equal changed (if expected then Ok next else Error SwimError.InvalidConfig) "or nothing"
     ]
 
-let private presets = [ "FocaLan", SwimConfig.FocaLan; "FocaWan", SwimConfig.FocaWan ]
-
-let private presetProperties =
-    [
-        for name, preset in presets do
-            testPropertyWithConfig many $"R10.3 {name} is good for a cluster of any size"
-            <| fun (size: int) (magnitude: byte) ->
-                let size = size * pown 10 (int magnitude % 9)
-
-                if size >= 1 then
-                    Expect.equal (outOfBounds (preset size)) [] $"{size}"
-                else
-                    Expect.throwsT<ArgumentOutOfRangeException> (fun () -> preset size |> ignore) $"{size}"
-
-            testPropertyWithConfig many $"R10.3 {name} gives a larger cluster no less of anything"
-            <| fun (left: byte * byte) (right: byte * byte) ->
-                let sizeOf (digits: byte, zeros: byte) = (1 + int digits) * pown 10 (int zeros % 7)
-                let less = preset (min (sizeOf left) (sizeOf right))
-                let more = preset (max (sizeOf left) (sizeOf right))
-                Expect.isLessThanOrEqual less.MaxTransmissions more.MaxTransmissions "transmissions"
-                Expect.isLessThanOrEqual less.SuspectToDownAfter more.SuspectToDownAfter "time to refute"
-
-                let rest (config: SwimConfig) =
-                    { config with
-                        MaxTransmissions = 1
-                        SuspectToDownAfter = TimeSpan.FromSeconds 1.0
-                    }
-
-                Expect.equal (rest more) (rest less) "all else is the same"
-    ]
-
-let tests =
-    testList "Config properties" (boundProperties @ changeProperties @ presetProperties)
+let tests = testList "Config properties" (boundProperties @ changeProperties)

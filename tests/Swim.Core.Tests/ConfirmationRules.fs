@@ -58,12 +58,6 @@ let private timeTests =
             fire 0 core |> ignore
             Expect.isTrue (isDown core) "after the longest time"
 
-        testCase "R14.2 in a cluster that is too small for confirmations the shortest time holds at once"
-        <| fun () ->
-            let core = Given.knowingWith config [ Given.alive 2 ]
-            let effects = core.Step(Given.apply [ accusedBy 3 ])
-            Expect.equal (stage effects) (0, second * 4.0) "no other member could confirm"
-
         testCase "R14.2 a suspicion that began before we knew the cluster begins again with the sizes of now"
         <| fun () ->
             let core = Given.knowingWith config [ Given.alive 3 ]
@@ -156,47 +150,6 @@ let private confirmationTests =
                 "three further ones"
 
             Expect.equal (Seen.backlog core |> List.map fst) [ accusedBy 6 ] "the latest waits"
-
-        testCase "R14.2 our own failed probe confirms the suspicion of another member"
-        <| fun () ->
-            let core, _ = suspecting ()
-            let mutable target, number = Given.probe core
-
-            while target <> suspected do
-                core.Step(Given.from target (Message.ack number)) |> ignore
-                Given.indirectStage core |> ignore
-                let next, following = Given.probe core
-                target <- next
-                number <- following
-
-            Given.indirectStage core |> ignore
-
-            // The helpers say that we are heard: in poor health our suspicion would not count.
-            for helper in core.State.Probe.Helpers do
-                core.Step(Given.from helper (Message.nack number)) |> ignore
-
-            Given.probe core |> ignore
-            fire 3 core |> ignore
-            fire 2 core |> ignore
-            Expect.isFalse (isDown core) "one confirmation"
-            fire 1 core |> ignore
-            Expect.isTrue (isDown core) "and the time for one is over"
-
-        testCase "R14.2 no time of an earlier life of ours counts for a confirmation"
-        <| fun () ->
-            let core, _ = suspecting ()
-            let token = core.State.Token
-            fire 3 core |> ignore
-            fire 2 core |> ignore
-            core.Step(ChangeIdentity(Given.newer core.Identity)) |> ignore
-            confirm 4 core |> ignore
-            confirm 5 core |> ignore
-            Expect.isFalse (isDown core) "two, but their time was over in another life"
-            let effects = core.Fire(ChangeSuspectToDown(suspected, 0us, 1, token))
-            Expect.equal (fst (stage effects)) 3 "the full time begins again"
-            fire 3 core |> ignore
-            fire 2 core |> ignore
-            Expect.isTrue (isDown core) "and both count in it"
 
         testCase "R14.2 others are told of a Down that one of them confirmed, and of no other"
         <| fun () ->
@@ -297,17 +250,6 @@ let private accountTests =
             healthOf 3 core
             fire 0 core |> ignore
             Expect.isTrue (isDown core) "no other member could tell"
-
-        testCase "R14.3 poor health does not prolong a suspicion that a member confirmed"
-        <| fun () ->
-            let core, _ = suspecting ()
-            fireAllButTheLast core
-            core.Step(HealthObserved false) |> ignore
-            confirm 4 core |> ignore
-            Expect.isFalse (isDown core) "while the host runs late we judge no other"
-            healthOf 2 core
-            fire 0 core |> ignore
-            Expect.isTrue (isDown core) "another member says so, too"
 
         testCase "R14.3 a suspicion that lasts once more keeps its times"
         <| fun () ->

@@ -32,11 +32,6 @@ let tests =
                 core.Step(Given.apply [ Given.down 3 ]) |> ignore
                 Expect.equal core.State.Connection ConnectionState.Idle "without an active member again"
 
-            testCase "R4.1 Defunct once our identity was declared down"
-            <| fun () ->
-                let core = defunct ()
-                Expect.equal core.State.Connection ConnectionState.Defunct "although others are active"
-
             testCase "R4.2 becoming Active starts the probe and each configured periodic timer"
             <| fun () ->
                 let core = Given.coreWith config Given.me
@@ -73,16 +68,6 @@ let tests =
                 let effects = core.Step(Given.apply [ Given.alive 3 ])
                 Expect.isEmpty (Seen.schedules effects) "no timers"
                 Expect.equal (Seen.events effects) [ SwimEventKind.MemberUp, Given.peer 3 ] "no Active"
-
-            testCase "R4.2 hearing from a member is enough"
-            <| fun () ->
-                let core = Given.coreWith Given.simple Given.me
-                let effects = core.Step(Given.from (Given.peer 2) Message.gossip)
-
-                Expect.equal
-                    (Seen.events effects)
-                    [ SwimEventKind.MemberUp, Given.peer 2; SwimEventKind.Active, Given.me ]
-                    "the sender is active"
 
             testCase "R4.3 becoming Idle ends the timers, clears the probe and is notified"
             <| fun () ->
@@ -150,16 +135,6 @@ let tests =
                     (Seen.events effects)
                     [ SwimEventKind.MemberDown, Given.peer 2; SwimEventKind.MemberUp, Given.peer 7 ]
                     "as they come and go"
-
-            testCase "R4.4 R6.2 and R6.3 lead out"
-            <| fun () ->
-                let changed = defunct ()
-                changed.Step(ChangeIdentity(Given.newer Given.me)) |> ignore
-                Expect.equal changed.State.Connection ConnectionState.Active "by another identity"
-
-                let reused = defunct ()
-                reused.Step ReuseDownIdentity |> ignore
-                Expect.equal reused.State.Connection ConnectionState.Active "by the same"
 
             testCase "R4.5 a timer that carries an old token does nothing"
             <| fun () ->

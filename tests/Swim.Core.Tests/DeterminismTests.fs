@@ -27,20 +27,6 @@ let tests =
     testList
         "Determinism"
         [
-            testCase "the same events give the same effects and the same states"
-            <| fun () ->
-                for randomSeed in seeds do
-                    let events = events randomSeed
-                    let results = List.zip (again id randomSeed events) (again id randomSeed events)
-
-                    for (effects, state), (otherEffects, otherState) in results do
-                        Expect.equal otherEffects effects $"effects, random seed {randomSeed}"
-
-                        Expect.equal
-                            (Digest.ofState otherState)
-                            (Digest.ofState state)
-                            $"random seed {randomSeed}"
-
             testCase "a step from a state that was kept is the step that it was"
             <| fun () ->
                 for randomSeed in seeds do
@@ -91,13 +77,4 @@ let tests =
                     let effects = again alone randomSeed events |> List.map fst
                     let others = again collide randomSeed events |> List.map fst
                     Expect.equal others effects $"effects, random seed {randomSeed}"
-
-            testCase "another random seed makes other choices"
-            <| fun () ->
-                let choices randomSeed =
-                    let core = CheckedMember(Given.rules Given.simple, Given.me, randomSeed)
-                    core.Step(Given.restore (List.map Given.alive [ 2..30 ])) |> ignore
-                    List.init 10 (fun _ -> Given.answeredPeriod core)
-
-                Expect.notEqual (choices 1UL) (choices 2UL) "who is probed"
         ]

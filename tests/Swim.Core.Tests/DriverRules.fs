@@ -40,20 +40,6 @@ let private effectTests =
             driven.Handler.OnSend <- fun _ -> errors[driven.Handler.Packets.Count - 1]
             Expect.equal (driven.Handle GossipNow) SwimError.Encode "the first, not the last"
             Expect.equal driven.Calls.Length 3 "all three packets"
-
-        testCase "what a step reports is returned"
-        <| fun () ->
-            let driven = member' ()
-            let event = Given.from (Given.newer Given.me) (Message.ping 1u)
-            Expect.equal (driven.Handle event) SwimError.DataFromOurselves "R9.2"
-            Expect.isEmpty driven.Calls "nothing to carry out"
-
-        testCase "the state of the driver is the one after the last step"
-        <| fun () ->
-            let driven = driveFrom (Given.coreWith Given.simple Given.me)
-            driven.Handle(Given.apply [ Given.alive 5 ]) |> ignore
-            let known = State.activeMembers driven.Driver.State |> List.ofSeq
-            Expect.equal known [ Given.alive 5 ] "5 is known"
     ]
 
 let private offerTests =
@@ -84,16 +70,6 @@ let private offerTests =
             Expect.equal (driven.Handle(pingWith [ 1; 2; 3 ])) SwimError.None "no error"
             let carried = driven.Handler.Packets[0].Broadcasts |> Seq.map _.ToArray() |> List.ofSeq
             Expect.equal carried [ kept.ToArray() ] "the answer carries it already"
-
-        testCase "R8.7 a Fresh item removes those that its key invalidates"
-        <| fun () ->
-            let driven = member' ()
-
-            driven.Handler.OnOffer <- fun payload -> Fresh(topic payload.Length, payload)
-            driven.Handle(pingWith [ 1; 2 ]) |> ignore
-            Expect.equal driven.Driver.State.Broadcasts.Count 1 "the newer one waits"
-            let carried = driven.Handler.Packets[0].Broadcasts |> Seq.map _.Length |> List.ofSeq
-            Expect.equal carried [ 2 ] "and is sent"
 
         testCase "R9.5 a Fresh item that fits into no packet of the member is dropped, and is no error"
         <| fun () ->

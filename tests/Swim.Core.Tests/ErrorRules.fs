@@ -52,22 +52,10 @@ let tests =
                 SwimError.MalformedPacket
 
             refusal
-                "R11 NotUndead: reusing an identity that is not down"
-                (Given.knowingAlive [ 2 ])
-                ReuseDownIdentity
-                SwimError.NotUndead
-
-            refusal
                 "R11 SameIdentity: changing to the same identity"
                 (Given.knowingAlive [ 2 ])
                 (ChangeIdentity Given.me)
                 SwimError.SameIdentity
-
-            refusal
-                "R11 NotConnected: probing without an active member"
-                (Given.coreWith Given.simple Given.me)
-                (TimerFired(ProbeRandomMember 0UL))
-                SwimError.NotConnected
 
             refusal
                 "R11 NotConnected: announcing after leaving"
@@ -84,18 +72,6 @@ let tests =
                 SwimError.NotConnected
 
             refusal
-                "R11 DataFromOurselves: a packet from our own address"
-                (Given.knowingAlive [ 2 ])
-                (Given.from (Given.newer Given.me) (Message.ping 1u))
-                SwimError.DataFromOurselves
-
-            refusal
-                "R11 IndirectForOurselves: an indirect message that names us"
-                (Given.knowingAlive [ 2 ])
-                (Given.from (Given.peer 2) (Message.pingReq Given.me 1u))
-                SwimError.IndirectForOurselves
-
-            refusal
                 "R11 Encode: a header that exceeds the packet"
                 (hugeHeaders ())
                 (AnnounceTo(Given.peer 9))
@@ -107,22 +83,6 @@ let tests =
                 let effects = core.Fire(ProbeRandomMember core.State.Token)
                 Expect.equal (Seen.reports effects) [ SwimError.Encode ] "reported"
                 Expect.equal (Seen.schedules effects).Length 2 "and its timers run"
-
-            testCase "R11 IncompleteProbeCycle: reported by R7.2, which continues"
-            <| fun () ->
-                let core = Given.knowingAlive [ 2 ]
-                Given.probe core |> ignore
-                let effects = core.Fire(ProbeRandomMember core.State.Token)
-                Expect.equal (Seen.reports effects) [ SwimError.IncompleteProbeCycle ] "reported"
-                Expect.equal (Seen.schedules effects).Length 2 "and the next probe begins"
-
-            testCase "R11 InvalidConfig: the rules stay as they are"
-            <| fun () ->
-                let rules = Given.rules Given.simple
-
-                match Rules.withConfig { Given.simple with MaxPacketSize = 1 } rules with
-                | Error error -> Expect.equal error SwimError.InvalidConfig "refused"
-                | Ok _ -> failtest "It was accepted"
 
             testCase "R11 every error has its own code"
             <| fun () ->

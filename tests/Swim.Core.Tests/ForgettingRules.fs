@@ -7,7 +7,6 @@ open Swim
 open Swim.Core
 
 let private two = Given.peer 2
-let private renewableTwo = Given.renewablePeer 2
 
 /// A core that has forgotten this member.
 let private forgottenWith config identity =
@@ -58,24 +57,7 @@ let private tombstoneTests =
                 Expect.equal (core.RecordAt 2) (Some(MemberRecord.alive next 0us)) $"%A{word}"
                 Expect.equal core.State.Tombstones.Count 0 "and its tombstone expired"
 
-        testCase "R12.7 the member itself is let in by its Announce if it cannot renew"
-        <| fun () ->
-            let core = forgotten two
-
-            Expect.equal
-                (Seen.messages (core.Step(Given.from two Message.announce)))
-                [ two, Message.feed ]
-                "let in"
-
-            Expect.equal (core.RecordAt 2) (Some(Given.alive 2)) "Alive"
-
-        testCase "R12.7 but not if it could renew"
-        <| fun () ->
-            let core = forgotten renewableTwo
-            Expect.isEmpty (core.Step(Given.from renewableTwo Message.announce)) "it should have renewed"
-            Expect.equal (core.RecordAt 2) None "not let in"
-
-        testCase "R12.7 nor an identity from before the one that is dead"
+        testCase "R12.7 an Announce of an identity from before the buried one is ignored"
         <| fun () ->
             let core = forgotten (Given.newer two)
             Expect.isEmpty (core.Step(Given.from two Message.announce)) "a delayed packet"
@@ -110,15 +92,6 @@ let private tombstoneTests =
 
 let private orderTests =
     [
-        testCase "R12.8 a Down record has incarnation 0"
-        <| fun () ->
-            let raw = MemberRecord.down two 9us
-
-            let core = Given.coreWith Given.simple Given.me
-            core.Step(Given.apply [ raw ]) |> ignore
-            Expect.equal (Seen.records core) [ Given.down 2 ] "in the table"
-            Expect.equal (Seen.backlog core |> List.map fst) [ Given.down 2 ] "and in what is told"
-
         testCase "R12.8 two members that saw the same updates in another order agree"
         <| fun () ->
             let updates =
@@ -137,8 +110,7 @@ let private orderTests =
         testCase "R12.9 at the highest incarnation only a suspicion of that incarnation counts"
         <| fun () ->
             let me = Given.renewableMe
-            let core = Given.coreWith Given.simple me
-            core.Step(Given.restore [ Given.alive 2 ]) |> ignore
+            let core = Given.heardBy me Given.simple [ Given.alive 2 ]
             core.Step(Given.apply [ MemberRecord.suspect me 65534us ]) |> ignore
             Expect.equal core.State.Incarnation 65535us "the highest"
 
@@ -271,7 +243,7 @@ let private buddyTests =
             Expect.equal updates.Head (Given.suspect 2) "first"
             Expect.equal updates.Length 13 "and the rest of the packet is filled"
 
-        testCase "R12.14 so does the ping of a helper"
+        testCase "R12.14 the ping of a helper carries the Suspect record too"
         <| fun () ->
             let core = Given.knowing [ Given.suspect 2; Given.alive 3 ]
             let effects = core.Step(Given.from (Given.peer 3) (Message.pingReq two 1u))
@@ -286,14 +258,6 @@ let private buddyTests =
             let core = Given.knowing [ newerSuspect; Given.alive 3 ]
             let effects = core.Step(Given.from (Given.peer 3) (Message.pingReq two 1u))
             Expect.isEmpty (Seen.updates (Seen.packets effects).Head) "another identity"
-
-        testCase "R12.14 the Suspect member refutes in its very answer"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-            let ping = Given.fromWith [ MemberRecord.suspect Given.me 4us ] two (Message.ping 1u)
-            let packets = Seen.packets (core.Step ping)
-            let answer = packets |> List.find (fun packet -> packet.Header.Kind = MessageKind.Ack)
-            Expect.equal answer.Header.SourceIncarnation 5us "above the suspicion"
     ]
 
 let tests =

@@ -37,19 +37,6 @@ let tests =
     testList
         "HashIndex"
         [
-            testProperty "finds what was filed, however many share a hash"
-            <| fun (changes: (byte * byte) list) ->
-                let mutable index = HashIndex.empty ()
-                let mutable model = []
-                let mutable next = 0
-
-                for one in changes do
-                    let after, filed = change (Owner()) index model next one
-                    index <- after
-                    model <- filed
-                    next <- next + 1
-                    expectSame index model
-
             testProperty "changes of one owner are the same as changes of many"
             <| fun (changes: (byte * byte) list) ->
                 let run (edits: unit -> Owner) =
@@ -63,7 +50,7 @@ let tests =
                 let shared = Owner()
                 Expect.equal (run (fun () -> shared)) (run (fun () -> Owner())) "the same index"
 
-            testProperty "old versions stay as they were"
+            testProperty "finds what was filed, however many share a hash, and old versions stay as they were"
             <| fun (changes: (byte * byte) list list) ->
                 let mutable index = HashIndex.empty ()
                 let mutable model = []
@@ -79,6 +66,7 @@ let tests =
                         index <- after
                         model <- filed
                         next <- next + 1
+                        expectSame index model
 
                 for struct (version, before) in versions do
                     expectSame version before

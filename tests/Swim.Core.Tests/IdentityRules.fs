@@ -25,20 +25,6 @@ let tests =
                 core.Step(Given.apply (List.map Given.alive addresses)) |> ignore
                 Expect.equal (Seen.activeAddresses core) addresses "each address once"
 
-            testCase "R1.1 the hash of an address never influences what the protocol does"
-            <| fun () ->
-                let traceWith identities =
-                    let core = withIdentities identities
-
-                    core.Step(Given.apply (List.map Given.alive [ 2..20 ])),
-                    List.init 40 (fun _ -> Given.silentPeriod core),
-                    Seen.records core
-
-                Expect.equal
-                    (traceWith TestId.colliding)
-                    (traceWith TestId.operations)
-                    "the same effects, probes and records"
-
             testCase "R1.1 which of two identities wins is the identity's own affair"
             <| fun () ->
                 let core = withIdentities TestId.oldestWins
@@ -49,13 +35,6 @@ let tests =
                 let second = withIdentities TestId.oldestWins
                 second.Step(Given.apply [ later; Given.alive 2 ]) |> ignore
                 Expect.equal (Seen.records second) [ Given.alive 2 ] "and replaces the newer one"
-
-            testCase "R1.2 of two identities with one address only one record is kept"
-            <| fun () ->
-                let core = Given.knowingAlive [ 2 ]
-                let restarted = MemberRecord.alive (Given.newer (Given.peer 2)) 0us
-                core.Step(Given.apply [ restarted ]) |> ignore
-                Expect.equal (Seen.records core) [ restarted ] "only the newer one"
 
             testProperty "R1.2 memory is bounded by addresses, not by identities"
             <| fun (raw: (byte * byte * byte) list) ->

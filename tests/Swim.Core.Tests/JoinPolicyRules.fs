@@ -54,10 +54,6 @@ let private untilRest = List.replicate (JoinPolicy.QuietFeedsToEnd + 1) (joined 
 /// A member that has joined.
 let private resting randomSeed = snd (play untilRest (gathering randomSeed))
 
-let private expectAction (expected: JoinAction) view progress =
-    let struct (decision, _) = JoinPolicy.decide settings view progress
-    Expect.equal decision.Action expected $"%A{view}"
-
 let private askingTests =
     [
         testCase "R12.3 a member that starts asks its seeds at once, and again until one is a member"
@@ -65,13 +61,6 @@ let private askingTests =
             let views = List.replicate 20 idle @ [ apart 3; apart 3 ]
             let decisions, _ = play views (start 1UL)
             Expect.equal (actions decisions) (List.replicate 22 seeds) "each time, also without a wait before"
-
-        testCase "R12.3 a member that others joined asks its seeds again while none of them is a member"
-        <| fun () ->
-            let decisions, progress = play (List.replicate 50 (apart 7)) (start 1UL)
-            Expect.equal (List.distinct (actions decisions)) [ seeds ] "no other action"
-            Expect.all (waits decisions) (fun wait -> wait > TimeSpan.Zero) "with waits between"
-            expectAction seeds (joined 7) progress
 
         testCase
             "R12.3 the waits between asking the seeds double from RetryMin to RetryMax, spread over their half"

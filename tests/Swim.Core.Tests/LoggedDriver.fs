@@ -118,8 +118,3 @@ let topic version = TopicKey("topic", version)
 type FailingKey() =
     inherit BroadcastKey()
     override _.Invalidates _ = invalidOp "The key failed."
-
-let isOffer call =
-    match call with
-    | Offered _ -> true
-    | _ -> false

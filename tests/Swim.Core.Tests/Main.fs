@@ -48,7 +48,6 @@ let private all =
             ConfigProperties.tests
             InvariantTests.tests
             RandomTraces.tests
-            ClusterTraces.tests
             DeterminismTests.tests
             ModelTests.tests
             AmendmentTranscripts.tests

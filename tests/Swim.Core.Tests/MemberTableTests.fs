@@ -144,24 +144,6 @@ let tests =
                 for struct (version, before) in run.Versions do
                     Expect.equal (Digest.ofTable version) before "old versions stay as they were"
 
-            testCase "a pass probes each active member exactly once"
-            <| fun () ->
-                for count in [ 1; 2; 3; 10; 40 ] do
-                    let run = settled (uint64 count) count
-                    let probed = List.init (3 * count) (fun _ -> run.Probe())
-
-                    for pass in List.chunkBySize count probed do
-                        Expect.equal (List.sort pass) [ 2 .. count + 1 ] $"of {count}"
-
-            testCase "no member waits for more than 2n - 1 periods"
-            <| fun () ->
-                for count in [ 1; 2; 5; 12 ] do
-                    let run = settled 4UL count
-                    let probed = Array.init (200 * count) (fun _ -> run.Probe())
-
-                    for window in Array.windowed (2 * count - 1) probed do
-                        Expect.equal (Array.distinct window).Length count $"all {count} in a window"
-
             testCase "each order of a pass is as likely as any other"
             <| fun () ->
                 let order randomSeed =

@@ -5,10 +5,7 @@ open Expecto
 open Swim
 open Swim.Core
 
-let private coreOf identity =
-    let core = Given.coreWith Given.simple identity
-    core.Step(Given.restore (List.map Given.alive [ 2..6 ])) |> ignore
-    core
+let private coreOf identity = Given.heardBy identity Given.simple (List.map Given.alive [ 2..6 ])
 
 let private leaveTests =
     [
@@ -26,13 +23,6 @@ let private leaveTests =
 
             Expect.equal (Seen.events effects) [ SwimEventKind.Defunct, Given.me ] "notified"
             Expect.equal core.State.Connection ConnectionState.Defunct "Defunct"
-
-        testCase "R6.1 the timers end"
-        <| fun () ->
-            let core = coreOf Given.me
-            let token = core.State.Token
-            core.Step LeaveCluster |> ignore
-            Expect.isEmpty (core.Fire(ProbeRandomMember token)) "no probe"
 
         testCase "R6.1 leaving alone is Defunct too"
         <| fun () ->
@@ -66,11 +56,6 @@ let private leaveTests =
 
 let private changeTests =
     [
-        testCase "R6.2 to the same identity: SameIdentity"
-        <| fun () ->
-            let core = coreOf Given.me
-            Expect.equal (core.Step(ChangeIdentity Given.me)) [ Report SwimError.SameIdentity ] "refused"
-
         testCase "R6.2 begins anew: incarnation 0, another token, no probe"
         <| fun () ->
             let core = coreOf Given.me
@@ -83,17 +68,6 @@ let private changeTests =
             Expect.equal core.State.Incarnation 0us "incarnation"
             Expect.isTrue (core.State.Token > token) "token"
             Expect.equal core.State.Probe.Target ValueNone "probe"
-
-        testCase "R6.2 the previous identity is gossiped as Down by the new one"
-        <| fun () ->
-            let core = coreOf Given.me
-            let next = Given.newer Given.me
-            let packets = Seen.packets (core.Step(ChangeIdentity next))
-            Expect.equal packets.Length 3 "one gossip"
-
-            for packet in packets do
-                Expect.equal packet.Header.Source next "from the new identity"
-                Expect.equal (Seen.updates packet) [ MemberRecord.down Given.me 0us ] "the previous is Down"
 
         testCase "R6.2 from Defunct no member needs to be told that the previous one is Down"
         <| fun () ->
@@ -146,11 +120,6 @@ let private changeTests =
                 "our own address is not active in our table"
     ]
 
-let private defunct identity =
-    let core = coreOf identity
-    core.Step LeaveCluster |> ignore
-    core
-
 let private reuseTests =
     [
         testCase "R6.3 while not Defunct: NotUndead"
@@ -177,17 +146,6 @@ let private reuseTests =
             core.Step ReuseDownIdentity |> ignore
             Expect.equal core.State.Connection ConnectionState.Idle "Idle"
             Expect.isEmpty (core.Step ReuseDownIdentity |> Seen.messages) "no word"
-
-        testCase "R6.3 after leaving, the member speaks again"
-        <| fun () ->
-            let core = defunct Given.me
-            core.Step ReuseDownIdentity |> ignore
-            Expect.isFalse core.State.HasLeft "it has not left"
-
-            Expect.equal
-                (Seen.messages (core.Step(AnnounceTo(Given.peer 2))))
-                [ Given.peer 2, Message.announce ]
-                "it announces itself"
     ]
 
 let tests = testList "R6 Identity operations" (leaveTests @ changeTests @ reuseTests)

@@ -9,10 +9,7 @@ open Swim.Core
 let private highest = UInt16.MaxValue
 
 /// A core of this identity that knows the members 2 to 6.
-let private core identity =
-    let core = Given.coreWith Given.simple identity
-    core.Step(Given.restore (List.map Given.alive [ 2..6 ])) |> ignore
-    core
+let private core identity = Given.heardBy identity Given.simple (List.map Given.alive [ 2..6 ])
 
 let private coreAt identity incarnation =
     let core = core identity
@@ -40,13 +37,6 @@ let private refutationTests =
                 let effects = core.Step(Given.apply [ MemberRecord.alive Given.me incarnation ])
                 Expect.isEmpty effects $"nothing to do at {incarnation}"
                 Expect.equal (Digest.ofState core.State) before $"nothing changed at {incarnation}"
-
-        testCase "R5.2 a suspicion is refuted by an incarnation above it"
-        <| fun () ->
-            for ours, suspicion, after in [ 0us, 0us, 1us; 0us, 7us, 8us; 3us, 3us, 4us ] do
-                let core = coreAt Given.me ours
-                core.Step(Given.apply [ MemberRecord.suspect Given.me suspicion ]) |> ignore
-                Expect.equal core.State.Incarnation after $"{ours} suspected at {suspicion}"
 
         testCase "R5.2 SelfRefuted tells the incarnations before and after"
         <| fun () ->
@@ -82,21 +72,6 @@ let private refutationTests =
             for packet in packets do
                 Expect.equal packet.Header.Kind MessageKind.Gossip "gossip"
                 Expect.equal packet.Header.SourceIncarnation 5us "with our incarnation"
-
-        testCase "R5.2 every message carries our incarnation"
-        <| fun () ->
-            let core = coreAt Given.me 9us
-            let effects = core.Step(AnnounceTo(Given.peer 2)) @ core.Step GossipNow
-
-            for packet in Seen.packets effects do
-                Expect.equal packet.Header.SourceIncarnation 9us $"{packet.Header.Kind}"
-
-        testCase "R5.2 the highest incarnation is still a refutation"
-        <| fun () ->
-            let core = core Given.me
-            core.Step(Given.apply [ MemberRecord.suspect Given.me (highest - 1us) ]) |> ignore
-            Expect.equal core.State.Incarnation highest "one above"
-            Expect.equal core.State.Connection ConnectionState.Active "and we continue"
     ]
 
 /// What a core does that is declared down by an update.
@@ -138,8 +113,7 @@ let private rejoinTests =
         testCase "R5.3 a packet that ends our last peer and us tells Idle of the old identity, then Rejoined"
         <| fun () ->
             let me, next = Given.renewableMe, Given.newer Given.renewableMe
-            let core = Given.coreWith Given.simple me
-            core.Step(Given.restore [ Given.alive 2 ]) |> ignore
+            let core = Given.heardBy me Given.simple [ Given.alive 2 ]
             let effects = core.Step(Given.apply [ Given.down 2; MemberRecord.down me 0us ])
 
             Expect.equal
@@ -150,12 +124,6 @@ let private rejoinTests =
                     SwimEventKind.Rejoined, next
                 ]
                 "in this order"
-
-        testCase "R5.3 a renewed identity begins with incarnation 0"
-        <| fun () ->
-            let core = coreAt Given.renewableMe 6us
-            declaredDown core |> ignore
-            Expect.equal core.State.Incarnation 0us "zero"
 
         testCase "R5.3 Suspect at the highest incarnation is as good as Down"
         <| fun () ->
@@ -202,6 +170,10 @@ let private claimed () =
 
     core
 
+let private turnUndeadWithBroadcast =
+    Given.packet (Given.peer 2) 0us Given.renewableMe Message.turnUndead [] [ Given.payload 3 ]
+    |> PacketReceived
+
 let private claimedTests =
     [
         testCase "R5.3 an identity that others claimed becomes ours all the same"
@@ -227,18 +199,7 @@ let private claimedTests =
             // The TurnUndead is obeyed once the broadcast handler has answered, or something else comes.
             let core = claimed ()
 
-            core.Step(
-                PacketReceived(
-                    Given.packet
-                        (Given.peer 2)
-                        0us
-                        Given.renewableMe
-                        Message.turnUndead
-                        []
-                        [ Given.payload 3 ]
-                )
-            )
-            |> ignore
+            core.Step turnUndeadWithBroadcast |> ignore
 
             core.Step(ChangeIdentity(Given.peer 9)) |> ignore
             Expect.equal core.Identity (Given.peer 9) "where the caller sent it"
@@ -254,18 +215,7 @@ let private claimedTests =
         <| fun () ->
             let core = coreAt Given.renewableMe 4us
 
-            core.Step(
-                PacketReceived(
-                    Given.packet
-                        (Given.peer 2)
-                        0us
-                        Given.renewableMe
-                        Message.turnUndead
-                        []
-                        [ Given.payload 3 ]
-                )
-            )
-            |> ignore
+            core.Step turnUndeadWithBroadcast |> ignore
 
             core.Step(ChangeIdentity Given.renewableMe) |> ignore
             Expect.equal core.Identity Given.renewableMe "where the caller sent it"

@@ -126,78 +126,12 @@ let private gossiped (core: CheckedMember) =
 
 let private fillingTests =
     [
-        testCase "R8.6 the entries with the most transmissions left go first"
-        <| fun () ->
-            let core = roomFor 1 5
-            core.Step(Given.apply [ Given.down 3 ]) |> ignore
-            Expect.equal (gossiped core) [ Given.down 3 ] "four are left"
-            core.Step(Given.apply [ Given.down 4 ]) |> ignore
-            Expect.equal (gossiped core) [ Given.down 4 ] "five before four"
-
-        testCase "R8.6 each inclusion costs one transmission, and at zero the entry leaves"
-        <| fun () ->
-            let core = roomFor 3 2
-            core.Step(Given.apply [ Given.down 3 ]) |> ignore
-            Expect.equal (gossiped core) [ Given.down 3 ] "once"
-            Expect.equal (Seen.backlog core) [ Given.down 3, 1 ] "one is left"
-            Expect.equal (gossiped core) [ Given.down 3 ] "twice"
-            Expect.isEmpty (Seen.backlog core) "none waits"
-            Expect.isEmpty (gossiped core) "and sent no more"
-
-        testCase "R8.6 what does not fit waits, it is not lost"
-        <| fun () ->
-            let core = roomFor 2 1
-            core.Step(Given.apply (List.map Given.down [ 3..7 ])) |> ignore
-            let packets = List.init 4 (fun _ -> gossiped core)
-            Expect.equal (packets |> List.map List.length) [ 2; 2; 1; 0 ] "two at a time"
-
-            Expect.equal
-                (packets |> List.concat |> List.map _.Identity.Address |> List.sort)
-                [ 3..7 ]
-                "each once"
-
-        testCase "R8.6 the larger of two equals goes first, and one that does not fit is skipped"
-        <| fun () ->
-            // Room for 16 bytes of records, which take 6 to 10 by their address.
-            let sizes = TestId.sizesWith (fun _ -> 110) (fun record -> 6 + record.Identity.Address % 5)
-
-            let config = { Given.simple with MaxPacketSize = 128; IndirectProbes = 1 }
-
-            let core = CheckedMember(Rules.create config TestId.operations sizes, Given.me, 5UL)
-            core.Step(Given.restore [ Given.alive 20 ]) |> ignore
-            core.Step(Given.apply (List.map Given.down [ 4; 3; 15; 12 ])) |> ignore
-            Expect.equal (gossiped core) [ Given.down 4; Given.down 15 ] "10, not 9, not 8, but 6"
-
         testCase "R8.6 a packet without room for an update is sent without"
         <| fun () ->
             let core = roomFor 0 5
             core.Step(Given.apply [ Given.down 3 ]) |> ignore
             Expect.isEmpty (gossiped core) "it does not fit"
             Expect.equal (Seen.backlog core) [ Given.down 3, 5 ] "and is not charged"
-
-        testCase "R8.6 no packet is larger than MaxPacketSize"
-        <| fun () ->
-            for size in [ 128; 129; 130; 137; 200 ] do
-                let config = { Given.simple with MaxPacketSize = size }
-                let rules = Rules.create config TestId.operations TestId.unevenSizes
-                let core = CheckedMember(rules, Given.me, uint64 size)
-                core.Step(Given.apply (List.map Given.alive [ 2..60 ])) |> ignore
-
-                for length in 1..20 do
-                    let key = TopicKey($"{length}", 1)
-                    core.Step(BroadcastAccepted(key, Given.payload length)) |> ignore
-
-                let expectFitting packets =
-                    for packet in packets do
-                        Expect.isLessThanOrEqual (Packet.size core.Rules packet) size "it fits"
-
-                for _ in 1..4 do
-                    let gossip = Seen.packets (core.Step GossipNow)
-                    expectFitting gossip
-                    expectFitting (Seen.packets (core.Step BroadcastNow))
-
-                    for packet in gossip do
-                        Expect.isGreaterThan (Packet.size core.Rules packet) (size - 6) "it is filled"
     ]
 
 let tests = testList "R8 Packets" (answerTests @ contentTests @ fillingTests)

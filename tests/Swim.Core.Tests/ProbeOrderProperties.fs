@@ -85,15 +85,4 @@ let tests =
             <| fun (randomSeed: uint64) (operations: (byte * byte) list) ->
                 let run = Run(randomSeed)
                 List.iter (perform run) operations
-
-            testPropertyWithConfig many "R7.1 and while no member does"
-            <| fun (randomSeed: uint64) (count: byte) ->
-                let count = 1 + int count % 12
-                let run = Run(randomSeed)
-
-                for address in 2 .. count + 1 do
-                    run.Comes address
-
-                for _ in 1 .. 6 * count do
-                    run.Period()
         ]

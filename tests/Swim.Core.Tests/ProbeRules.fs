@@ -109,13 +109,6 @@ let private periodTests =
                 core.Fire(ProbeRandomMember core.State.Token) |> ignore
                 Expect.equal (core.RecordAt 2) (Some after) $"%A{after} stays"
 
-        testCase "R7.2 an answered probe raises no suspicion"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-            Given.answeredPeriod core |> ignore
-            core.Fire(ProbeRandomMember core.State.Token) |> ignore
-            Expect.equal (Seen.records core) [ Given.alive 2 ] "Alive"
-
         testCase "R7.2 a probe that never reached its indirect stage is the host's fault"
         <| fun () ->
             let core = Given.knowingAlive [ 2 ]

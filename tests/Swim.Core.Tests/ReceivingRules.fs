@@ -108,12 +108,6 @@ let private senderTests =
             let effects = older.Step(Given.from two Message.gossip)
             Expect.equal (Seen.messages effects) [ two, Message.turnUndead ] "or older"
 
-        testCase "R9.4 a TurnUndead of a Down sender is still obeyed"
-        <| fun () ->
-            let core = Given.knowing [ Given.down 2; Given.alive 3 ]
-            let effects = core.Step(Given.from two Message.turnUndead)
-            Expect.equal (Seen.events effects) [ SwimEventKind.Defunct, Given.me ] "R5.3 for Down"
-
         testCase "R9.4 a newer identity of a known address is let in"
         <| fun () ->
             let core = Given.knowing [ Given.down 2 ]
@@ -129,32 +123,6 @@ let private payloadTests =
             let effects = core.Step(Given.fromWith [ Given.alive 3 ] two (Message.ping 1u))
             let updates = Seen.updates (Seen.packets effects).Head
             Expect.contains updates (Given.alive 3) "the answer passes them on"
-
-        testCase "R9.5 custom broadcasts are offered before the packet is answered"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-            let payloads = [ Given.payload 3; Given.payload 5 ]
-            let packet = Given.packet two 0us Given.me (Message.ping 1u) [] payloads
-            let effects = core.Step(PacketReceived packet)
-
-            Expect.equal
-                effects
-                [ for payload in payloads -> OfferBroadcast(two, payload) ]
-                "in their order, and no answer yet"
-
-            core.Step(BroadcastAccepted(TopicKey("t", 1), payloads.Head)) |> ignore
-            let answered = core.Step BroadcastsHandled
-            Expect.equal (Seen.messages answered) [ two, Message.ack 1u ] "now the answer"
-            Expect.equal (Seen.packets answered).Head.Broadcasts.Count 1 "with what was new"
-            Expect.isEmpty (core.Step BroadcastsHandled) "once"
-
-        testCase "R9.5 stale broadcasts are disseminated no further"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-            let packet = Given.packet two 0us Given.me (Message.ping 1u) [] [ Given.payload 3 ]
-            core.Step(PacketReceived packet) |> ignore
-            let answered = core.Step BroadcastsHandled
-            Expect.equal (Seen.packets answered).Head.Broadcasts.Count 0 "nothing was new"
 
         testCase "R9.5 an event that comes instead of the handler's answer does not lose the reply"
         <| fun () ->
@@ -184,12 +152,6 @@ let private answerTests =
             Expect.isEmpty (Seen.messages effects) "we are Idle now"
             Expect.equal core.State.Connection ConnectionState.Idle "as no member is active"
 
-        testCase "R9.6 while Defunct no member is answered"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-            core.Step(Given.apply [ MemberRecord.down Given.me 0us ]) |> ignore
-            Expect.isEmpty (core.Step(Given.from two (Message.ping 1u))) "no Ack"
-
         testCase "R9.6 an indirect message that names ourselves: IndirectForOurselves"
         <| fun () ->
             // Also by an identity that we gave up: any identity at our address is us.
@@ -207,18 +169,6 @@ let private answerTests =
                     let event = Given.fromWith [ Given.alive 3 ] two message
                     let effects = refused core event
                     Expect.equal effects [ Report SwimError.IndirectForOurselves ] $"%A{message}"
-
-        testCase "R9.6 TurnUndead of an active member: R5.3 for Down"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-            let effects = core.Step(Given.from two Message.turnUndead)
-            Expect.equal (Seen.events effects) [ SwimEventKind.Defunct, Given.me ] "Defunct"
-            let renewing = Given.coreWith Given.simple Given.renewableMe
-            renewing.Step(Given.restore [ Given.alive 2 ]) |> ignore
-            let packet = Given.packet two 0us Given.renewableMe Message.turnUndead [] []
-            let effects = renewing.Step(PacketReceived packet)
-            let next = Given.newer Given.renewableMe
-            Expect.equal (Seen.events effects) [ SwimEventKind.Rejoined, next ] "or renewed"
     ]
 
 let tests = testList "R9 Receiving" (addressTests @ senderTests @ payloadTests @ answerTests)

@@ -18,9 +18,6 @@ let private recordOf isFinal (address: int) (generation: byte, incarnation: byte
         (LanguagePrimitives.EnumOfValue(status % 3uy))
     |> MemberRecord.normal isFinal
 
-/// A record of one identity alone.
-let private ofOne isFinal (_: byte, incarnation, status) = recordOf isFinal 2 (1uy, incarnation, status)
-
 /// R2.2, R13.1.
 let private merge isFinal known update =
     if MemberRecord.supersedes isFinal known update then update else known
@@ -38,31 +35,11 @@ let private anyRecord isFinal (address: byte, rest) = recordOf isFinal (2 + int 
 
 let private algebra (withRule: string -> string) isFinal =
     let merge known update = merge isFinal known update
-    let ofOne raw = ofOne isFinal raw
 
     testList
         "of two records"
         [
-            testProperty (withRule "merging the records of one identity is idempotent")
-            <| fun raw ->
-                let record = ofOne raw
-                Expect.equal (merge record record) record "once or twice"
-
-            testProperty (withRule "commutative")
-            <| fun first second ->
-                let first, second = ofOne first, ofOne second
-                Expect.equal (merge first second) (merge second first) "in either order"
-
-            testProperty (withRule "associative")
-            <| fun first second third ->
-                let first, second, third = ofOne first, ofOne second, ofOne third
-
-                Expect.equal
-                    (merge (merge first second) third)
-                    (merge first (merge second third))
-                    "whichever pair goes first"
-
-            testCase (withRule "for every triple of records")
+            testCase (withRule "merging is commutative and associative for every triple of records")
             <| fun () ->
                 let all =
                     [
@@ -91,25 +68,13 @@ let private deliveries (withRule: string -> string) isFinal =
     testList
         "of many updates"
         [
-            testProperty (withRule "the order of updates does not matter, identities of one address included")
-            <| fun (randomSeed: uint64) (raw: (byte * (byte * byte * byte)) list) ->
-                let updates = List.map anyRecord raw
-                let shuffled = Dice(randomSeed).Shuffle updates
-                Expect.equal (knownAfter [ shuffled ]) (knownAfter [ updates ]) "in any order"
-
-            testProperty (withRule "nor do repetitions")
-            <| fun (raw: (byte * (byte * byte * byte)) list) ->
+            testProperty (withRule "the order of updates, repetitions and batches do not matter")
+            <| fun (randomSeed: uint64) (size: byte) (raw: (byte * (byte * byte * byte)) list) ->
                 let updates = List.map anyRecord raw
 
-                Expect.equal
-                    (knownAfter [ updates; List.rev updates; updates ])
-                    (knownAfter [ updates ])
-                    "once or again"
+                let batches =
+                    Dice(randomSeed).Shuffle(updates @ updates) |> List.chunkBySize (1 + int size % 5)
 
-            testProperty (withRule "nor batches")
-            <| fun (size: byte) (raw: (byte * (byte * byte * byte)) list) ->
-                let updates = List.map anyRecord raw
-                let batches = List.chunkBySize (1 + int size % 5) updates
                 Expect.equal (knownAfter batches) (knownAfter [ updates ]) "one or many"
 
             testProperty (withRule "two members that tell each other all they know agree")

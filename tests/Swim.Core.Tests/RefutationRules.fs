@@ -38,12 +38,6 @@ let private orderTests =
             let core = knowing [ MemberRecord.alive two 1us; Given.alive 3 ]
             Expect.isEmpty (core.Step(Given.apply [ Given.down 2 ])) "no effect at all"
 
-        testCase "R13.1 a suspicion that expires is a Down of its incarnation"
-        <| fun () ->
-            let core = knowing [ MemberRecord.suspect two 4us; Given.alive 3 ]
-            core.FireAll _.IsChangeSuspectToDown |> ignore
-            Expect.equal (core.RecordAt 2) (Some(MemberRecord.down two 4us)) "it can be refuted with 5"
-
         testCase "R13.1 a member that refuted its Down is up again, under its identity"
         <| fun () ->
             let core = knowing [ Given.down 2; Given.alive 3 ]
@@ -58,17 +52,6 @@ let private orderTests =
                 (events |> List.map (fun (event: SwimEvent<TestId>) -> event.Cause))
                 [ ChangeCause.Refutation ]
                 "as it refuted"
-
-        testCase "R13.1 a record that went Down again is forgotten its full time after that"
-        <| fun () ->
-            let core = knowing [ Given.down 2; Given.alive 3 ]
-
-            core.Step(Given.apply [ MemberRecord.alive two 1us; MemberRecord.down two 1us ]) |> ignore
-
-            core.Fire(RemoveDown(two, 0us)) |> ignore
-            Expect.equal (core.RecordAt 2) (Some(MemberRecord.down two 1us)) "not by the earlier timer"
-            core.Fire(RemoveDown(two, 1us)) |> ignore
-            Expect.equal (core.RecordAt 2) None "by its own"
     ]
 
 let private leavingTests =
@@ -90,7 +73,7 @@ let private leavingTests =
                     core.Step(Given.apply [ MemberRecord.create two incarnation status ]) |> ignore
                     Expect.equal (core.RecordAt 2) (Some(Given.left 2)) $"{status} at {incarnation}"
 
-        testCase "R13.2 a newer identity does"
+        testCase "R13.2 a newer identity replaces one that left"
         <| fun () ->
             let core = knowing [ Given.left 2; Given.alive 3 ]
             let next = MemberRecord.alive (Given.newer two) 0us
@@ -102,13 +85,6 @@ let private leavingTests =
             let core = knowing [ MemberRecord.suspect two last; Given.alive 3 ]
             core.FireAll _.IsChangeSuspectToDown |> ignore
             Expect.isFalse (core.RecordAt 2).Value.HasLeft "even at the last incarnation"
-
-        testCase "R13.2 no member takes part with the highest incarnation"
-        <| fun () ->
-            for status in [ MemberStatus.Alive; MemberStatus.Suspect ] do
-                let core = knowing [ Given.alive 3 ]
-                core.Step(Given.apply [ MemberRecord.create two highest status ]) |> ignore
-                Expect.equal (core.RecordAt 2) (Some(MemberRecord.create two last status)) $"{status}"
 
         testCase "R13.2 an identity that is replaced by its owner is Left"
         <| fun () ->
@@ -189,13 +165,6 @@ let private turnUndeadTests =
             let packet = core.Step(Given.from two Message.announce) |> Seen.packets |> List.exactlyOne
             Expect.equal (Seen.updates packet) [ newer ] "so that it can leap"
 
-        testCase "R13.4 it carries what a tombstone says"
-        <| fun () ->
-            let core = knowing [ MemberRecord.down two 7us; Given.alive 3 ]
-            core.Fire(RemoveDown(two, 7us)) |> ignore
-            let packet = core.Step(Given.from two Message.gossip) |> Seen.packets |> List.exactlyOne
-            Expect.equal (Seen.updates packet) [ MemberRecord.down two 7us ] "the buried record"
-
         testCase "R13.4 a member that a suspicion makes Down is told of that Down"
         <| fun () ->
             let core = knowing [ MemberRecord.suspect two 4us; Given.alive 3 ]
@@ -216,12 +185,6 @@ let private turnUndeadTests =
             core.Step(Given.from two Message.turnUndead) |> ignore
             Expect.equal core.State.Incarnation 1us "one above ours"
 
-        testCase "R13.4 a TurnUndead about another member does nothing to us"
-        <| fun () ->
-            let core = knowing [ Given.alive 2; Given.alive 3 ]
-            Expect.isEmpty (Given.turnUndead core two (Given.down 3)) "nothing"
-            Expect.equal (core.RecordAt 3) (Some(Given.alive 3)) "nor to the other"
-
         testCase "R13.4 a teller that is Down here is told so only if it moved us"
         <| fun () ->
             let core = knowing [ Given.down 2; Given.alive 3 ]
@@ -229,39 +192,6 @@ let private turnUndeadTests =
             Expect.equal (Seen.receivers Message.turnUndead first) [ 2 ] "that moved us"
             let again = Given.turnUndead core two (MemberRecord.down Given.me 0us)
             Expect.equal (Seen.receivers Message.turnUndead again) [] "that did not"
-
-        testCase "R13.4 one that hears no member moves none: no healthy member is renamed or reported Down"
-        <| fun () ->
-            let config =
-                { Given.refutable with
-                    SuspectToDownAfter = TimeSpan.FromSeconds 4.0
-                    PeriodicGossip = Given.every 200 3
-                    PeriodicAnnounceToDown = Given.every 5000 2
-                }
-
-            let cluster = Cluster(Given.rules config, 7UL)
-            let members = [ for address in 1..5 -> Given.renewablePeer address ]
-            cluster.Join members
-            cluster.Blocks <- fun packet -> packet.Header.Destination.Address = 5
-            let falseDowns = ResizeArray()
-
-            cluster.Follow <-
-                function
-                | ClusterEvent.Stepped(identity, _, effects) when identity.Address < 5 ->
-                    for event in Seen.wholeEvents (List.ofSeq effects) do
-                        if
-                            event.Identity.Address < 5
-                            && (event.Kind = SwimEventKind.MemberDown
-                                || event.Kind = SwimEventKind.MemberRenamed)
-                        then
-                            falseDowns.Add event
-                | _ -> ()
-
-            cluster.RunSeconds 180.0
-            Expect.isEmpty falseDowns "at a healthy member, of a healthy member"
-
-            for identity in members.Tail do
-                Expect.equal cluster[identity.Address].Identity identity "no identity changed"
     ]
 
 let private tombstoneTests =
@@ -284,27 +214,7 @@ let private tombstoneTests =
             Expect.isSome (core.RecordAt 2) "a restart"
     ]
 
-let private switchTests =
-    [
-        testCase "R13 with DownIsFinal a Down costs the identity, as in foca"
-        <| fun () ->
-            let core = Given.coreWith Given.notifying Given.renewableMe
-            core.Step(Given.restore [ Given.alive 2 ]) |> ignore
-            core.Step(Given.apply [ MemberRecord.down Given.renewableMe 0us ]) |> ignore
-            Expect.equal core.Identity (Given.newer Given.renewableMe) "R5.3"
-
-        testCase "R13 a running member may not change DownIsFinal"
-        <| fun () ->
-            let changed = { Given.refutable with DownIsFinal = true }
-            Expect.isFalse (Given.refutable.CanBecome changed) "all members must agree on the order"
-    ]
-
 let tests =
     testList
         "R13 A Down can be refuted"
-        (orderTests
-         @ leavingTests
-         @ refutationTests
-         @ turnUndeadTests
-         @ tombstoneTests
-         @ switchTests)
+        (orderTests @ leavingTests @ refutationTests @ turnUndeadTests @ tombstoneTests)

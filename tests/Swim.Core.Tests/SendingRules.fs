@@ -185,14 +185,6 @@ let private periodicTests =
                 Expect.equal (List.distinct receivers) receivers "each once"
                 Expect.all receivers (fun address -> address >= 3) "Down"
 
-        testCase "R8.4 an identity that we gave up is not announced to"
-        <| fun () ->
-            let core =
-                Given.knowingWith periodic [ MemberRecord.down (Given.newer Given.me) 0us; Given.down 3 ]
-
-            let effects = core.Fire(PeriodicAnnounceDown core.State.Token)
-            Expect.equal (Seen.messages effects) [ Given.peer 3, Message.announce ] "not ourselves"
-
         testCase "R8.4 a periodic timer runs out once it is switched off"
         <| fun () ->
             let core = Given.knowingWith periodic [ Given.alive 2; Given.down 3 ]

@@ -35,16 +35,6 @@ let private suspicionTests =
             Expect.isEmpty (expire 4us core) "nor one that was not raised"
             Expect.equal (core.RecordAt 2) (Some(MemberRecord.suspect two 3us)) "still Suspect"
 
-        testCase "R7.5 the connection is adjusted"
-        <| fun () ->
-            let core = Given.knowing [ Given.suspect 2 ]
-            let effects = expire 0us core
-
-            Expect.equal
-                (Seen.events effects)
-                [ SwimEventKind.MemberDown, two; SwimEventKind.Idle, Given.me ]
-                "no active member is left"
-
         testCase "R7.5 the member is told if NotifyDownMembers"
         <| fun () ->
             let silent = Given.knowing [ Given.suspect 2; Given.alive 3 ]

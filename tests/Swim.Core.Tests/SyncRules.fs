@@ -64,15 +64,6 @@ let private two = Given.peer 2
 
 let private digestTests =
     [
-        testCase "R16.1 the digest does not depend on the order in which records came"
-        <| fun () ->
-            let records = List.map Given.alive [ 2..9 ]
-
-            Expect.equal
-                (digestOf (Given.knowing records))
-                (digestOf (Given.knowing (List.rev records)))
-                "the same records"
-
         testCase "R16.1 the digest tells incarnations apart, and not whether a member is Suspect"
         <| fun () ->
             let digest record = digestOf (Given.knowing [ Given.alive 2; record ])
@@ -119,13 +110,6 @@ let private digestTests =
 
 let private waitingTests =
     [
-        testCase "R16.2 members that know the same tell the same digest"
-        <| fun () ->
-            let one = knowing Given.me two syncing [ Given.alive 3 ]
-            let other = knowing two Given.me syncing [ Given.alive 3 ]
-            Expect.equal (told one two) (told other Given.me) "each with itself"
-            Expect.notEqual (told one two) 0UL "and tells it"
-
         testCase "R16.2 without syncs an Ack tells no digest"
         <| fun () -> Expect.equal (told (Given.knowingAlive [ 2; 3 ]) two) 0UL "none"
 

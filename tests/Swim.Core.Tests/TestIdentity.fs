@@ -80,3 +80,15 @@ module TestId =
 
     /// As `sizes`, but a record takes 6 to 10 bytes, by its address.
     let unevenSizes = sizesWith headerSize (fun record -> 6 + record.Identity.Address % 5)
+
+/// The key of a custom broadcast: a topic and a version, the newer of which wins.
+[<Sealed>]
+type TopicKey(topic: string, version: int) =
+    inherit BroadcastKey()
+    member _.Topic = topic
+    member _.Version = version
+
+    override _.Invalidates other =
+        match other with
+        | :? TopicKey as other -> other.Topic = topic && other.Version <= version
+        | _ -> false

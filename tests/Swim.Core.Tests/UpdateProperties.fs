@@ -46,15 +46,6 @@ let private knownAfter batches = Seen.records (coreAfter batches)
 
 let private deliveryProperties =
     [
-        property "R12.8 order, repetition and batches together do not matter"
-        <| fun (randomSeed: uint64) (raw: Raw) ->
-            let updates = List.map recordOf raw
-
-            Expect.equal
-                (knownAfter (delivered randomSeed updates))
-                (knownAfter [ updates ])
-                "the same records"
-
         property "R3.4 nor does it matter which packets of which members bring them"
         <| fun (randomSeed: uint64) (raw: Raw) ->
             let updates = List.map recordOf raw

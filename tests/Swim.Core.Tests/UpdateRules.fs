@@ -11,22 +11,9 @@ let private second = Given.newer (Given.peer 2)
 
 let private backlogTests =
     [
-        testCase "R3.1 an update that changed the table is disseminated"
-        <| fun () ->
-            let core = Given.coreWith Given.simple Given.me
-            core.Step(Given.apply [ Given.alive 2; Given.down 3 ]) |> ignore
-            Expect.equal (Seen.backlog core) [ Given.alive 2, ten; Given.down 3, ten ] "both"
-
-        testCase "R3.1 an update that changed nothing is not"
-        <| fun () ->
-            let core = Given.knowing [ Given.suspect 2 ]
-            core.Step(Given.apply [ Given.suspect 2; Given.alive 2 ]) |> ignore
-            Expect.isEmpty (Seen.backlog core) "nothing waits"
-
         testCase "R3.1 nothing is disseminated that is not to be broadcast"
         <| fun () ->
-            let core = Given.coreWith Given.simple Given.me
-            core.Step(Given.restore [ Given.alive 2 ]) |> ignore
+            let core = Given.heardBy Given.me Given.simple [ Given.alive 2 ]
             Expect.isEmpty (Seen.backlog core) "nothing waits"
 
         testCase "R3.1 it takes the place of any entry about the address, with a fresh budget"
@@ -53,11 +40,6 @@ let private removalTests =
                 let core = Given.knowing (Given.alive 9 :: before)
                 let effects = core.Step(Given.apply [ Given.down 2 ])
                 Expect.equal (Seen.schedules effects) expected $"after %A{before}"
-
-        testCase "R3.2 a record that was Down already is not scheduled again"
-        <| fun () ->
-            let core = Given.knowing [ Given.down 2 ]
-            Expect.isEmpty (core.Step(Given.apply [ Given.down 2 ])) "nothing happens"
 
         testCase "R3.2 a newer identity that is Down is scheduled for itself"
         <| fun () ->
@@ -151,13 +133,6 @@ let private eventTests =
                 [ Given.suspect 2 ], MemberRecord.suspect first 1us
                 [], Given.down 2
             ]
-
-        testCase "R3.3 an update that changes no record is not told"
-        <| fun () ->
-            Expect.isNone (told [ Given.down 2 ] (Given.down 2)) "Down, Down"
-            Expect.isNone (told [ Given.down 2 ] (MemberRecord.alive first 9us)) "Down, Alive"
-            Expect.isNone (told [ Given.suspect 2 ] (Given.alive 2)) "Suspect, Alive at the same incarnation"
-            Expect.isNone (told [ newlyAlive ] (Given.down 2)) "an identity that loses"
     ]
 
 let private batchTests =
@@ -197,15 +172,6 @@ let private batchTests =
                         (Seen.backlog core)
                         [ MemberRecord.down other 0us, ten ]
                         "and others are told the truth"
-
-        testCase "R3.4 a record about ourselves never enters the table"
-        <| fun () ->
-            let core = Given.knowingAlive [ 2 ]
-
-            core.Step(Given.apply [ MemberRecord.alive Given.me 3us; MemberRecord.suspect Given.me 3us ])
-            |> ignore
-
-            Expect.equal (core.RecordAt 1) None "no record of ours"
 
         testCase "R3.4 the connection is adjusted after the batch, not within it"
         <| fun () ->

@@ -33,21 +33,7 @@ let tests =
     testList
         "Vector"
         [
-            testProperty "is a sequence, whatever is done to it"
-            <| fun (start: byte) (steps: (byte * (byte * int) list) list) ->
-                // Each step has an owner of its own, as each step of the protocol has.
-                let mutable vector = filled (int start)
-                let model = ResizeArray(contents vector)
-
-                for _, changes in steps do
-                    let owner = Owner()
-
-                    for one in changes do
-                        vector <- fst (change owner (vector, model) one)
-
-                    Expect.equal (contents vector) (List.ofSeq model) "the same values"
-
-            testProperty "old versions stay as they were"
+            testProperty "is a sequence, whatever is done to it, and old versions stay as they were"
             <| fun (start: byte) (steps: (byte * int) list list) ->
                 let mutable vector = filled (int start)
                 let model = ResizeArray(contents vector)
@@ -59,6 +45,8 @@ let tests =
 
                     for one in changes do
                         vector <- fst (change owner (vector, model) one)
+
+                    Expect.equal (contents vector) (List.ofSeq model) "the same values"
 
                 for struct (version, before) in versions do
                     Expect.equal (contents version) before "unchanged"

@@ -103,23 +103,7 @@ let private withBroadcasts (payloads: string list) (fields: Fields) =
 
 let private kinds =
     [
-        "ping"
-        "ack"
-        "ping-req"
-        "indirect-ping"
-        "indirect-ack"
-        "forwarded-ack"
-        "announce"
-        "feed"
-        "gossip"
-        "broadcast"
-        "turn-undead"
-        "nack"
-        "sync-digest"
-        "sync-records"
-        "sync-reply"
-        "items"
-        "item-request"
+        for name in Enum.GetNames<MessageKind>() -> Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName name
     ]
 
 let private peer = FuzzIdentity.peer

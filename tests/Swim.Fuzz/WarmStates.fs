@@ -23,6 +23,13 @@ module internal WarmStates =
 
     let private warm name life = warmWith usual name life
 
+    let private warmInLife generation name life =
+        WarmState.create
+            (rulesOf usual (fun _ -> true))
+            (FuzzIdentity.inLife generation FuzzIdentity.us)
+            name
+            life
+
     let private take (warmUp: WarmUp) event = warmUp.Take event
 
     let private segment (records: MemberRecord<NodeIdentity> list) = ArraySegment(Array.ofList records)
@@ -34,13 +41,12 @@ module internal WarmStates =
 
     let private fire timer (warmUp: WarmUp) = take warmUp (TimerFired timer)
 
-    let private receiveAt
+    let private packetOf
         destination
         source
         (message: Message<NodeIdentity>)
         records
         (payloads: Payload list)
-        (warmUp: WarmUp)
         =
         let header =
             {
@@ -53,27 +59,17 @@ module internal WarmStates =
                 Health = 0uy
             }
 
-        take
-            warmUp
-            (PacketReceived(Packet.create header (segment records) (ArraySegment(Array.ofList payloads))))
+        Packet.create header (segment records) (ArraySegment(Array.ofList payloads))
+
+    let private receiveAt destination source message records payloads (warmUp: WarmUp) =
+        take warmUp (PacketReceived(packetOf destination source message records payloads))
 
     let private receive source message records payloads (warmUp: WarmUp) =
         receiveAt warmUp.State.Identity source message records payloads warmUp
 
     /// An Ack that tells this digest (R16.2).
     let private hearDigest source digest (warmUp: WarmUp) =
-        let header =
-            {
-                Source = source
-                SourceIncarnation = 0us
-                Destination = warmUp.State.Identity
-                Kind = MessageKind.Ack
-                Named = Unchecked.defaultof<NodeIdentity>
-                ProbeNumber = 0u
-                Health = 0uy
-            }
-
-        let packet = Packet.create header ArraySegment.Empty ArraySegment.Empty
+        let packet = packetOf warmUp.State.Identity source (Message.ack 0u) [] []
         take warmUp (PacketReceived { packet with Digest = digest })
 
     /// Says something to all others (R17).
@@ -84,19 +80,8 @@ module internal WarmStates =
     let private hearItem kind key number version (warmUp: WarmUp) =
         let source = FuzzIdentity.peer number
 
-        let header =
-            {
-                Source = source
-                SourceIncarnation = 0us
-                Destination = warmUp.State.Identity
-                Kind = MessageKind.Items
-                Named = Unchecked.defaultof<NodeIdentity>
-                ProbeNumber = 0u
-                Health = 0uy
-            }
-
         let item = SharedItem(kind, key, source, version, 3, ReadOnlyMemory [| 1uy; 2uy; 3uy |])
-        let packet = Packet.create header ArraySegment.Empty ArraySegment.Empty
+        let packet = packetOf warmUp.State.Identity source Message.items [] []
         take warmUp (PacketReceived { packet with Extras = PacketExtras.Of(null, ArraySegment [| item |]) })
 
     let private alive number = MemberRecord.alive (FuzzIdentity.peer number) (uint16 (number % 3))
@@ -131,20 +116,8 @@ module internal WarmStates =
             PeriodicGossip = Nullable()
         }
 
-    /// As `usual`, and a Down can be refuted (R13).
-    let private refutable = { usual with DownIsFinal = false }
-
-    /// As `refutable`, with all of R14 and R15.
-    let private careful =
-        { refutable with
-            TransmissionMultiplier = 4
-            SuspicionMultiplier = 4
-            SuspicionConfirmations = 3
-            MaxSuspicionFactor = 6
-            MaxLocalHealth = 7
-            AccountableAccusers = true
-            AskDownEarly = true
-        }
+    /// As `usual`, with more stages of a suspicion (R14.2).
+    let private careful = { usual with SuspicionConfirmations = 3 }
 
     /// A probe that only a helper answers, or the target itself; it is not concluded yet.
     let private answeredProbe isDirect (warmUp: WarmUp) =
@@ -202,22 +175,14 @@ module internal WarmStates =
                     take warmUp LeaveCluster)
 
                 // A generation that cannot grow cannot be renewed.
-                WarmState.create
-                    (rulesOf usual (fun _ -> true))
-                    (FuzzIdentity.inLife UInt64.MaxValue FuzzIdentity.us)
-                    "defunct"
-                    (fun warmUp ->
-                        know five warmUp
-                        receive (FuzzIdentity.peer 2) Message.turnUndead [] [] warmUp)
+                warmInLife UInt64.MaxValue "defunct" (fun warmUp ->
+                    know five warmUp
+                    receive (FuzzIdentity.peer 2) Message.turnUndead [] [] warmUp)
 
                 // Told that it is Down, it took the identity that it has now.
-                WarmState.create
-                    (rulesOf usual (fun _ -> true))
-                    (FuzzIdentity.inLife 999UL FuzzIdentity.us)
-                    "awaiting active"
-                    (fun warmUp ->
-                        know five warmUp
-                        receive (FuzzIdentity.peer 2) Message.turnUndead [] [] warmUp)
+                warmInLife 999UL "awaiting active" (fun warmUp ->
+                    know five warmUp
+                    receive (FuzzIdentity.peer 2) Message.turnUndead [] [] warmUp)
 
                 warm "updates and broadcasts wait" busy
 
@@ -255,33 +220,25 @@ module internal WarmStates =
                     know [ for number in 2..201 -> alive number ] warmUp
                     ping warmUp)
 
-                WarmState.create
-                    (rulesOf usual (fun _ -> true))
-                    (FuzzIdentity.inLife UInt64.MaxValue FuzzIdentity.us)
-                    "no renewal is left"
-                    (fun warmUp ->
-                        hear five warmUp
-                        ping warmUp)
+                warmInLife UInt64.MaxValue "no renewal is left" (fun warmUp ->
+                    hear five warmUp
+                    ping warmUp)
 
-                warmWith refutable "Downs that can be refuted" (fun warmUp ->
+                warm "Downs that can be refuted" (fun warmUp ->
                     hear (five @ [ suspect 7; down 8; MemberRecord.left (FuzzIdentity.peer 9) ]) warmUp
                     fire (RemoveDown(FuzzIdentity.peer 8, 0us)) warmUp)
 
-                WarmState.create
-                    (rulesOf refutable (fun _ -> true))
-                    (FuzzIdentity.inLife 0UL FuzzIdentity.us)
-                    "an address that others claim"
-                    (fun warmUp ->
-                        know five warmUp
+                warmInLife 0UL "an address that others claim" (fun warmUp ->
+                    know five warmUp
 
-                        for life in [ 1UL; 3UL; 5UL ] do
-                            let rival = FuzzIdentity.inLife life FuzzIdentity.us
-                            let reason = MemberRecord.alive rival 0us
-                            receive (FuzzIdentity.peer 2) Message.turnUndead [ reason ] [] warmUp
+                    for life in [ 1UL; 3UL; 5UL ] do
+                        let rival = FuzzIdentity.inLife life FuzzIdentity.us
+                        let reason = MemberRecord.alive rival 0us
+                        receive (FuzzIdentity.peer 2) Message.turnUndead [ reason ] [] warmUp
 
-                        // The identity that it had before all others.
-                        let former = FuzzIdentity.inLife 0UL FuzzIdentity.us
-                        receiveAt former (FuzzIdentity.peer 3) (Message.ping 3u) [] [] warmUp)
+                    // The identity that it had before all others.
+                    let former = FuzzIdentity.inLife 0UL FuzzIdentity.us
+                    receiveAt former (FuzzIdentity.peer 3) (Message.ping 3u) [] [] warmUp)
 
                 warmWith careful "suspicions that others confirm" (fun warmUp ->
                     know five warmUp

@@ -7,7 +7,10 @@ open Swim.Core
 open Swim.Conformance
 
 /// Steps of a model, each as the function that takes it in the core and says what differs.
-let private stepsOf compare steps = [ for step in steps -> fun () -> compare step ]
+let private stepsOf compare steps =
+    // Shuffled: steps of one kind stand together, and a mutant would wait for all the tables before its own.
+    [ for step in steps -> fun () -> compare step ]
+    |> List.randomShuffleWith (System.Random 1)
 
 let private steps = lazy (Tables.names |> List.collect Tables.read |> stepsOf Replay.compare)
 let private confirmedSteps = lazy (ConfirmedTable.read () |> stepsOf ConfirmedReplay.compare)

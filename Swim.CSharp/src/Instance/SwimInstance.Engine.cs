@@ -91,8 +91,7 @@ public sealed partial class SwimInstance<TIdentity>
             SwimError.NoRoom when request.IsShare || request.IsAnswerEvent =>
                 $"This member knows as many states or events as it has room for: {SharedItem.MaxItems / 2} of each, with "
                     + $"{SharedItem.MaxTotalLength / 2} bytes.",
-            SwimError.NoRoom =>
-                "There are MaxMembers others, and none gives way to a new one; those that had room were applied.",
+            SwimError.NoRoom => "The member table is full (MaxMembers). The records that fit were applied.",
             SwimError.Encode =>
                 "The codec did not keep to its sizes, or a header alone exceeds MaxPacketSize.",
             _ => $"The operation was refused: {error}.",

@@ -46,7 +46,7 @@ module internal Probing =
         let last = step.State.Probe.Number
 
         if step.Rules.Config.Syncs then
-            // A look ahead, so that it changes no other choice. Two probes may see the same.
+            // Draws from a copy of the generator, so later choices stay the same. Two probes may see the same.
             let mutable ahead = step.Random
             let mutable mixed = RandomGenerator.create (RandomGenerator.next &ahead ^^^ uint64 last)
             let drawn = uint32 (RandomGenerator.next &mixed >>> 32)
@@ -78,7 +78,7 @@ module internal Probing =
                 step.Report SwimError.NotConnected
             else
                 conclude step
-                Strangers.forgive step
+                Strangers.resetCounts step
                 CallingRoll.endPeriod step
 
                 // A suspicion that we confirm may expire at once (R14.2), and leave no member to probe.

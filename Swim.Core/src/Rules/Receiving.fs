@@ -241,9 +241,9 @@ module internal Receiving =
             // Checked before anything is applied, so that the error leaves the state as it was.
             step.Report SwimError.IndirectForOurselves
         else
-            Strangers.meet step &packet
+            Strangers.beginPacket step &packet
             let sender = hearSender step &header
-            Strangers.hear step &packet sender.HasAnswered
+            Strangers.verifySender step &packet sender.HasAnswered
 
             if sender.HasNoRoom then
                 // We know nothing of it that we could tell it.

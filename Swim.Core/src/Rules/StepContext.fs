@@ -39,7 +39,7 @@ type internal StepContext<'Id when 'Id: equality>() =
         step.AnswerRoom <- 0
         step.HasRecordAsked <- false
         step.IsByStranger <- false
-        step.IsUnasked <- false
+        step.IsUnsolicited <- false
         step.Random <- start.Random
 
     /// How the packet that the step handles came.
@@ -55,7 +55,7 @@ type internal StepContext<'Id when 'Id: equality>() =
     member val AnswerRoom = 0 with get, set
 
     /// Whether what the step learns comes by a datagram that we did not ask for (R18.4).
-    member val IsUnasked = false with get, set
+    member val IsUnsolicited = false with get, set
 
     /// Whether what the step learns comes from a stranger (R18.4).
     member val IsByStranger = false with get, set

@@ -58,7 +58,7 @@ module internal Strangers =
                 step.Change().Introductions <- step.State.Introductions + 1
 
             hasRoom
-        elif step.IsUnasked then
+        elif step.IsUnsolicited then
             let hasRoom = step.State.Recommendations < State.MaxIntroductions
 
             if hasRoom then
@@ -86,10 +86,10 @@ module internal Strangers =
 
     /// The step handles this packet. Until we know better a stranger sent it, but for one that came over a stream: its
     /// sender is where it says.
-    let meet (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
+    let beginPacket (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
         step.IsByStranger <- step.Rules.Config.Syncs && packet.Channel = PacketChannel.Datagram
         // A sync that we began is told all that it asks for (R16.3).
-        step.IsUnasked <- step.IsByStranger && packet.Header.Kind <> MessageKind.SyncRecords
+        step.IsUnsolicited <- step.IsByStranger && packet.Header.Kind <> MessageKind.SyncRecords
 
     /// Whether the probe that lasts is of this member.
     let private isProbed (step: StepContext<'Id>) (identity: 'Id) : bool =
@@ -103,7 +103,7 @@ module internal Strangers =
         step.AnswerRoom <- size
 
     /// Whether the sender of the packet answered a probe, so that it is no stranger.
-    let hear (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) (hasAnswered: bool) : unit =
+    let verifySender (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) (hasAnswered: bool) : unit =
         let header = &packet.Header
         let probe = step.State.Probe
 
@@ -172,7 +172,7 @@ module internal Strangers =
             step.HasRecordAsked <- false
 
     /// Another probe period begins.
-    let forgive (step: StepContext<'Id>) : unit =
+    let resetCounts (step: StepContext<'Id>) : unit =
         if step.State.Introductions > 0 then
             step.Change().Introductions <- 0
 

@@ -14,9 +14,6 @@ module Draw =
     /// The same, but smaller numbers at smaller sizes.
     let upTo (low: int) (high: int) : Gen<int> = Gen.integral (Range.linear low high)
 
-    /// One of these, evenly distributed.
-    let oneOf (choices: 'T list) : Gen<'T> = Gen.item choices
-
     /// The usual value, but so many times out of a hundred another.
     let mostly (usual: Gen<'T>) (percent: int) (other: Gen<'T>) : Gen<'T> =
         Gen.frequency [ 100 - percent, usual; percent, other ]

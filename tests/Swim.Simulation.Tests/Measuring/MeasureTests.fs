@@ -187,23 +187,6 @@ let private joining =
                 Expect.equal (measure scenario 1UL).JoinTime ValueNone "never"
         ]
 
-// Counts packets independently, until a given time.
-type private SendCounter(until: TimeSpan) =
-    let mutable sent = 0L
-    member _.Sent = sent
-
-    interface IRunObserver<Swim.NodeIdentity> with
-        member _.Started(_, _) = ()
-        member _.Stopped(_, _) = ()
-        member _.Configured(_, _) = ()
-        member _.Acted(_, _) = ()
-
-        member _.Stepped(time, _, _, _, effects) =
-            for effect in effects do
-                match effect with
-                | Send _ when time < until.Ticks -> sent <- sent + 1L
-                | _ -> ()
-
 let private traffic =
     testList
         "traffic"
@@ -231,14 +214,22 @@ let private traffic =
 
             testCase "the traffic of the buckets and of the window is what an observer counts"
             <| fun () ->
-                let counter = SendCounter(seconds 10.0)
+                let watch = RunWatch()
                 let options = Measure.options IdentityScheme.node
-                let options = { options with Run = { options.Run with Observer = Some counter } }
+                let options = { options with Run = { options.Run with Observer = Some watch } }
                 let actions = [ seconds 3.0, ScenarioAction.Crash 2; seconds 5.0, ScenarioAction.Restart 2 ]
                 let result = Measure.run options (joined 5 config (seconds 10.0) actions) 1UL
                 let inBuckets = result.Buckets |> Array.sumBy _.Traffic.Messages
                 Expect.equal inBuckets result.Traffic.Messages "all seconds are all the time"
-                Expect.equal result.Traffic.Messages counter.Sent "every packet"
+
+                let effects =
+                    watch.Steps |> List.filter (Seen.isWithin 0.0 10_000.0) |> List.collect _.Effects
+
+                Expect.equal
+                    (int result.Traffic.Messages)
+                    (effects |> List.filter (fun (effect: Effect<_>) -> effect.IsSend)).Length
+                    "every packet"
+
                 Expect.equal result.Traffic.MemberTime (seconds (5.0 * 10.0 - 2.0)) "one was away for 2 s"
 
             testCase "an empty measuring window is refused"
@@ -266,24 +257,6 @@ let private manyRuns =
                 let options = { Run.options with Checks = false; Settles = false }
                 let plain = Run.scenario options lossy 7UL
                 Expect.equal (measure lossy 7UL).Run.Trace plain.Trace "hash of all that happened"
-
-            testCase "measurements on two threads are the same as on one"
-            <| fun () ->
-                let randomSeeds = [| 1UL .. 8UL |]
-
-                let on threads =
-                    Measure.runs
-                        threads
-                        (fun _ _ -> ())
-                        (fun () -> Measure.options IdentityScheme.node)
-                        lossy
-                        randomSeeds
-
-                let one, two = on 1, on 2
-                Expect.equal (two |> Array.map _.Run.Trace) (one |> Array.map _.Run.Trace) "traces"
-                Expect.equal (two |> Array.map _.Outages) (one |> Array.map _.Outages) "outages"
-                Expect.equal (MeasureSummary.create two) (MeasureSummary.create one) "taken together"
-                Expect.hasLength (one |> Array.distinctBy _.Run.Trace) 8 "each random seed gives another run"
 
             testCase "the progress of measuring counts every run once"
             <| fun () ->

@@ -5,12 +5,10 @@ open Swim
 open Swim.Core
 
 let private exceedsWorstHealth =
-    { new Mistake("R14.1", "local health exceeds its bound") with
-        override _.Step(rules, state, event) =
-            let most = rules.Config.MaxLocalHealth
-            let config = { rules.Config with MaxLocalHealth = if most = 0 then 0 else most + 1 }
-            Protocol.step { rules with Config = config } state event
-    }
+    Mistake.configured "R14.1" "local health exceeds its bound" (fun config ->
+        { config with
+            MaxLocalHealth = config.MaxLocalHealth + sign config.MaxLocalHealth
+        })
 
 let private keepsHealth =
     { new Mistake("R14.1", "a failed probe does not make health worse") with
@@ -20,9 +18,9 @@ let private keepsHealth =
             match event with
             | TimerFired(ProbeRandomMember _) ->
                 step
-                |> Mistake.ending (fun after ->
+                |> Mistake.setting (fun after ->
                     let score = min state.Health.Score after.Health.Score
-                    after |> Mistake.change (fun copy -> copy.Health <- { after.Health with Score = score }))
+                    after.Health <- { after.Health with Score = score })
             | _ -> step
     }
 
@@ -49,9 +47,9 @@ let private countsNackTwice =
                    |> List.exists (fun helper -> rules.Identities.SameIdentity(helper, packet.Header.Source))
                 ->
                 step
-                |> Mistake.ending (fun after ->
+                |> Mistake.setting (fun after ->
                     let nacks = packet.Header.Source :: after.Probe.Nacks
-                    after |> Mistake.change (fun copy -> copy.Probe <- { after.Probe with Nacks = nacks }))
+                    after.Probe <- { after.Probe with Nacks = nacks })
             | _ -> step
     }
 
@@ -63,10 +61,8 @@ let private nacksAnswered =
             match event with
             | PacketReceived packet when packet.Header.Kind = MessageKind.IndirectAck ->
                 step
-                |> Mistake.ending (fun after ->
-                    after
-                    |> Mistake.change (fun copy ->
-                        copy.Health <- { after.Health with Helped = state.Health.Helped }))
+                |> Mistake.setting (fun after ->
+                    after.Health <- { after.Health with Helped = state.Health.Helped })
             | _ -> step
     }
 
@@ -120,19 +116,13 @@ let private overlooksRollCall rule name (isPacket: bool) =
     }
 
 let private ignoresClusterSize =
-    { new Mistake("R15.1", "the size of the cluster does not limit transmissions") with
-        override _.Step(rules, state, event) =
-            let config = { rules.Config with TransmissionMultiplier = 0 }
-            Protocol.step { rules with Config = config } state event
-    }
+    Mistake.configured "R15.1" "the size of the cluster does not limit transmissions" (fun config ->
+        { config with TransmissionMultiplier = 0 })
 
 let private losesQuestionTimer =
     { new Mistake("R15.2", "the timer that asks Down members is lost") with
         override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (function
-                | Schedule(timer, _) -> timer.IsAskDown
-                | _ -> false)
+            Protocol.step rules state event |> Mistake.withoutTimers _.IsAskDown
     }
 
 let all: Mistake list =

@@ -66,6 +66,28 @@ module Mistake =
         set copy
         copy
 
+    /// Changes fields of the state after the step.
+    let setting (set: State<'Id> -> unit) step = ending (change set) step
+
+    /// Takes all steps with another configuration than the member has.
+    let configured rule name (wrong: SwimConfig -> SwimConfig) : Mistake =
+        { new Mistake(rule, name) with
+            override _.Step(rules, state, event) =
+                Protocol.step { rules with Config = wrong rules.Config } state event
+        }
+
+    let withoutTimers (isLost: Timer<'Id> -> bool) step =
+        step
+        |> without (function
+            | Schedule(timer, _) -> isLost timer
+            | _ -> false)
+
+    let withoutPackets (kind: MessageKind) step =
+        step
+        |> without (function
+            | Send packet -> packet.Header.Kind = kind
+            | _ -> false)
+
     /// The record at the address of this identity.
     let known (rules: Rules<'Id>) (identity: 'Id) (state: State<'Id>) : MemberRecord<'Id> voption =
         MemberTable.tryFind rules.Identities identity state.Members

@@ -17,7 +17,7 @@ let private all =
 
 // How many cases are tried for each mistake. Sizes begin at 1, so the first few cases are tiny.
 [<Literal>]
-let private MostTraces = 200
+let private MostTraces = 400
 
 [<Literal>]
 let private MostScenarios = 60

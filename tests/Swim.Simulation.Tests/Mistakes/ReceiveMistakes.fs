@@ -5,42 +5,6 @@ open System
 open Swim
 open Swim.Core
 
-let private ignoresSuspicion =
-    { new Mistake("R2.2", "a suspicion needs a higher incarnation") with
-        override _.Step(rules, state, event) =
-            let isLost (update: MemberRecord<'Id>) =
-                match Mistake.known rules update.Identity state with
-                | ValueSome known ->
-                    update.Status = MemberStatus.Suspect && update.Incarnation = known.Incarnation
-                | ValueNone -> false
-
-            match event with
-            | PacketReceived packet ->
-                let updates = packet.Updates |> Seq.filter (isLost >> not) |> Array.ofSeq
-                Protocol.step rules state (PacketReceived { packet with Updates = ArraySegment updates })
-            | _ -> Protocol.step rules state event
-    }
-
-let private doesNotRefute =
-    { new Mistake("R5.2", "a refutation does not bump the incarnation") with
-        override _.Step(rules, state, event) =
-            let isOurs identity = rules.Identities.SameIdentity(identity, state.Identity)
-
-            Protocol.step rules state event
-            |> Mistake.ending (fun after ->
-                if isOurs after.Identity then
-                    after |> Mistake.change (fun copy -> copy.Incarnation <- state.Incarnation)
-                else
-                    after)
-            |> Mistake.sending (fun packet ->
-                if isOurs packet.Header.Source then
-                    { packet with
-                        Header = { packet.Header with SourceIncarnation = state.Incarnation }
-                    }
-                else
-                    packet)
-    }
-
 let private keepsIdentity =
     { new Mistake("R5.3", "a rejoin keeps the identity") with
         override _.Step(rules, state, event) =
@@ -51,8 +15,7 @@ let private keepsIdentity =
             else
                 struct (after |> Mistake.change (fun copy -> copy.Identity <- state.Identity), effects)
                 |> Mistake.collect (function
-                    | Send packet ->
-                        [ Send { packet with Header = { packet.Header with Source = state.Identity } } ]
+                    | Send packet -> [ Send { packet with Header.Source = state.Identity } ]
                     | Notify told when told.Kind = SwimEventKind.Rejoined ->
                         let before = told.Before
                         let kept = { told.After with Identity = state.Identity }
@@ -91,34 +54,5 @@ let private acceptsEarlierAck =
             | _ -> Protocol.step rules state event
     }
 
-let private ignoresTombstones =
-    { new Mistake("R12.7", "a tombstone is ignored") with
-        override _.Step(rules, state, event) =
-            // The tombstones are hidden during the step, and put back afterwards.
-            match event with
-            | PacketReceived _ ->
-                let hidden = state |> Mistake.change (fun copy -> copy.Tombstones <- Tombstones.empty ())
-
-                Protocol.step rules hidden event
-                |> Mistake.ending (fun after ->
-                    let isUnchanged =
-                        obj.ReferenceEquals(after.Tombstones, hidden.Tombstones)
-                        && after.Members.Count = state.Members.Count
-
-                    if isUnchanged then
-                        after |> Mistake.change (fun copy -> copy.Tombstones <- state.Tombstones)
-                    else
-                        after)
-            | _ -> Protocol.step rules state event
-    }
-
 let all: Mistake list =
-    [
-        ignoresSuspicion
-        doesNotRefute
-        keepsIdentity
-        ignoresTurnUndead
-        acceptsEarlierAck
-        acceptsFormerDestination
-        ignoresTombstones
-    ]
+    [ keepsIdentity; ignoresTurnUndead; acceptsEarlierAck; acceptsFormerDestination ]

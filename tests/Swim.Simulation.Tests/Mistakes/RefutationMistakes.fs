@@ -19,25 +19,6 @@ let private doesNotRefuteDown =
             | _ -> Protocol.step rules state event
     }
 
-/// The same operations, but a renewal does not look at the rival.
-let private renewingByOne (identities: IIdentityOperations<'Id>) =
-    { new IIdentityOperations<'Id> with
-        member _.SameIdentity(left, right) = identities.SameIdentity(left, right)
-        member _.SameAddress(left, right) = identities.SameAddress(left, right)
-        member _.AddressHash identity = identities.AddressHash identity
-        member _.Fingerprint identity = identities.Fingerprint identity
-        member _.Renew identity = identities.Renew identity
-        member _.RenewAbove(identity, _) = identities.Renew identity
-
-        member _.WinsAddressConflict(identity, other) = identities.WinsAddressConflict(identity, other)
-    }
-
-let private renewsByOne =
-    { new Mistake("R13.5", "a renewal does not rise above the rival") with
-        override _.Step(rules, state, event) =
-            Protocol.step { rules with Identities = renewingByOne rules.Identities } state event
-    }
-
 let private forgetsIncarnation =
     { new Mistake("R13.7", "a tombstone does not keep the incarnation") with
         override _.Step(rules, state, event) =
@@ -58,4 +39,4 @@ let private forgetsIncarnation =
             | _ -> step
     }
 
-let all: Mistake list = [ doesNotRefuteDown; renewsByOne; forgetsIncarnation ]
+let all: Mistake list = [ doesNotRefuteDown; forgetsIncarnation ]

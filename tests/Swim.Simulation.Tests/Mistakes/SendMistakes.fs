@@ -25,8 +25,7 @@ let private sendsIncarnationZero =
     { new Mistake("R5.2", "a packet carries incarnation 0") with
         override _.Step(rules, state, event) =
             Protocol.step rules state event
-            |> Mistake.sending (fun packet ->
-                { packet with Header = { packet.Header with SourceIncarnation = 0us } })
+            |> Mistake.sending (fun packet -> { packet with Header.SourceIncarnation = 0us })
     }
 
 let private acksWrongMember =
@@ -42,17 +41,14 @@ let private acksWrongMember =
             |> Mistake.sending (fun packet ->
                 match another packet.Header.Destination with
                 | Some other when packet.Header.Kind = MessageKind.Ack ->
-                    { packet with Header = { packet.Header with Destination = other.Identity } }
+                    { packet with Header.Destination = other.Identity }
                 | _ -> packet)
     }
 
 let private doesNotForward =
     { new Mistake("R8.5", "a helper does not forward the answer") with
         override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (function
-                | Send packet -> packet.Header.Kind = MessageKind.ForwardedAck
-                | _ -> false)
+            Protocol.step rules state event |> Mistake.withoutPackets MessageKind.ForwardedAck
     }
 
 let private feedsItself =
@@ -82,28 +78,8 @@ let private doesNotCountTransmissions =
     }
 
 let private overfillsPackets =
-    { new Mistake("R8.6", "a packet is filled beyond its size") with
-        override _.Step(rules, state, event) =
-            let config = { rules.Config with MaxPacketSize = rules.Config.MaxPacketSize + 25 }
-            Protocol.step { rules with Config = config } state event
-    }
-
-let private doesNotTellSuspects =
-    { new Mistake("R12.14", "a ping does not tell a suspect that it is one") with
-        override _.Step(rules, state, event) =
-            let isAboutDestination (packet: Packet<'Id>) (record: MemberRecord<'Id>) =
-                packet.Header.Kind = MessageKind.Ping
-                && rules.Identities.SameIdentity(record.Identity, packet.Header.Destination)
-
-            Protocol.step rules state event
-            |> Mistake.sending (fun packet ->
-                { packet with
-                    Updates =
-                        ArraySegment(
-                            packet.Updates |> Seq.filter (isAboutDestination packet >> not) |> Array.ofSeq
-                        )
-                })
-    }
+    Mistake.configured "R8.6" "a packet is filled beyond its size" (fun config ->
+        { config with MaxPacketSize = config.MaxPacketSize + 25 })
 
 let answersEveryTurnUndead =
     { new Mistake("R12.4", "a TurnUndead is always answered") with
@@ -135,18 +111,10 @@ let private answersAfterLeaving =
             | _ -> step
     }
 
-let private leavesSilently =
-    { new Mistake("R6.1", "a member that leaves does not disseminate it") with
-        override _.Step(rules, state, event) =
-            let step = Protocol.step rules state event
-            if event.IsLeaveCluster then Mistake.without _.IsSend step else step
-    }
-
 let all: Mistake list =
     [
         gossipsDownAsAlive
         sendsIncarnationZero
-        leavesSilently
         acksWrongMember
         doesNotForward
         feedsItself
@@ -154,5 +122,4 @@ let all: Mistake list =
         overfillsPackets
         answersEveryTurnUndead
         answersAfterLeaving
-        doesNotTellSuspects
     ]

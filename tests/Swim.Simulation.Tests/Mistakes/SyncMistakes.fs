@@ -44,10 +44,7 @@ let private tellsOldDigest =
 let private waitsWithoutTimer =
     { new Mistake("R16.2", "a member that waits for news has no timer") with
         override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (function
-                | Schedule(SyncDue _, _) -> true
-                | _ -> false)
+            Protocol.step rules state event |> Mistake.withoutTimers _.IsSyncDue
     }
 
 let private tellsTheDown =

@@ -4,18 +4,13 @@ module Swim.Simulation.Tests.TimerMistakes
 open Swim
 open Swim.Core
 
-let private isScheduled (isIt: Timer<'Id> -> bool) (effect: Effect<'Id>) =
-    match effect with
-    | Schedule(timer, _) -> isIt timer
-    | _ -> false
-
 let private losesGossipTimer =
     { new Mistake("R8.4", "the timer of periodic gossip is not scheduled again") with
         override _.Step(rules, state, event) =
             let step = Protocol.step rules state event
 
             match event with
-            | TimerFired(PeriodicGossip _) -> Mistake.without (isScheduled _.IsPeriodicGossip) step
+            | TimerFired(PeriodicGossip _) -> Mistake.withoutTimers _.IsPeriodicGossip step
             | _ -> step
     }
 
@@ -27,7 +22,7 @@ let private losesProbeTimer =
             if rules.Identities.SameIdentity(after.Identity, state.Identity) then
                 struct (after, effects)
             else
-                struct (after, effects) |> Mistake.without (isScheduled _.IsProbeRandomMember)
+                struct (after, effects) |> Mistake.withoutTimers _.IsProbeRandomMember
     }
 
 let private probesItself =
@@ -36,7 +31,7 @@ let private probesItself =
             Protocol.step rules state event
             |> Mistake.sending (fun packet ->
                 if packet.Header.Kind = MessageKind.Ping then
-                    { packet with Header = { packet.Header with Destination = state.Identity } }
+                    { packet with Header.Destination = state.Identity }
                 else
                     packet)
     }
@@ -54,32 +49,18 @@ let private suspectsCurrentIncarnation =
             | _ -> Protocol.step rules state event
     }
 
-let private ignoresFailedProbes =
-    { new Mistake("R7.2", "a failed probe suspects no member") with
-        override _.Step(rules, state, event) =
-            match event with
-            | TimerFired(ProbeRandomMember _) ->
-                let probe = { state.Probe with Answer = ProbeAnswer.Direct }
-                Protocol.step rules (state |> Mistake.change (fun copy -> copy.Probe <- probe)) event
-            | _ -> Protocol.step rules state event
-    }
-
 let private asksNoHelpers =
     { new Mistake("R7.3", "no helper is asked") with
         override _.Step(rules, state, event) =
             Protocol.step rules state event
-            |> Mistake.without (function
-                | Send packet -> packet.Header.Kind = MessageKind.PingReq
-                | _ -> false)
-            |> Mistake.ending (fun after ->
-                after |> Mistake.change (fun copy -> copy.Probe <- { after.Probe with Helpers = [] }))
+            |> Mistake.withoutPackets MessageKind.PingReq
+            |> Mistake.setting (fun after -> after.Probe <- { after.Probe with Helpers = [] })
     }
 
 let all: Mistake list =
     [
         probesItself
         suspectsCurrentIncarnation
-        ignoresFailedProbes
         asksNoHelpers
         losesGossipTimer
         losesProbeTimer

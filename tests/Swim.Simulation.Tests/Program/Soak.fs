@@ -28,7 +28,7 @@ let private progressEvery = TimeSpan.FromSeconds 5.0
 let private batch (tally: Tally) (randomSeed: uint64) : string option =
     let protocol = RealProtocol()
     let scenarios = Scenarios.search protocol tally.Add
-    let traces = Traces.search protocol (snd >> tally.AddTrace)
+    let traces = Traces.search protocol tally.AddTrace
 
     match (Search.run scenarios ScenariosInBatch randomSeed).Failure with
     | Some failure -> Some failure

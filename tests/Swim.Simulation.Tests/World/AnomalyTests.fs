@@ -15,7 +15,7 @@ let private stillness =
     testList
         "pause and freeze"
         [
-            testCase "a paused member neither sends nor receives, but its timers keep running"
+            testCase "the timers of a paused member run, and its packets wait for the end of the pause"
             <| fun () ->
                 let scenario =
                     Given.joined 3 4000.0 [ 1000.0, ScenarioAction.Pause(1, Given.milliseconds 1500.0) ]
@@ -31,13 +31,6 @@ let private stillness =
                     |> List.filter (fun seen -> Seen.isFrom 1 seen && Seen.isWithin 1000.5 2500.0 seen)
 
                 Expect.isEmpty arrived "no packet of it arrives"
-
-            testCase "packets held back during a pause are sent and received all at once when it ends"
-            <| fun () ->
-                let scenario =
-                    Given.joined 3 4000.0 [ 1000.0, ScenarioAction.Pause(1, Given.milliseconds 1500.0) ]
-
-                let watch, _ = Given.watched scenario 1UL
 
                 let received = watch.Of 1 |> List.filter (fun seen -> seen.At = 2500.0 && Seen.isPacket seen)
 

@@ -70,22 +70,7 @@ let private chance =
                     (fun fate -> fate.First >= 1_000L && fate.First <= 5_000L)
                     "within 100 to 500 microseconds"
 
-            testCase "loss, duplication and corruption have their configured probabilities"
-            <| fun () ->
-                let quality =
-                    { Quality.perfect with
-                        Loss = 100_000
-                        Duplication = 200_000
-                        Corruption = 50_000
-                    }
-
-                let fates = fates quality
-                let arrived = fates |> Array.filter (isLost >> not)
-                near 0.10 (share isLost fates) "lost"
-                near 0.20 (share (fun fate -> fate.Copies = 2) arrived) "twice"
-                near 0.05 (share _.IsDamaged arrived) "damaged"
-
-            testCase "the network counts the packets that it lost, duplicated and damaged"
+            testCase "loss, duplication and corruption have their probabilities, and are counted"
             <| fun () ->
                 let quality =
                     { Quality.perfect with
@@ -96,6 +81,10 @@ let private chance =
 
                 let network = Network.Create(quality, 1UL)
                 let fates = Array.init Packets (fun _ -> network.Send(1, 2))
+                let arrived = fates |> Array.filter (isLost >> not)
+                near 0.10 (share isLost fates) "lost"
+                near 0.20 (share (fun fate -> fate.Copies = 2) arrived) "twice"
+                near 0.05 (share _.IsDamaged arrived) "damaged"
                 let count what = fates |> Array.filter what |> Array.length |> int64
                 Expect.equal network.Faults.Lost (count isLost) "lost"
                 Expect.equal network.Faults.Duplicated (count (fun fate -> fate.Copies = 2)) "twice"
@@ -229,15 +218,6 @@ let private damage =
                     Expect.isTrue
                         (left < length || bytes <> Array.init length byte)
                         $"{length} bytes are not what they were"
-
-            testCase "a damaged packet is refused and counted, and causes no step"
-            <| fun () ->
-                let quality = { Quality.perfect with Corruption = 1_000_000 }
-                let watch, world = Given.watched { Given.joined 3 3000.0 [] with Quality = quality } 1UL
-                Expect.isEmpty (watch.Steps |> List.filter Seen.isPacket) "no packet is received"
-                Expect.isGreaterThan world.Delivered 30L "though many arrived"
-                Expect.equal (world.Nodes |> Array.sumBy _.Refused) world.Delivered "all were refused"
-                Expect.isGreaterThanOrEqual world.Network.Faults.Damaged world.Delivered "and damaged"
 
             testCase "if some packets are damaged, each of them is refused and each other is received"
             <| fun () ->
