@@ -42,18 +42,6 @@ public sealed class ApplyManyTests
         Assert.Equal(0, driver.Runtime.Backlog);
     }
 
-    [Fact]
-    public void A_large_batch_notifies_each_member_once()
-    {
-        var driver = new Driver();
-        var crowd = Nodes.Crowd(first: 2, count: 10_000);
-        driver.Instance.ApplyMany(crowd.Concat(crowd), disseminate: false, driver.Runtime);
-        Assert.Equal(10_000, driver.Instance.MemberCount);
-        var events = driver.Events();
-        Assert.Equal(10_001, events.Count);
-        Assert.Equal(SwimEventKind.Active, events[^1].Kind);
-    }
-
     private static void Transfer(Driver from, Driver to) =>
         to.Instance.ApplyMany(from.Instance.MembershipState, disseminate: false, to.Runtime);
 

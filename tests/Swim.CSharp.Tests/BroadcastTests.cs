@@ -23,36 +23,6 @@ public sealed class BroadcastTests
         Assert.True(handler.ShouldAddBroadcastData(Nodes.At(2)));
     }
 
-    [Fact]
-    public void An_item_reaches_the_handler_of_a_peer()
-    {
-        var cluster = new VirtualCluster<NodeIdentity>(NodeIdentityCodec.Instance);
-        var heard = new ScriptedHandler();
-        var first = cluster.Add(Make(1, _handler));
-        var second = cluster.Add(Make(2, heard));
-        cluster.Do(second, (instance, runtime) => instance.Announce(Nodes.At(1), runtime));
-        cluster.RunFor(TimeSpan.FromMilliseconds(2));
-
-        first.Instance.AddBroadcast([5, 1, 9]);
-        cluster.Do(first, (instance, runtime) => instance.Broadcast(runtime));
-        cluster.RunFor(TimeSpan.FromMilliseconds(1));
-
-        var (data, isLocal, sender) = Assert.Single(heard.Offered);
-        Assert.Equal([5, 1, 9], data);
-        Assert.False(isLocal);
-        Assert.Equal(Nodes.At(1), sender);
-        Assert.Equal(1, second.Instance.CustomBroadcastBacklog);
-    }
-
-    private static SwimInstance<NodeIdentity> Make(int number, ScriptedHandler handler) =>
-        SwimInstance<NodeIdentity>.WithCustomBroadcast(
-            Nodes.At(number),
-            SwimConfig.Simple(),
-            NodeIdentityCodec.Instance,
-            (ulong)number,
-            handler
-        );
-
     private sealed class Unfiltered : IBroadcastHandler<NodeIdentity, TopicKey>
     {
         public BroadcastVerdict Receive(

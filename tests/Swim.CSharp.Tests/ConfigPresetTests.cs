@@ -53,20 +53,13 @@ public sealed class ConfigPresetTests
         int suspectToDown
     )
     {
-        var expected = new SwimConfig
+        var expected = SwimConfig.Simple() with
         {
             ProbePeriod = TimeSpan.FromSeconds(1),
             ProbeRtt = TimeSpan.FromMilliseconds(500),
-            IndirectProbes = 3,
             MaxTransmissions = transmissions,
             SuspectToDownAfter = TimeSpan.FromMilliseconds(suspectToDown),
-            RemoveDownAfter = TimeSpan.FromHours(24),
-            MaxMembers = 65_536,
-            MaxPacketSize = 1400,
             NotifyDownMembers = true,
-            DownIsFinal = true,
-            MaxSuspicionFactor = 1,
-            NotifySuspects = true,
             PeriodicAnnounce = new(TimeSpan.FromSeconds(30), 1),
             PeriodicAnnounceToDown = new(TimeSpan.FromSeconds(65), 2),
             PeriodicGossip = new(TimeSpan.FromMilliseconds(200), 3),
@@ -91,20 +84,13 @@ public sealed class ConfigPresetTests
         int suspectToDown
     )
     {
-        var expected = new SwimConfig
+        var expected = SwimConfig.Simple() with
         {
             ProbePeriod = TimeSpan.FromSeconds(5),
             ProbeRtt = TimeSpan.FromSeconds(3),
-            IndirectProbes = 3,
             MaxTransmissions = transmissions,
             SuspectToDownAfter = TimeSpan.FromMilliseconds(suspectToDown),
-            RemoveDownAfter = TimeSpan.FromHours(24),
-            MaxMembers = 65_536,
-            MaxPacketSize = 1400,
             NotifyDownMembers = true,
-            DownIsFinal = true,
-            MaxSuspicionFactor = 1,
-            NotifySuspects = true,
             PeriodicAnnounce = new(TimeSpan.FromSeconds(60), 2),
             PeriodicAnnounceToDown = new(TimeSpan.FromSeconds(125), 3),
             PeriodicGossip = new(TimeSpan.FromMilliseconds(500), 4),
@@ -116,41 +102,24 @@ public sealed class ConfigPresetTests
     [Fact]
     public void Lan_and_Wan_take_their_sizes_from_the_members_that_are_known()
     {
-        var lan = SwimConfig.FocaLan(clusterSize: 1) with
-        {
-            MaxTransmissions = 255,
-            TransmissionMultiplier = 4,
-            SuspectToDownAfter = TimeSpan.FromSeconds(4),
-            SuspicionMultiplier = 4,
-            SuspicionConfirmations = 2,
-            MaxSuspicionFactor = 6,
-            MaxLocalHealth = 7,
-            AccountableAccusers = true,
-            AskDownEarly = true,
-            Syncs = true,
-            MaxMembers = 65_536,
-            MaxPacketSize = 1200,
-            DownIsFinal = false,
-        };
-        Assert.Equal(lan, SwimConfig.Lan());
+        Assert.Equal(Careful(SwimConfig.FocaLan(1), multiplier: 4, confirmations: 2), SwimConfig.Lan());
+        Assert.Equal(Careful(SwimConfig.FocaWan(1), multiplier: 6, confirmations: 4), SwimConfig.Wan());
 
-        var wan = SwimConfig.FocaWan(clusterSize: 1) with
-        {
-            MaxTransmissions = 255,
-            TransmissionMultiplier = 4,
-            SuspectToDownAfter = TimeSpan.FromSeconds(30),
-            SuspicionMultiplier = 6,
-            SuspicionConfirmations = 4,
-            MaxSuspicionFactor = 6,
-            MaxLocalHealth = 7,
-            AccountableAccusers = true,
-            AskDownEarly = true,
-            Syncs = true,
-            MaxMembers = 65_536,
-            MaxPacketSize = 1200,
-            DownIsFinal = false,
-        };
-        Assert.Equal(wan, SwimConfig.Wan());
+        static SwimConfig Careful(SwimConfig foca, int multiplier, int confirmations) =>
+            foca with
+            {
+                MaxTransmissions = 255,
+                TransmissionMultiplier = 4,
+                SuspicionMultiplier = multiplier,
+                SuspicionConfirmations = confirmations,
+                MaxSuspicionFactor = 6,
+                MaxLocalHealth = 7,
+                AccountableAccusers = true,
+                AskDownEarly = true,
+                Syncs = true,
+                MaxPacketSize = 1200,
+                DownIsFinal = false,
+            };
     }
 
     [Theory]

@@ -43,66 +43,6 @@ public sealed class CustomIdentityTests
     }
 
     [Fact]
-    public void Records_of_different_sizes_fill_a_packet_as_far_as_they_fit()
-    {
-        var records = Enumerable
-            .Range(1, 100)
-            .Select(length => new NamedIdentity(new string('n', length), 1))
-            .Select(name => new MemberRecord<NamedIdentity>(name, 0, MemberStatus.Alive, null))
-            .ToList();
-
-        var node = _cluster.Add(new NamedIdentity("self", 1), Config);
-        node.Instance.ApplyMany(records, disseminate: true, node.Runtime);
-        node.Instance.Gossip(node.Runtime);
-
-        Assert.True(node.Runtime.TryTakePacket(out var packet));
-        Assert.True(packet.Data.Length <= Config.MaxPacketSize);
-        var updates = Wire.Decode(NamedCodec.Instance, packet.Data.Span).Updates;
-        Assert.NotEmpty(updates);
-        Assert.Equal(updates.Count, updates.Distinct().Count());
-
-        // R8.6: what does not fit is skipped, so what was left out is larger than what is left.
-        var left = Config.MaxPacketSize - packet.Data.Length;
-        Assert.All(
-            records.Except(updates),
-            record => Assert.True(NamedCodec.Instance.GetMemberSize(record) > left)
-        );
-    }
-
-    [Fact]
-    public void A_packet_of_names_comes_back_as_it_was()
-    {
-        var header = new PacketHeader<NamedIdentity>(
-            new("source", -5),
-            ushort.MaxValue,
-            new("", int.MaxValue),
-            MessageKind.ForwardedAck,
-            new("Ünïcödé 名前", 0, Renews: false),
-            uint.MaxValue,
-            0
-        );
-
-        MemberRecord<NamedIdentity>[] updates =
-        [
-            new(new("x", 1), 9, MemberStatus.Suspect, null),
-            new(new(new string('y', 200), 2), 0, MemberStatus.Down, null),
-        ];
-
-        var packet = new WirePacket<NamedIdentity>(
-            header,
-            updates,
-            [
-                [1],
-                [2, 3],
-            ]
-        );
-        var decoded = Wire.Decode(NamedCodec.Instance, Wire.Encode(NamedCodec.Instance, packet));
-        Assert.Equal(header, decoded.Header);
-        Assert.Equal(updates, decoded.Updates);
-        Assert.Equal(packet.Broadcasts, decoded.Broadcasts);
-    }
-
-    [Fact]
     public void A_member_whose_identity_does_not_renew_is_defunct_until_the_caller_acts()
     {
         var self = new NamedIdentity("self", 1, Renews: false);

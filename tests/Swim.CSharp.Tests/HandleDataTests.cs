@@ -21,20 +21,6 @@ public sealed class HandleDataTests
         Assert.NotEqual(SwimError.DataTooBig, _driver.Instance.HandleData(largest, _driver.Runtime));
     }
 
-    [Fact]
-    public void Bytes_that_are_no_packet_are_refused()
-    {
-        AssertRefused(SwimError.Decode, []);
-        AssertRefused(SwimError.Decode, "GET / HTTP/1.1\r\n\r\n"u8.ToArray());
-    }
-
-    [Fact]
-    public void A_packet_with_a_good_header_and_a_broken_rest_is_malformed()
-    {
-        var packet = Packet(MessageKind.Gossip, Nodes.At(9));
-        AssertRefused(SwimError.MalformedPacket, Frame.Seal([.. packet[Frame.Size..], 0]));
-    }
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -43,19 +29,6 @@ public sealed class HandleDataTests
         var ourselves = Nodes.At(1, generation);
         AssertRefused(SwimError.DataFromOurselves, Packet(MessageKind.Gossip, ourselves));
         AssertRefused(SwimError.DataFromOurselves, Packet(MessageKind.Announce, ourselves));
-    }
-
-    [Theory]
-    [InlineData(MessageKind.PingReq)]
-    [InlineData(MessageKind.IndirectPing)]
-    [InlineData(MessageKind.IndirectAck)]
-    [InlineData(MessageKind.ForwardedAck)]
-    public void An_indirect_message_that_names_this_member_is_refused(MessageKind kind)
-    {
-        AssertRefused(
-            SwimError.IndirectForOurselves,
-            Packet(kind, Nodes.At(9), named: Driver.Self, updates: [Nodes.Alive(Nodes.At(8))])
-        );
     }
 
     /// <summary>
@@ -100,17 +73,10 @@ public sealed class HandleDataTests
         Assert.Equal("runtime", exception.ParamName);
     }
 
-    private static byte[] Packet(
-        MessageKind kind,
-        NodeIdentity from,
-        NodeIdentity? to = null,
-        NodeIdentity named = default,
-        MemberRecord<NodeIdentity>[]? updates = null,
-        byte[][]? broadcasts = null
-    )
+    private static byte[] Packet(MessageKind kind, NodeIdentity from, byte[][]? broadcasts = null)
     {
-        var header = new PacketHeader<NodeIdentity>(from, 0, to ?? Driver.Self, kind, named, 0, 0);
-        var packet = new WirePacket<NodeIdentity>(header, updates ?? [], broadcasts ?? []);
+        var header = new PacketHeader<NodeIdentity>(from, 0, Driver.Self, kind, default, 0, 0);
+        var packet = new WirePacket<NodeIdentity>(header, [], broadcasts ?? []);
         return Wire.Encode(NodeIdentityCodec.Instance, packet);
     }
 

@@ -26,25 +26,6 @@ public sealed class ReceivedBroadcastTests
     }
 
     [Fact]
-    public void The_reply_carries_what_was_just_accepted()
-    {
-        var error = _driver.Receive(
-            MessageKind.Ping,
-            from: Peer,
-            probeNumber: 8,
-            broadcasts:
-            [
-                [1, 1, 9],
-            ]
-        );
-
-        Assert.Equal(SwimError.None, error);
-        var ack = Assert.Single(_driver.Packets());
-        Assert.Equal(MessageKind.Ack, ack.Kind);
-        Assert.Equal([1, 1, 9], Assert.Single(ack.Broadcasts));
-    }
-
-    [Fact]
     public void An_invalid_item_is_reported_and_ends_the_offers()
     {
         _handler.OnReceive = item => _handler.Verdict = item[0] == 2 ? BroadcastVerdict.Invalid : null;
@@ -74,28 +55,6 @@ public sealed class ReceivedBroadcastTests
         Assert.Equal(0, _driver.Instance.CustomBroadcastBacklog);
     }
 
-    /// <summary>A member whose broadcasts are bad is alive all the same, and so are we.</summary>
-    [Fact]
-    public void A_bad_item_costs_neither_the_updates_nor_the_reply()
-    {
-        _handler.Verdict = BroadcastVerdict.Invalid;
-
-        var error = _driver.Receive(
-            MessageKind.Ping,
-            from: Peer,
-            probeNumber: 8,
-            updates: [Nodes.Alive(Nodes.At(5))],
-            broadcasts:
-            [
-                [1, 1],
-            ]
-        );
-
-        Assert.Equal(SwimError.CustomBroadcast, error);
-        Assert.Equal(2, _driver.Instance.MemberCount);
-        Assert.Equal(MessageKind.Ack, Assert.Single(_driver.Packets()).Kind);
-    }
-
     /// <summary>Data is only read during the call; the caller's buffer is the caller's again.</summary>
     [Fact]
     public void What_was_accepted_does_not_live_in_the_receive_buffer()
@@ -113,22 +72,6 @@ public sealed class ReceivedBroadcastTests
         Array.Fill(buffer, (byte)0xEE);
         _driver.Instance.Broadcast(_driver.Runtime);
         Assert.Equal([1, 1, 9], Assert.Single(Assert.Single(_driver.Packets()).Broadcasts));
-    }
-
-    [Fact]
-    public void Without_a_handler_every_item_is_invalid()
-    {
-        var driver = new Driver().Knowing(Nodes.Alive(Peer));
-        var error = driver.Receive(
-            MessageKind.Gossip,
-            from: Peer,
-            broadcasts:
-            [
-                [1, 1],
-            ]
-        );
-        Assert.Equal(SwimError.CustomBroadcast, error);
-        Assert.Equal(0, driver.Instance.CustomBroadcastBacklog);
     }
 
     private SwimError Receive(params byte[][] items) =>

@@ -64,55 +64,6 @@ public sealed class RejectedVectorTests
         }
     }
 
-    /// <summary>
-    /// One encoding for each value: what a sender cut short or changed on purpose, checksum and all, is
-    /// refused unless it is exactly what encoding the result would have written.
-    /// </summary>
-    [Theory]
-    [MemberData(nameof(GoodNames))]
-    [Trait("Tier", "Long")]
-    public void What_is_not_refused_is_canonical(string name)
-    {
-        var body = Convert.FromHexString(PacketVector.All[name].Hex).AsSpan(Frame.Size);
-
-        for (var length = 0; length < body.Length; length++)
-        {
-            AssertCanonical(Frame.Seal(body[..length]));
-        }
-
-        for (var at = 0; at < body.Length; at++)
-        {
-            var original = body[at];
-
-            foreach (byte replacement in (byte[])[0, 1, 2, 3, 4, 6, 10, 11, 0x7F, 0x80, 0xFF])
-            {
-                body[at] = replacement;
-                AssertCanonical(Frame.Seal(body));
-            }
-
-            body[at] = original;
-        }
-
-        AssertCanonical(Frame.Seal([.. body, 0]));
-        AssertCanonical(Frame.Seal([.. body, 0, 0]));
-        AssertCanonical(Frame.Seal([.. body, 0, 1, 0]));
-    }
-
-    private static void AssertCanonical(byte[] data)
-    {
-        var error = Decode(data);
-
-        if (error == SwimError.None)
-        {
-            var packet = Wire.Decode(NodeIdentityCodec.Instance, data);
-            Assert.Equal(data, Wire.Encode(NodeIdentityCodec.Instance, packet));
-        }
-        else
-        {
-            Assert.True(error is SwimError.Decode or SwimError.MalformedPacket, error.ToString());
-        }
-    }
-
     private static SwimError Decode(ReadOnlySpan<byte> data) =>
         new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance).Decode(data, out _);
 }

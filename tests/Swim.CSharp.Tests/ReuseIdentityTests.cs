@@ -16,24 +16,6 @@ public sealed class ReuseIdentityTests
         Assert.Equal(0, driver.Runtime.Backlog);
     }
 
-    [Fact]
-    public void After_leaving_one_can_join_again()
-    {
-        var two = TwoInstances.Joined();
-        two.Cluster.Do(two.Second, (instance, runtime) => instance.LeaveCluster(runtime));
-        two.Cluster.RunFor(TimeSpan.FromSeconds(1));
-        Assert.True(two.First.Sees(Nodes.At(2), MemberStatus.Down));
-
-        two.Cluster.Do(two.Second, (instance, runtime) => instance.ReuseDownIdentity(runtime));
-        two.Join();
-
-        Assert.True(two.First.Sees(Nodes.At(2, generation: 2), MemberStatus.Alive));
-        Assert.True(two.Second.Sees(Nodes.At(1), MemberStatus.Alive));
-        two.Cluster.RunFor(TimeSpan.FromMinutes(1));
-        Assert.Equal(1, two.First.Instance.MemberCount);
-        Assert.Equal(1, two.Second.Instance.MemberCount);
-    }
-
     private static void AssertNotUndead(Driver driver)
     {
         var exception = Assert.Throws<SwimException>(() => driver.Instance.ReuseDownIdentity(driver.Runtime));

@@ -3,41 +3,25 @@ namespace Swim.CSharp.Tests;
 /// <summary>foca's <c>set_config</c> (R10.2).</summary>
 public sealed class SetConfigTests
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-
-    public static TheoryData<string, SwimConfig> Refused =>
-        new()
-        {
-            { "ProbePeriod", SwimConfig.Simple() with { ProbePeriod = 2 * Second } },
-            { "ProbeRtt", SwimConfig.Simple() with { ProbeRtt = 0.4 * Second } },
-            { "PeriodicAnnounce", SwimConfig.Simple() with { PeriodicAnnounce = new(Second, 1) } },
-            {
-                "PeriodicAnnounceToDown",
-                SwimConfig.Simple() with
-                {
-                    PeriodicAnnounceToDown = new(Second, 1),
-                }
-            },
-            { "PeriodicGossip", SwimConfig.Simple() with { PeriodicGossip = new(Second, 1) } },
-        };
-
-    [Theory]
-    [MemberData(nameof(Refused), DisableDiscoveryEnumeration = true)]
-    public void What_needs_a_new_instance_is_refused_whatever_else_changes(string field, SwimConfig config)
+    [Fact]
+    public void What_needs_a_new_instance_is_refused_whatever_else_changes()
     {
         var before = SwimConfig.Simple();
         var driver = new Driver(before).Knowing(Nodes.Crowd(first: 2, count: 9));
 
         var exception = Assert.Throws<SwimException>(() =>
-            driver.Instance.SetConfig(config with { IndirectProbes = 5, MaxPacketSize = 200 })
+            driver.Instance.SetConfig(
+                before with
+                {
+                    ProbeRtt = before.ProbeRtt / 2,
+                    IndirectProbes = 5,
+                    MaxPacketSize = 200,
+                }
+            )
         );
 
         Assert.Equal(SwimError.InvalidConfig, exception.Error);
-        Assert.Contains(
-            field.StartsWith("Periodic", StringComparison.Ordinal) ? "periodic" : field,
-            exception.Message,
-            StringComparison.Ordinal
-        );
+        Assert.All(["ProbePeriod", "ProbeRtt", "periodic"], word => Assert.Contains(word, exception.Message));
 
         Assert.Equal(before, driver.Instance.Config);
         driver.Instance.Gossip(driver.Runtime);

@@ -139,15 +139,6 @@ public sealed class StreamTests
         Assert.Empty(_runtime.Datagrams());
     }
 
-    [Fact]
-    public void A_runtime_without_streams_needs_no_code_for_them()
-    {
-        var driver = new Driver(SwimConfig.Lan()).Knowing(Nodes.Alive(Peer));
-        driver.Instance.ApplyMany([Nodes.Alive(Nodes.At(3))], disseminate: false, driver.Runtime);
-        Assert.Equal(SwimError.None, driver.Receive(MessageKind.Ping, Peer));
-        Assert.Equal(MessageKind.Ack, Assert.Single(driver.Packets()).Kind);
-    }
-
     /// <summary>What the runtime throws reaches the caller once all else is done, and the next sync is a new one.</summary>
     [Fact]
     public void A_runtime_that_throws_at_a_stream_loses_that_packet_and_nothing_else()

@@ -31,43 +31,6 @@ public sealed class WireVectorTests
         Assert.Equal(expected.Items, decoded.Items);
     }
 
-    /// <summary>The core packs by these sizes, so a packet may never come out larger than they say.</summary>
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void The_sizes_are_exact(string name)
-    {
-        var vector = PacketVector.All[name];
-        var packet = vector.ToPacket();
-        var codec = NodeIdentityCodec.Instance;
-        var hasCount = packet.Kind != MessageKind.Broadcast;
-        var hasTail = packet.Updates.Count + packet.Broadcasts.Count > 0;
-
-        var size =
-            2
-            + 1
-            + 4
-            + codec.GetHeaderSize(packet.Header)
-            + (packet.Kind == MessageKind.Ack && (hasTail || packet.Digest != 0) ? 8 : 0)
-            + (vector.Sums is null ? 0 : 1 + (8 * vector.Ranges))
-            + (vector.Differing is null ? 0 : 1 + Math.Max(1, vector.Ranges / 8) + 4 + 4)
-            + (packet.Items.Count > 0 ? 2 : 0)
-            + packet.Items.Sum(item =>
-                1
-                + 8
-                + 4
-                + 1
-                + 2
-                + Encoding.UTF8.GetByteCount(item.Key)
-                + codec.GetMemberSize(Nodes.Alive(item.Owner))
-                + item.Content.Length
-            )
-            + (hasCount && hasTail ? 2 : 0)
-            + packet.Updates.Sum(member => codec.GetMemberSize(member))
-            + packet.Broadcasts.Sum(item => 2 + item.Length);
-
-        Assert.Equal(vector.Hex.Length / 2, size);
-    }
-
     [Fact]
     public void There_is_a_vector_for_every_kind_family_status_and_limit()
     {

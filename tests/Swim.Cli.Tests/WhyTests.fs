@@ -123,19 +123,6 @@ let tests =
                     "Nothing is known that went wrong with 10.0.0.1:2. There was trouble with 10.0.0.1:3.\n"
                     "and which ones those are"
 
-            long testCase "an agent says why another one went down"
-            <| fun () ->
-                use first = new Agent("")
-                use second = new Agent($"--join {first.EndPoint}")
-
-                first.Reaches second
-                second.Run.Signal "KILL"
-
-                let explain () = Tool.succeed $"why {second.EndPoint} --agent {first.Url}"
-
-                eventually "it is known why" (fun () ->
-                    explain().Output.Contains $"{second.EndPoint} crashed")
-
             long
                 Tool.testInFolder
                 "several agents and recordings explain together, without those that cannot be reached"

@@ -43,7 +43,7 @@ public sealed class CheckpointTests
             )
         );
 
-        var replayed = Replayed(bytes);
+        var replayed = Tape.Replayed(bytes);
         Assert.Equal(lives.Count, replayed.Count);
 
         foreach (var (life, step) in lives.Zip(replayed))
@@ -77,10 +77,7 @@ public sealed class CheckpointTests
                 (member, _, config, state) =>
                 {
                     var bytes = Checkpoint(member, config, state);
-                    var replay = new RecordingReplay<NodeIdentity>(
-                        new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-                        NodeIdentityCodec.Instance
-                    );
+                    var replay = Tape.NewReplay();
                     Assert.Null(replay.Apply(Assert.Single(Tape.ReadWhole(bytes))));
                     Same.States(state, replay.StateOf(member));
                     Assert.Equal(
@@ -104,11 +101,7 @@ public sealed class CheckpointTests
     {
         const int Others = 40;
         var config = SwimConfig.Simple() with { MaxPacketSize = 160 };
-        var rules = Rules.create(
-            config,
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-        );
+        var rules = Tape.RulesOf(config);
         var state = State.create(Nodes.At(1), 1);
 
         Event<NodeIdentity> About(IEnumerable<int> numbers, ushort incarnation) =>
@@ -137,7 +130,7 @@ public sealed class CheckpointTests
             Step(Event<NodeIdentity>.GossipNow);
         });
 
-        var gossip = Replayed(bytes)[^1];
+        var gossip = Tape.Replayed(bytes)[^1];
         Assert.Null(gossip.Difference);
         var sent = Assert.IsType<Effect<NodeIdentity>.Send>(gossip.Effects[0]);
         Assert.Equal(Nodes.At(1 + Others), sent.Item.Updates[0].Identity);
@@ -147,11 +140,7 @@ public sealed class CheckpointTests
     public void Payloads_are_in_a_checkpoint_only_if_asked_for()
     {
         var config = SwimConfig.Simple();
-        var rules = Rules.create(
-            config,
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-        );
+        var rules = Tape.RulesOf(config);
         byte[] secret = [11, 22, 33, 44, 55, 66, 77];
         var (state, _) = Protocol.step(
             rules,
@@ -174,14 +163,4 @@ public sealed class CheckpointTests
         && state.Updates.Count > 2
         && state.Broadcasts.Count > 1
         && state.Probe.Target.IsSome;
-
-    private static List<ReplayedStep<NodeIdentity>> Replayed(byte[] bytes)
-    {
-        var replay = new RecordingReplay<NodeIdentity>(
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            NodeIdentityCodec.Instance
-        );
-
-        return [.. Tape.ReadWhole(bytes).Select(replay.Apply).OfType<ReplayedStep<NodeIdentity>>()];
-    }
 }

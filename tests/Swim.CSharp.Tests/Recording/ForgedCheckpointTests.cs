@@ -57,10 +57,7 @@ public sealed class ForgedCheckpointTests
             return Outcome.Unreadable;
         }
 
-        var replay = new RecordingReplay<NodeIdentity>(
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            NodeIdentityCodec.Instance
-        );
+        var replay = Tape.NewReplay();
 
         try
         {

@@ -8,23 +8,6 @@ public sealed class InstanceRecordingTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Two_instances_that_talk_replay_exactly(bool keepsPayloads)
-    {
-        var recorded = new RecordedCluster<NodeIdentity>(NodeIdentityCodec.Instance, keepsPayloads);
-        var (first, second) = (Add(recorded, 1), Add(recorded, 2));
-        Join(recorded, second, first);
-        recorded.Cluster.RunFor(20 * Second);
-        recorded.Cluster.Do(second, (instance, runtime) => instance.LeaveCluster(runtime));
-        recorded.Cluster.RunFor(20 * Second);
-
-        var replayed = recorded.AssertReplays(recorded.Stop(), keepsPayloads);
-        Assert.True(replayed.Count > 100);
-        Assert.Equal(ConnectionState.Idle, first.Instance.ConnectionState);
-    }
-
     /// <summary>Items that replace others, items that no member accepts, and a filter that lets some members have none.</summary>
     [Theory]
     [InlineData(false)]

@@ -23,15 +23,7 @@ public sealed class RandomRecordingTests
             new RecordingOptions { KeepsPayloads = keepsPayloads }
         );
 
-        var replay = new RecordingReplay<NodeIdentity>(
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            NodeIdentityCodec.Instance
-        );
-
-        var replayed = Tape.ReadWhole(bytes)
-            .Select(replay.Apply)
-            .OfType<ReplayedStep<NodeIdentity>>()
-            .ToList();
+        var replayed = Tape.Replayed(bytes);
         Assert.Equal(lives.Count, replayed.Count);
 
         foreach (var (life, step) in lives.Zip(replayed))

@@ -22,13 +22,7 @@ public sealed class RecordingFormatTests
     {
         var config = SwimConfig.Simple();
         var answers = new BroadcastAnswers<NodeIdentity>();
-        var rules = answers.ListenTo(
-            Rules.create(
-                config,
-                new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-                new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-            )
-        );
+        var rules = answers.ListenTo(Tape.RulesOf(config));
 
         var ping = Packet.create(
             new PacketHeader<NodeIdentity>(Peer, 3, Self, MessageKind.Ping, default, 7, 0),
@@ -72,15 +66,7 @@ public sealed class RecordingFormatTests
     [Fact]
     public void The_example_replays()
     {
-        var replay = new RecordingReplay<NodeIdentity>(
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            NodeIdentityCodec.Instance
-        );
-
-        var steps = Tape.ReadWhole(Example)
-            .Select(replay.Apply)
-            .OfType<ReplayedStep<NodeIdentity>>()
-            .ToList();
+        var steps = Tape.Replayed(Example);
         Assert.Equal(5, steps.Count);
         Assert.All(steps, step => Assert.Null(step.Difference));
     }

@@ -10,20 +10,13 @@ public sealed class RecordingReplayTests
     private static readonly NodeIdentity Self = Nodes.At(1);
     private static readonly SwimConfig Config = SwimConfig.Simple();
 
-    private readonly RecordingReplay<NodeIdentity> _replay = new(
-        new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-        NodeIdentityCodec.Instance
-    );
+    private readonly RecordingReplay<NodeIdentity> _replay = Tape.NewReplay();
 
     private readonly StepTaken<NodeIdentity> _step;
 
     public RecordingReplayTests()
     {
-        var rules = Rules.create(
-            Config,
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-        );
+        var rules = Tape.RulesOf(Config);
 
         var happened = Event<NodeIdentity>.NewAnnounceTo(Nodes.At(2));
         var (after, effects) = Protocol.step(rules, State.create(Self, 7), happened);
@@ -89,11 +82,7 @@ public sealed class RecordingReplayTests
     {
         var bytes = Tape.Write(tape =>
         {
-            var rules = Rules.create(
-                Config,
-                new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-                new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-            );
+            var rules = Tape.RulesOf(Config);
             var state = State.create(Self, 7);
             tape.MemberStarted(0, 0, Self, 7, Config);
 

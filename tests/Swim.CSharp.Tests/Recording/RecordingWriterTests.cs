@@ -100,11 +100,7 @@ public sealed class RecordingWriterTests
         using var tape = new RecordingWriter<NodeIdentity>(Stream.Null, NodeIdentityCodec.Instance, new());
         var answers = new BroadcastAnswers<NodeIdentity>();
         var happened = Packet(MessageKind.Ping, updates: 3, items: 2);
-        var rules = Rules.create(
-            Config,
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-        );
+        var rules = Tape.RulesOf(Config);
         var (after, effects) = Protocol.step(rules, State, happened);
         Assert.True(effects.Count > 3);
         var allocated = 0L;

@@ -33,10 +33,7 @@ public sealed class ResumedHistoryTests
             )
         );
 
-        var replay = new RecordingReplay<NodeIdentity>(
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            NodeIdentityCodec.Instance
-        );
+        var replay = Tape.NewReplay();
         var earlier = new Dictionary<int, History<NodeIdentity>>();
         var later = new Dictionary<int, History<NodeIdentity>>();
         var resumed = 0;

@@ -10,11 +10,7 @@ public sealed class RotationTests
     private const int MaxFileBytes = 96 << 10;
 
     private static readonly SwimConfig Config = SwimConfig.Simple();
-    private static readonly Rules<NodeIdentity> Rules = Core.Rules.create(
-        Config,
-        new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-        new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-    );
+    private static readonly Rules<NodeIdentity> Rules = Tape.RulesOf(Config);
 
     [Theory]
     [InlineData(1, false)]
@@ -169,15 +165,8 @@ public sealed class RotationTests
         Assert.Equal(0, allocated);
     }
 
-    private static List<ReplayedStep<NodeIdentity>> Replayed(MemoryStream file)
-    {
-        var replay = new RecordingReplay<NodeIdentity>(
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            NodeIdentityCodec.Instance
-        );
-
-        return [.. Tape.ReadWhole(file.ToArray()).Select(replay.Apply).OfType<ReplayedStep<NodeIdentity>>()];
-    }
+    private static List<ReplayedStep<NodeIdentity>> Replayed(MemoryStream file) =>
+        Tape.Replayed(file.ToArray());
 
     /// <summary>All files of a recording, which no disk throws away.</summary>
     private sealed class Files

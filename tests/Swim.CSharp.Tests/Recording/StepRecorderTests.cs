@@ -122,13 +122,7 @@ public sealed class StepRecorderTests
     {
         _driver.Instance.ApplyMany([Nodes.Alive(Peer)], disseminate: true, _driver.Runtime);
         _driver.Instance.AddBroadcast([1, 1]);
-        var rules = _recorder.Observe(
-            Rules.create(
-                SwimConfig.Simple(),
-                new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-                new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-            )
-        );
+        var rules = _recorder.Observe(Tape.RulesOf(SwimConfig.Simple()));
 
         // As far as such a step gets.
         _recorder.Stepping();
@@ -145,24 +139,32 @@ public sealed class StepRecorderTests
     {
         var sink = new MemoryStream();
         var failures = new List<Exception>();
-        var codec = FragileIdentity.Codec.Instance;
-        using var writer = new RecordingWriter<FragileIdentity>(sink, codec, new());
-        var recorder = new StepRecorder<FragileIdentity>(writer, 0, () => 0, failures.Add);
-        var instance = SwimInstance<FragileIdentity>.WithCustomBroadcast(
-            new FragileIdentity(1),
+        var codec = NamedCodec.Instance;
+        using var writer = new RecordingWriter<NamedIdentity>(sink, codec, new());
+        var recorder = new StepRecorder<NamedIdentity>(writer, 0, () => 0, failures.Add);
+        var instance = SwimInstance<NamedIdentity>.WithCustomBroadcast(
+            new NamedIdentity("1", 1),
             SwimConfig.Simple(),
             codec,
             1,
-            new FragileIdentity.Handler()
+            new BreakingHandler()
         );
         recorder.Start(instance.Identity, 1, SwimConfig.Simple());
         instance.Observe(recorder);
-        var runtime = new AccumulatingRuntime<FragileIdentity>();
-        var header = new PacketHeader<FragileIdentity>(new(2), 0, new(1), MessageKind.PingReq, new(3), 1, 0);
-        var known = new MemberRecord<FragileIdentity>(new(3), 0, MemberStatus.Alive, null);
+        var runtime = new AccumulatingRuntime<NamedIdentity>();
+        var header = new PacketHeader<NamedIdentity>(
+            new("2", 1),
+            0,
+            new("1", 1),
+            MessageKind.PingReq,
+            new("3", 1),
+            1,
+            0
+        );
+        var known = new MemberRecord<NamedIdentity>(new("3", 1), 0, MemberStatus.Alive, null);
         var packet = Wire.Encode(
             codec,
-            new WirePacket<FragileIdentity>(
+            new WirePacket<NamedIdentity>(
                 header,
                 [known],
                 [
@@ -172,7 +174,7 @@ public sealed class StepRecorderTests
         );
 
         Assert.Throws<NotSupportedException>(() => instance.HandleData(packet, runtime));
-        FragileIdentity.IsBroken = false;
+        NamedIdentity.IsBroken.Value = false;
         Assert.Equal(0, instance.MemberCount);
         Assert.IsType<RecordingException>(Assert.Single(failures));
         instance.Gossip(runtime);
@@ -193,5 +195,19 @@ public sealed class StepRecorderTests
         public void SendTo(NodeIdentity destination, ReadOnlySpan<byte> data) => sent();
 
         public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) { }
+    }
+
+    private sealed class BreakingHandler : IBroadcastHandler<NamedIdentity, TopicKey>
+    {
+        public BroadcastVerdict Receive(
+            ReadOnlySpan<byte> data,
+            bool isLocal,
+            NamedIdentity? sender,
+            out TopicKey? key
+        )
+        {
+            (key, NamedIdentity.IsBroken.Value) = (null, true);
+            return BroadcastVerdict.Stale;
+        }
     }
 }

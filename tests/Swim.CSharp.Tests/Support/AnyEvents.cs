@@ -34,7 +34,7 @@ internal sealed class AnyEvents(Random random)
     public void Keep(Effects<NodeIdentity> effects) =>
         _timers.AddRange(effects.OfType<Effect<NodeIdentity>.Schedule>().Select(effect => effect.timer));
 
-    private Packet<NodeIdentity> Packet(State<NodeIdentity> state)
+    public Packet<NodeIdentity> Packet(State<NodeIdentity> state)
     {
         var kind = (MessageKind)random.Next((int)MessageKind.ItemRequest + 1);
         var hasUpdates =

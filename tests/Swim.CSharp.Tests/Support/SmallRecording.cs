@@ -124,11 +124,7 @@ internal static class SmallRecording
     private static State<NodeIdentity> Experienced(SwimConfig config)
     {
         var state = State.create(Nodes.At(5), 5);
-        var rules = Rules.create(
-            config,
-            new IdentityOperations<NodeIdentity>(NodeIdentityCodec.Instance),
-            new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
-        );
+        var rules = Tape.RulesOf(config);
 
         void Step(Event<NodeIdentity> happened) => (state, _) = Protocol.step(rules, state, happened);
 

@@ -6,6 +6,17 @@ namespace Swim.CSharp.Tests.Support;
 /// <summary>Recordings in memory.</summary>
 internal static class Tape
 {
+    private static readonly IdentityOperations<NodeIdentity> Identities = new(NodeIdentityCodec.Instance);
+
+    public static Core.Rules<NodeIdentity> RulesOf(SwimConfig config) =>
+        Core.Rules.create(config, Identities, new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance));
+
+    public static RecordingReplay<NodeIdentity> NewReplay() => new(Identities, NodeIdentityCodec.Instance);
+
+    /// <summary>The steps of a whole recording, taken again.</summary>
+    public static List<ReplayedStep<NodeIdentity>> Replayed(byte[] bytes) =>
+        [.. ReadWhole(bytes).Select(NewReplay().Apply).OfType<ReplayedStep<NodeIdentity>>()];
+
     /// <summary>What is written to a recording.</summary>
     public static byte[] Write(
         Action<RecordingWriter<NodeIdentity>> write,

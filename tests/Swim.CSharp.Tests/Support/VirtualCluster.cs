@@ -86,11 +86,6 @@ internal sealed class VirtualCluster<TIdentity>(ICodec<TIdentity> codec)
 
     private void Collect(VirtualNode<TIdentity> node)
     {
-        while (node.Runtime.TryTakeEvent(out var occurred))
-        {
-            node.Events.Add((Now, occurred));
-        }
-
         while (node.Runtime.TryTakeTimer(out var timer))
         {
             Arrange(Now + timer.After, timer.Timer, node);
@@ -113,7 +108,7 @@ internal sealed class VirtualCluster<TIdentity>(ICodec<TIdentity> codec)
     {
         if (!to.IsFrozen)
         {
-            to.Note(Now, to.Instance.HandleData(packet.Span, to.Runtime));
+            to.Instance.HandleData(packet.Span, to.Runtime);
             Collect(to);
         }
     }
@@ -129,7 +124,7 @@ internal sealed class VirtualCluster<TIdentity>(ICodec<TIdentity> codec)
         }
         else
         {
-            node.Note(Now, node.Instance.HandleTimer(timer, node.Runtime));
+            node.Instance.HandleTimer(timer, node.Runtime);
             Collect(node);
         }
     }

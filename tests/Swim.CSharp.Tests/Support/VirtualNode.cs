@@ -12,23 +12,8 @@ internal sealed class VirtualNode<TIdentity>(SwimInstance<TIdentity> instance)
 
     public List<SwimTimer<TIdentity>> LateTimers { get; } = [];
 
-    public List<(TimeSpan At, SwimEvent<TIdentity> Event)> Events { get; } = [];
-
-    /// <summary>The errors that packets and timers came back with.</summary>
-    public List<(TimeSpan At, SwimError Error)> Errors { get; } = [];
-
-    public void Note(TimeSpan at, SwimError error)
-    {
-        if (error != SwimError.None)
-        {
-            Errors.Add((at, error));
-        }
-    }
-
     public bool Sees(TIdentity identity, MemberStatus status) =>
         Instance.Snapshot.TryGetMember(identity, out var member)
         && member.Identity.Equals(identity)
         && member.Status == status;
-
-    public IEnumerable<SwimEventKind> Kinds => Events.Select(entry => entry.Event.Kind);
 }
