@@ -23,6 +23,7 @@ internal sealed class Instance(IHost host) : IAsyncDisposable
             .Services.AddSwim(options =>
             {
                 (options.Bind, options.Preset) = ("127.0.0.1:0", SwimPreset.Local);
+                options.ConfigureNode = node => node with { Config = Patient(node.Config) };
                 options.Seeds.Add($"{seed?.Cluster.LocalEndPoint}");
             })
             .AddClusterCache(options => options.MaxStaleTime = TimeSpan.FromHours(1))
@@ -65,4 +66,12 @@ internal sealed class Instance(IHost host) : IAsyncDisposable
         await host.StopAsync(Deadline.Token);
         host.Dispose();
     }
+
+    /// <summary>No member is declared down, however busy the machine is.</summary>
+    private static SwimConfig Patient(SwimConfig config) =>
+        config with
+        {
+            SuspectToDownAfter = TimeSpan.FromMinutes(10),
+            AccountableAccusers = false,
+        };
 }

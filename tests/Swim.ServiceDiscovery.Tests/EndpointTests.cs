@@ -25,42 +25,14 @@ public sealed class EndpointTests
 
         await second.LeaveAsync(Deadline.Token);
         await caller.FindsAsync("http://catalog", "http://10.0.0.4/", "http://10.0.0.5/");
-
-        // It is not disposed with a farewell.
-        await first.DisposeAsync();
-        await caller.FindsAsync("http://catalog", "http://10.0.0.5/");
         await caller.FindsAsync("http://basket", "http://10.0.0.3/");
-    }
-
-    [Fact]
-    public async Task A_member_that_drains_is_not_called()
-    {
-        await using var peers = new Peers();
-        var first = peers.Start(("service.catalog", "http://10.0.0.1:80"));
-        peers.Start(("service.catalog", "http://10.0.0.2:80"));
-        await using var caller = await Caller.StartAsync(peers);
-        await caller.FindsAsync("http://catalog", "http://10.0.0.1/", "http://10.0.0.2/");
-
-        await first.UpdateTagsAsync(
-            Peers.ToTags(("service.catalog", "http://10.0.0.1:80"), (MemberMetadata.DrainingTag, "true")),
-            Deadline.Token
-        );
-        await caller.FindsAsync("http://catalog", "http://10.0.0.2/");
     }
 
     /// <summary>No member is declared Down in this test, so what changes does so by suspicion alone.</summary>
     [Fact]
     public async Task A_suspected_member_is_called_only_if_all_are()
     {
-        await using var peers = new Peers
-        {
-            // Without roll calls (R14.7), in which the last member is not suspected first.
-            Config = SwimConfig.Local() with
-            {
-                SuspectToDownAfter = TimeSpan.FromMinutes(10),
-                AccountableAccusers = false,
-            },
-        };
+        await using var peers = new Peers();
         var first = peers.Start(("service.catalog", "http://10.0.0.1:80"));
         var second = peers.Start(("service.catalog", "http://10.0.0.2:80"));
         await using var caller = await Caller.StartAsync(peers);

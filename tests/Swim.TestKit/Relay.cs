@@ -21,7 +21,6 @@ public sealed class Relay(double loss = 0, int randomSeed = 1) : IAsyncDisposabl
     private volatile IPEndPoint[] _nodes = [];
     private Task? _running;
     private long _passedOn;
-    private long _lost;
 
     public IPEndPoint EndPoint => (IPEndPoint)_socket.LocalEndPoint!;
 
@@ -29,11 +28,6 @@ public sealed class Relay(double loss = 0, int randomSeed = 1) : IAsyncDisposabl
     public byte[][] Copies => [.. _copies];
 
     public long PassedOn => Interlocked.Read(ref _passedOn);
-
-    /// <summary>How much of what the socket at an endpoint sends is lost, from 0 to 1.</summary>
-    public Func<IPEndPoint, double> LossFrom { get; set; } = _ => loss;
-
-    public long Lost => Interlocked.Read(ref _lost);
 
     /// <summary>Passes on what arrives from now on, to each of these nodes and no others.</summary>
     public void PassOnTo(params IPEndPoint[] nodes)
@@ -69,9 +63,8 @@ public sealed class Relay(double loss = 0, int randomSeed = 1) : IAsyncDisposabl
                 var received = await _socket.ReceiveFromAsync(buffer, anyone, _stop.Token);
                 var length = received.ReceivedBytes;
 
-                if (_random.NextDouble() < LossFrom((IPEndPoint)received.RemoteEndPoint))
+                if (_random.NextDouble() < loss)
                 {
-                    Interlocked.Increment(ref _lost);
                     continue;
                 }
 

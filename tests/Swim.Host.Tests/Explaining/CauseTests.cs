@@ -36,13 +36,13 @@ public sealed class CauseTests
         Assert.Equal(
             expected,
             Explain(
-                Noticed(0, EvidenceKind.ProbeFailed, Life(10), Life(10)),
-                Noticed(0, EvidenceKind.Suspected, Life(10), Life(10)) with
+                Noticed(0, EvidenceKind.ProbeFailed),
+                Noticed(0, EvidenceKind.Suspected) with
                 {
                     Witnesses = [Observer],
                 },
                 Noticed(200, own, Observer, Observer),
-                Noticed(500, EvidenceKind.Refuted, Life(10), Life(10))
+                Noticed(500, EvidenceKind.Refuted)
             )
         );
 
@@ -50,10 +50,7 @@ public sealed class CauseTests
     public void A_member_that_did_not_answer_yet_is_no_slow_one() =>
         Assert.Equal(
             SwimCause.Suspected,
-            Explain(
-                Noticed(0, EvidenceKind.ProbeFailed, Life(10), Life(10)),
-                Noticed(0, EvidenceKind.Suspected, Life(10), Life(10))
-            )
+            Explain(Noticed(0, EvidenceKind.ProbeFailed), Noticed(0, EvidenceKind.Suspected))
         );
 
     [Theory]
@@ -67,8 +64,8 @@ public sealed class CauseTests
         Assert.Equal(
             expected,
             Explain(
-                Noticed(0, known, Life(10), Life(10)),
-                Noticed(500, late, Life(10), Life(10)) with
+                Noticed(0, known),
+                Noticed(500, late) with
                 {
                     Observer = new(IPEndPoint.Parse("10.0.0.2:7946"), 1),
                 }
@@ -80,9 +77,9 @@ public sealed class CauseTests
         Assert.Equal(
             SwimCause.Crashed,
             Explain(
-                Noticed(0, EvidenceKind.ProbeFailed, Life(10), Life(10)),
-                Noticed(5000, EvidenceKind.Expired, Life(10), Life(10)),
-                Noticed(5000, EvidenceKind.SpokeWhileDown, Life(10), Life(10))
+                Noticed(0, EvidenceKind.ProbeFailed),
+                Noticed(5000, EvidenceKind.Expired),
+                Noticed(5000, EvidenceKind.SpokeWhileDown)
             )
         );
 
@@ -90,10 +87,7 @@ public sealed class CauseTests
     public void A_member_that_is_heard_while_it_is_down_has_not_crashed() =>
         Assert.Equal(
             SwimCause.Partition,
-            Explain(
-                Noticed(0, EvidenceKind.Expired, Life(10), Life(10)),
-                Noticed(5000, EvidenceKind.SpokeWhileDown, Life(10), Life(10))
-            )
+            Explain(Noticed(0, EvidenceKind.Expired), Noticed(5000, EvidenceKind.SpokeWhileDown))
         );
 
     /// <summary>The silence lasts from second 5 to second 10.</summary>
@@ -110,19 +104,9 @@ public sealed class CauseTests
     {
         SwimEvidence[] evidence =
         [
-            Noticed(refusedAt, EvidenceKind.OwnConnectionRefused, Observer, Observer) with
-            {
-                Witnesses = [Life(10)],
-            },
-            Noticed(unsentAt, EvidenceKind.OwnSendFailure, Observer, Observer) with
-            {
-                Witnesses = [Life(10)],
-            },
-            Noticed(10_000, EvidenceKind.OwnIsolation, Observer, Observer) with
-            {
-                Wanted = 2,
-                Allowed = TimeSpan.FromSeconds(5),
-            },
+            Own(refusedAt, EvidenceKind.OwnConnectionRefused),
+            Own(unsentAt, EvidenceKind.OwnSendFailure),
+            Isolation,
         ];
         Assert.Equal(expected, SwimExplanation.Of(Observer.EndPoint, evidence).Cause);
     }
@@ -132,18 +116,11 @@ public sealed class CauseTests
     {
         SwimEvidence[] evidence =
         [
-            Noticed(0, EvidenceKind.Suspected, Life(10), Life(10)),
-            Noticed(500, EvidenceKind.Refuted, Life(10), Life(10)),
-            Noticed(6000, EvidenceKind.OwnConnectionRefused, Observer, Observer) with
-            {
-                Witnesses = [Life(10)],
-            },
-            Noticed(10_000, EvidenceKind.OwnIsolation, Observer, Observer) with
-            {
-                Wanted = 2,
-                Allowed = TimeSpan.FromSeconds(5),
-            },
-            Noticed(10_000, EvidenceKind.Expired, Life(10), Life(10)),
+            Noticed(0, EvidenceKind.Suspected),
+            Noticed(500, EvidenceKind.Refuted),
+            Own(6000, EvidenceKind.OwnConnectionRefused),
+            Isolation,
+            Noticed(10_000, EvidenceKind.Expired),
         ];
         Assert.Contains(
             "at 00:00:05Z, and its machine refused a connection",
@@ -155,6 +132,22 @@ public sealed class CauseTests
         SwimExplanation.Of(Life(0).EndPoint, evidence).Cause;
 
     private static NodeIdentity Life(ulong generation) => new(IPEndPoint.Parse("10.0.0.3:7946"), generation);
+
+    private static SwimEvidence Isolation =>
+        Noticed(10_000, EvidenceKind.OwnIsolation, Observer, Observer) with
+        {
+            Wanted = 2,
+            Allowed = TimeSpan.FromSeconds(5),
+        };
+
+    private static SwimEvidence Own(int milliseconds, EvidenceKind kind) =>
+        Noticed(milliseconds, kind, Observer, Observer) with
+        {
+            Witnesses = [Life(10)],
+        };
+
+    private static SwimEvidence Noticed(int milliseconds, EvidenceKind kind) =>
+        Noticed(milliseconds, kind, Life(10), Life(10));
 
     private static SwimEvidence Noticed(
         int milliseconds,

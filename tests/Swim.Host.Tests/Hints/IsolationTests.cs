@@ -7,7 +7,7 @@ namespace Swim.Host.Tests.Hints;
 [Trait("Tier", "Long")]
 public sealed class IsolationTests
 {
-    private static readonly SwimNodeOptions Crashing = TestCluster.Options with { LeaveOnDispose = false };
+    private static readonly SwimNodeOptions Crashing = TestCluster.Hasty with { LeaveOnDispose = false };
 
     [Fact]
     public async Task A_survivor_says_that_the_others_are_gone_and_stays_healthy()
@@ -16,7 +16,9 @@ public sealed class IsolationTests
         var others = await cluster.FormAsync(2, Crashing);
         using var host = TestHost.Create(services =>
         {
-            services.AddSwim(options => TestHost.Quicken(options, others));
+            services
+                .AddSwim(options => TestHost.Quicken(options, others))
+                .Configure(options => options.ConfigureNode = node => node with { Config = Crashing.Config });
             services.AddHealthChecks().AddSwim();
         });
         await host.StartAsync(Deadline.Token);

@@ -7,7 +7,7 @@ namespace Swim.Host.Tests.Hostile;
 /// <summary>R18.4: valid packets of a sender that is no member, as fast as a member can take them.</summary>
 [Collection(nameof(Alone))]
 [Trait("Tier", "Long")]
-public sealed class FloodTests
+public sealed class FloodTests : NodeTests
 {
     private const long MemoryLimit = 50 << 20;
 
@@ -35,20 +35,17 @@ public sealed class FloodTests
     [MemberData(nameof(Strangers))]
     public async Task Made_up_members_harm_no_member(MessageKind kind, bool hasKeys)
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
+        var nodes = await Cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
         SwimError? refusal = hasKeys ? SwimError.NotEncrypted : null;
-        await AssertUnharmedAsync(cluster, nodes, refusal, Flood.OfStrangers(kind, nodes[0]));
+        await AssertUnharmedAsync(nodes, refusal, Flood.OfStrangers(kind, nodes[0]));
     }
 
     [Fact]
     public async Task Pings_of_one_sender_harm_no_member()
     {
-        await using var cluster = new TestCluster();
         using var stranger = new RawPeer();
-        var nodes = await cluster.FormAsync(3, Plain);
+        var nodes = await Cluster.FormAsync(3, Plain);
         await AssertUnharmedAsync(
-            cluster,
             nodes,
             refusal: null,
             Flood.Of(stranger.Identity, MessageKind.Ping, nodes[0])
@@ -61,10 +58,9 @@ public sealed class FloodTests
     [InlineData(true)]
     public async Task Streams_harm_no_member(bool hasKeys)
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
+        var nodes = await Cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
         var silent = new List<RawStream>();
-        await AssertUnharmedAsync(cluster, nodes, () => OpenStreamsAsync(nodes[0], silent));
+        await AssertUnharmedAsync(nodes, () => OpenStreamsAsync(nodes[0], silent));
         silent.ForEach(stream => stream.Dispose());
     }
 
@@ -102,44 +98,35 @@ public sealed class FloodTests
     [Fact]
     public async Task Forged_Downs_are_refused_where_members_have_keys()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, Encrypted);
-        await AssertUnharmedAsync(cluster, nodes, SwimError.NotEncrypted, Downs(nodes));
+        var nodes = await Cluster.FormAsync(3, Encrypted);
+        await AssertUnharmedAsync(nodes, SwimError.NotEncrypted, Downs(nodes));
     }
 
     /// <summary>The name of the cluster and the id of its key are no secret. Each packet costs a decryption.</summary>
     [Fact]
     public async Task Packets_that_claim_to_have_the_key_harm_no_member()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, Encrypted);
-        await AssertUnharmedAsync(cluster, nodes, SwimError.Forged, Flood.OfForgeries(Encrypted.Keys[0]));
+        var nodes = await Cluster.FormAsync(3, Encrypted);
+        await AssertUnharmedAsync(nodes, SwimError.Forged, Flood.OfForgeries(Encrypted.Keys[0]));
     }
 
     [Fact]
     public async Task Captured_packets_harm_no_member()
     {
-        await using var cluster = new TestCluster();
         await using var relay = new Relay();
-        var target = cluster.Start(Encrypted with { AdvertiseEndPoint = relay.EndPoint });
+        var target = Cluster.Start(Encrypted with { AdvertiseEndPoint = relay.EndPoint });
         relay.PassOnTo(target.LocalEndPoint);
-        SwimNode[] nodes = [target, cluster.Start(Encrypted, target), cluster.Start(Encrypted, target)];
+        SwimNode[] nodes = [target, Cluster.Start(Encrypted, target), Cluster.Start(Encrypted, target)];
         await AssertWholeAsync(nodes);
         await Deadline.UntilAsync(() => relay.Copies.Length >= 100, () => "a hundred packets are captured");
         var copies = relay.Copies;
-        await AssertUnharmedAsync(
-            cluster,
-            nodes,
-            SwimError.Replayed,
-            number => copies[number % copies.Length]
-        );
+        await AssertUnharmedAsync(nodes, SwimError.Replayed, number => copies[number % copies.Length]);
     }
 
     [Fact]
     public async Task Forged_Downs_are_refuted_once_they_end()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, Plain);
+        var nodes = await Cluster.FormAsync(3, Plain);
         using var flood = new Flood();
         await flood.RunAsync(nodes[0], Downs(nodes));
         await AssertWholeAsync(nodes);
@@ -163,15 +150,10 @@ public sealed class FloodTests
         );
 
     /// <summary>Sends packets to the first node, which refuses all of them for this reason, or none.</summary>
-    private static async Task AssertUnharmedAsync(
-        TestCluster cluster,
-        SwimNode[] nodes,
-        SwimError? refusal,
-        Func<long, byte[]> next
-    )
+    private async Task AssertUnharmedAsync(SwimNode[] nodes, SwimError? refusal, Func<long, byte[]> next)
     {
         using var flood = new Flood();
-        var sent = await AssertUnharmedAsync(cluster, nodes, () => flood.RunAsync(nodes[0], next));
+        var sent = await AssertUnharmedAsync(nodes, () => flood.RunAsync(nodes[0], next));
         await AssertAccountedAsync(nodes, sent, refusal);
 
         if (refusal is not null)
@@ -219,11 +201,7 @@ public sealed class FloodTests
     }
 
     /// <summary>Attacks the first node, which stays a member as before; how much was sent.</summary>
-    private static async Task<long> AssertUnharmedAsync(
-        TestCluster cluster,
-        SwimNode[] nodes,
-        Func<Task<long>> attack
-    )
+    private async Task<long> AssertUnharmedAsync(SwimNode[] nodes, Func<Task<long>> attack)
     {
         // Members that answered each other stay, however many others are made up.
         foreach (var node in nodes)
@@ -252,7 +230,7 @@ public sealed class FloodTests
         foreach (var identity in before)
         {
             Assert.DoesNotContain(
-                cluster.Log.Entries(TestLog.MemberDown),
+                Cluster.Log.Entries(TestLog.MemberDown),
                 entry => entry.Message.Contains(identity.ToString(), StringComparison.Ordinal)
             );
         }

@@ -40,7 +40,6 @@ public sealed class JunkTests
         await target.SettleAsync();
         var statistics = target.Statistics;
         var grown = GC.GetTotalMemory(forceFullCollection: true) - memory;
-        Report(sent, statistics, grown, others);
 
         // It is a member as before, for itself and for the others, and was so all the time.
         Assert.Equal(before, nodes.Select(node => node.Identity));
@@ -144,21 +143,4 @@ public sealed class JunkTests
                 )
                 .Select(entry => entry.Message),
         ];
-
-    private static void Report(
-        StormFigures sent,
-        SwimNodeStatistics statistics,
-        long grown,
-        IEnumerable<SwimNode> others
-    )
-    {
-        var refused = string.Join(", ", statistics.PacketsRefused.Select(pair => $"{pair.Key} {pair.Value}"));
-
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{JunkStorm.Duration.TotalSeconds} s of junk: {sent}, received {statistics.PacketsReceived}, "
-                + $"dropped {statistics.ReceiveQueueDrops}, refused [{refused}], memory grew by {grown} bytes, "
-                + $"incomplete cycles {statistics.ProbeCyclesIncomplete}, the others sent "
-                + $"[{string.Join(", ", others.Select(node => node.Statistics.PacketsSent))}]"
-        );
-    }
 }

@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using Microsoft.Extensions.Time.Testing;
+using Swim.Host.Tests.Simulated;
 
 namespace Swim.Host.Tests.Hostile;
 
@@ -6,15 +7,10 @@ namespace Swim.Host.Tests.Hostile;
 /// R18.4: the worst that one datagram of a stranger can say. Without keys the cluster is whole again within three probe periods;
 /// with keys it notices nothing.
 /// </summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
 public sealed class OnePacketTests
 {
-    private static readonly SwimNodeOptions Plain = TestCluster.Options with
-    {
-        Config = SwimConfig.Lan(),
-        SeedRefreshPeriod = null,
-    };
+    private static readonly SwimNodeOptions Plain = VirtualCluster.Defaults with { SeedRefreshPeriod = null };
+    private readonly VirtualCluster _cluster = new();
 
     /// <summary>What a packet says of each member.</summary>
     public enum Claim
@@ -24,119 +20,53 @@ public sealed class OnePacketTests
         Left,
         LeftInTheNextLife,
         AliveInTheLastLife,
+        AliveBeyondTheLastLife,
+    }
+
+    /// <summary>Each clock bounds generations, so members whose clocks are behind accept the way out of a last life later.</summary>
+    [Theory]
+    [InlineData(Claim.SuspectAtTheHighestIncarnation, 0)]
+    [InlineData(Claim.DownInEveryLife, 0)]
+    [InlineData(Claim.Left, 0)]
+    [InlineData(Claim.LeftInTheNextLife, 0)]
+    [InlineData(Claim.AliveInTheLastLife, 0)]
+    [InlineData(Claim.AliveInTheLastLife, 4)]
+    public void Without_keys_its_harm_is_over_within_three_probe_periods(Claim claim, int behind)
+    {
+        var all = _cluster.Form(3, Plain);
+        all[1].ClockError = all[2].ClockError = TimeSpan.FromSeconds(-behind);
+        var before = all.Select(one => one.Identity).ToArray();
+        Send(all, claim);
+        _cluster.Run(3 + behind);
+
+        for (var look = 0; look < 10; look++, _cluster.Run(0.1))
+        {
+            Assert.All(all, one => Assert.Equal(2, all.Count(other => one.Member.IsActive(other.Identity))));
+        }
+
+        Assert.All(all, one => Assert.DoesNotContain(one.Identity, before));
+        Assert.InRange(all.Sum(one => one.Member.Telemetry.Statistics.PacketsSent), 1, 500);
     }
 
     [Theory]
-    [InlineData(Claim.SuspectAtTheHighestIncarnation)]
-    [InlineData(Claim.DownInEveryLife)]
-    [InlineData(Claim.Left)]
-    [InlineData(Claim.LeftInTheNextLife)]
-    [InlineData(Claim.AliveInTheLastLife)]
-    public async Task Without_keys_its_harm_is_over_within_three_probe_periods(Claim claim)
+    [InlineData(Claim.Left, SwimError.NotEncrypted)]
+    [InlineData(Claim.AliveBeyondTheLastLife, SwimError.Decode)]
+    public void With_keys_or_beyond_the_last_life_it_is_refused_and_counted(Claim claim, SwimError reason)
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, Plain);
-        var (harmed, sent) = await HarmAsync(cluster, nodes, claim, TimeSpan.Zero);
-        Assert.InRange(harmed, TimeSpan.Zero, Plain.Config.ProbePeriod * 3);
-        Assert.InRange(sent, 1, 500);
+        var all = _cluster.Form(3, Plain with { Keys = claim == Claim.Left ? [_cluster.DrawKey()] : [] });
+        Send(all, claim);
+        Assert.Equal((1, true), (all[0].Refused(reason), _cluster.IsWhole));
     }
 
-    /// <summary>
-    /// The bound of generations is that of each clock. What is just below it at the member with the fastest clock is above it at
-    /// the others, and so is the identity with which the victim would pass it, until their clocks are there too.
-    /// </summary>
-    [Fact]
-    public async Task Where_clocks_differ_a_last_life_harms_for_longer_by_that_time()
+    private void Send(VirtualMachine[] all, Claim claim)
     {
-        var difference = TimeSpan.FromSeconds(4);
-        await using var cluster = new TestCluster();
-        var fast = cluster.Start(Plain);
-        var slow = Plain with { TimeProvider = new ClockBehind(difference) };
-        SwimNode[] nodes = [fast, cluster.Start(slow, fast), cluster.Start(slow, fast)];
-
-        foreach (var node in nodes)
-        {
-            await node.SeesAsync(nodes.Where(other => other != node));
-        }
-
-        var (harmed, _) = await HarmAsync(cluster, nodes, Claim.AliveInTheLastLife, difference);
-        Assert.InRange(harmed, TimeSpan.Zero, difference + Plain.Config.ProbePeriod * 3);
-    }
-
-    [Fact]
-    public async Task With_keys_each_is_refused_and_counted()
-    {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3, Plain with { Keys = [SwimKey.Create()] });
-        var before = nodes[0].Snapshot.MembershipState.ToHashSet();
-        var claims = Enum.GetValues<Claim>();
-
-        foreach (var claim in claims)
-        {
-            Send(nodes, claim);
-        }
-
-        await Deadline.UntilAsync(
-            () =>
-                nodes[0].Statistics.PacketsRefused.GetValueOrDefault(SwimError.NotEncrypted) == claims.Length,
-            () => $"all are refused: {string.Join(", ", nodes[0].Statistics.PacketsRefused)}"
-        );
-        Assert.Equal(before, nodes[0].Snapshot.MembershipState.ToHashSet());
-    }
-
-    /// <summary>Sends the packet. How long it took until all saw each other for good, and how many packets members sent.</summary>
-    private static async Task<(TimeSpan Harmed, long Sent)> HarmAsync(
-        TestCluster cluster,
-        SwimNode[] nodes,
-        Claim claim,
-        TimeSpan longer
-    )
-    {
-        var before = nodes.Sum(node => node.Statistics.PacketsSent);
-        var identities = nodes.Select(node => node.Identity).ToArray();
-        var clock = Stopwatch.StartNew();
-        Send(nodes, claim);
-        var harmed = TimeSpan.Zero;
-
-        // Harm may spread, so whole is what stays whole.
-        await Deadline.UntilAsync(
-            () =>
-            {
-                if (!IsWhole(nodes))
-                {
-                    harmed = clock.Elapsed;
-                }
-
-                return clock.Elapsed > longer + Plain.Config.ProbePeriod * 4;
-            },
-            () => "the time is over"
-        );
-        var sent = nodes.Sum(node => node.Statistics.PacketsSent) - before;
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{claim}: harm for {harmed.TotalMilliseconds} ms, {sent} packets, "
-                + $"{cluster.Log.Entries(TestLog.Rejoined).Count} renewals"
-        );
-        // It did reach them: each had to take another identity.
-        Assert.All(nodes.Zip(identities), pair => Assert.NotEqual(pair.Second, pair.First.Identity));
-        return (harmed, sent);
-    }
-
-    private static bool IsWhole(SwimNode[] nodes) =>
-        nodes.All(node =>
-            // The sender may be a member too, for a while.
-            node.Members.Select(member => member.Identity)
-                .ToHashSet()
-                .IsSupersetOf(nodes.Where(other => other != node).Select(other => other.Identity))
-        );
-
-    private static void Send(SwimNode[] nodes, Claim claim)
-    {
-        using var stranger = new RawPeer();
-        var highest = PlausibleIdentityCodec.HighestAt(TimeProvider.System) - 1000;
-        stranger.Gossip(
-            nodes[0],
-            [.. nodes.Reverse().SelectMany(node => Records(node.Identity, claim, highest))]
-        );
+        var clock = new FakeTimeProvider(VirtualCluster.Midnight.AddTicks(_cluster.Ticks));
+        var highest = PlausibleIdentityCodec.HighestAt(clock) - 1000;
+        all[0]
+            .Hears(
+                _cluster.Add(),
+                [.. all.Reverse().SelectMany(one => Records(one.Identity, claim, highest))]
+            );
     }
 
     private static MemberRecord<NodeIdentity>[] Records(NodeIdentity member, Claim claim, ulong highest)
@@ -156,6 +86,10 @@ public sealed class OnePacketTests
             ],
             Claim.Left => [new(member, Left, MemberStatus.Down, null)],
             Claim.LeftInTheNextLife => [new(next, Left, MemberStatus.Down, null)],
+            Claim.AliveBeyondTheLastLife =>
+            [
+                new(new(member.EndPoint, ulong.MaxValue), 0, MemberStatus.Alive, null),
+            ],
             _ => [new(new NodeIdentity(member.EndPoint, highest), 0, MemberStatus.Alive, null)],
         };
     }

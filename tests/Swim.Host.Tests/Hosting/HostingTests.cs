@@ -27,8 +27,7 @@ public sealed class HostingTests
         var (left, _) = await events.UntilAsync(SwimEventKind.MemberDown);
         Assert.Equal(other, left.Identity);
 
-        // It said so itself: no probe had to fail.
-        Assert.Equal(0, first.Cluster().Statistics.ProbesFailed);
+        Assert.Equal(ChangeCause.Leave, left.Cause);
         await first.StopAsync(Deadline.Token).Within("the first stops");
     }
 

@@ -8,7 +8,7 @@ public sealed class OwnThreadTests
     public async Task Members_join_probe_and_sync_while_no_thread_of_the_pool_is_free()
     {
         await using var cluster = new TestCluster();
-        var first = cluster.Start(TestCluster.SlowToSuspect);
+        var first = cluster.Start(TestCluster.Options);
 
         // Too long for a datagram.
         await first.SetStateAsync("long", new byte[50_000], Deadline.Token);
@@ -29,7 +29,7 @@ public sealed class OwnThreadTests
                 TaskCreationOptions.PreferFairness,
                 TaskScheduler.Default
             );
-            var second = cluster.Start(TestCluster.SlowToSuspect, first);
+            var second = cluster.Start(TestCluster.Options, first);
             Assert.True(
                 SpinWait.SpinUntil(
                     () => second.Statistics.ProbesAnswered >= 3 && second.TryGetState("long", out _),

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Loop;
 
 /// <summary>Received packets wait in a queue with a bound; what does not fit is dropped and counted.</summary>
-public sealed class ReceiveQueueTests
+public sealed class ReceiveQueueTests : NodeTests
 {
     private const int Capacity = 16;
 
@@ -9,14 +9,12 @@ public sealed class ReceiveQueueTests
     public async Task A_node_whose_loop_is_held_up_drops_what_it_cannot_keep_and_is_well_after()
     {
         const int Sent = 200;
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
         using var gate = new Gate();
-        var node = cluster.Start(TestCluster.SlowToSuspect with { ReceiveQueueCapacity = Capacity }, gate);
-        peer.Broadcast(node, [1]);
+        var node = Cluster.Start(TestCluster.Options with { ReceiveQueueCapacity = Capacity }, gate);
+        Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
 
-        await SendJunkAsync(peer, node, Sent);
+        await SendJunkAsync(Peer, node, Sent);
         await Deadline.UntilAsync(
             () => node.Statistics.ReceiveQueueDrops == Sent - Capacity,
             () => $"what does not fit is counted; {node.Statistics}"
@@ -24,7 +22,7 @@ public sealed class ReceiveQueueTests
         Assert.Empty(node.Statistics.PacketsRefused);
         gate.Open();
 
-        var other = cluster.Start(TestCluster.SlowToSuspect, node);
+        var other = Cluster.Start(TestCluster.Options, node);
         await other.UntilAsync(
             "the node answers",
             snapshot => snapshot.Members.Any(member => member.Identity == node.Identity)
@@ -41,22 +39,20 @@ public sealed class ReceiveQueueTests
     [InlineData(2_000)]
     public async Task After_a_pause_the_loop_goes_on_by_itself(int waiting)
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
         using var gate = new Gate();
         var clock = new SteppedClock();
-        var node = cluster.Start(TestCluster.Options with { TimeProvider = clock }, gate);
-        await peer.AnnounceAsync(node);
+        var node = Cluster.Start(TestCluster.Hasty with { TimeProvider = clock }, gate);
+        await Peer.AnnounceAsync(node);
         await clock.AlarmSetAsync();
-        peer.Broadcast(node, [1]);
+        Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
 
-        await SendJunkAsync(peer, node, waiting);
+        await SendJunkAsync(Peer, node, waiting);
         clock.Advance(TimeSpan.FromSeconds(10));
         gate.Open();
 
         await clock.AlarmSetAsync();
-        Assert.Contains(await peer.ReceivedAsync(), packet => packet.Header.Kind == MessageKind.Ping);
+        Assert.Contains(await Peer.ReceivedAsync(), packet => packet.Header.Kind == MessageKind.Ping);
         await Deadline.UntilAsync(
             () => node.Statistics.PacketsRefused[SwimError.Decode] == waiting,
             () => $"all that waited was taken; {node.Statistics}"
@@ -72,33 +68,31 @@ public sealed class ReceiveQueueTests
     [InlineData(1_000)]
     public async Task After_a_pause_what_waits_is_heard_before_anyone_is_declared_down(int before)
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
         using var gate = new Gate();
         var clock = new SteppedClock();
-        var node = cluster.Start(TestCluster.Options with { TimeProvider = clock }, gate);
-        await peer.AnnounceAsync(node);
+        var node = Cluster.Start(TestCluster.Hasty with { TimeProvider = clock }, gate);
+        await Peer.AnnounceAsync(node);
         await clock.AlarmSetAsync();
 
-        while (node.Snapshot.RecordOf(peer.Identity).Status == MemberStatus.Alive)
+        while (node.Snapshot.RecordOf(Peer.Identity).Status == MemberStatus.Alive)
         {
             await clock.StepAsync();
         }
 
-        peer.Broadcast(node, [1]);
+        Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
-        await SendJunkAsync(peer, node, before);
-        peer.Refute(node, incarnation: 1);
+        await SendJunkAsync(Peer, node, before);
+        Peer.Refute(node, incarnation: 1);
 
         // One more: when that is received, the one before it waits in the queue for certain.
-        await SendJunkAsync(peer, node, 1);
+        await SendJunkAsync(Peer, node, 1);
         clock.Advance(TimeSpan.FromMinutes(1));
         gate.Open();
 
         await clock.AlarmSetAsync();
         Assert.Equal(
-            new MemberRecord<NodeIdentity>(peer.Identity, 1, MemberStatus.Alive, null),
-            node.Snapshot.RecordOf(peer.Identity)
+            new MemberRecord<NodeIdentity>(Peer.Identity, 1, MemberStatus.Alive, null),
+            node.Snapshot.RecordOf(Peer.Identity)
         );
     }
 

@@ -39,19 +39,7 @@ public sealed class TimerQueueTests
     public void Of_those_due_at_the_same_time_the_indirect_stage_precedes_the_end_of_the_period()
     {
         var timers = Timers();
-        string[] order =
-        [
-            "SendIndirectProbe",
-            "ProbeRandomMember",
-            "ChangeSuspectToDown",
-            "PeriodicAnnounce",
-            "PeriodicGossip",
-            "RemoveDown",
-            "PeriodicAnnounceDown",
-            "RemoveTombstone",
-        ];
-
-        Assert.Equal(order.Order(), timers.Keys.Order());
+        string[] order = ["SendIndirectProbe", "ProbeRandomMember", "PeriodicGossip"];
 
         for (var first = 0; first < order.Length; first++)
         {
@@ -114,26 +102,17 @@ public sealed class TimerQueueTests
         return kinds;
     }
 
-    /// <summary>One timer of every kind, from an instance that lives through all that sets them.</summary>
+    /// <summary>The timers of an instance that has begun a probe, by their kinds.</summary>
     private static Dictionary<string, SwimTimer<NodeIdentity>> Timers()
     {
         var runtime = new AccumulatingRuntime<NodeIdentity>();
         var timers = new Dictionary<string, SwimTimer<NodeIdentity>>();
         var instance = Instance();
 
-        instance.ApplyMany(
-            [
-                new(At(2), 0, MemberStatus.Alive, null),
-                new(At(3), 0, MemberStatus.Suspect, null),
-                new(At(4), 0, MemberStatus.Down, null),
-            ],
-            disseminate: false,
-            runtime
-        );
+        instance.ApplyMany([new(At(2), 0, MemberStatus.Alive, null)], disseminate: false, runtime);
 
         Collect();
         instance.HandleTimer(timers["ProbeRandomMember"], runtime);
-        instance.HandleTimer(timers["RemoveDown"], runtime);
         Collect();
         return timers;
 

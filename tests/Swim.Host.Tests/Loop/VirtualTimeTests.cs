@@ -1,8 +1,9 @@
 namespace Swim.Host.Tests.Loop;
 
 /// <summary>The timers of a node by a clock that the test moves: things happen exactly when they are due.</summary>
-public sealed class VirtualTimeTests
+public sealed class VirtualTimeTests : NodeTests
 {
+    private readonly SteppedClock _clock = new();
     private static readonly SwimConfig Config = SwimConfig.Simple() with
     {
         ProbePeriod = TimeSpan.FromSeconds(1),
@@ -18,19 +19,14 @@ public sealed class VirtualTimeTests
     [Fact]
     public async Task A_silent_peer_is_suspected_and_declared_down_on_time()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var clock = new SteppedClock();
-        var node = cluster.Start(TestCluster.Options with { Config = Config, TimeProvider = clock });
-        await peer.AnnounceAsync(node);
-        await clock.AlarmSetAsync();
+        var node = await StartAsync(Config);
 
         var seen = new List<(double Seconds, MemberStatus? Status, string Sent)>();
 
         for (var step = 0; step < 9; step++)
         {
-            await clock.StepAsync();
-            seen.Add((clock.Elapsed.TotalSeconds, StatusOf(node, peer), await SentAsync(peer)));
+            await _clock.StepAsync();
+            seen.Add((_clock.Elapsed.TotalSeconds, StatusOf(node, Peer), await SentAsync(Peer)));
         }
 
         Assert.Equal(
@@ -53,80 +49,73 @@ public sealed class VirtualTimeTests
         // What is left of the probe rings, to no effect; then the record is forgotten, to the second.
         while (node.Snapshot.MembershipState.Count > 0)
         {
-            await clock.StepAsync();
+            await _clock.StepAsync();
         }
 
-        Assert.Equal(TimeSpan.FromSeconds(5) + Config.RemoveDownAfter, clock.Elapsed);
+        Assert.Equal(TimeSpan.FromSeconds(5) + Config.RemoveDownAfter, _clock.Elapsed);
         Assert.Equal(1, node.Snapshot.TombstoneCount);
         Assert.Equal(0, node.Statistics.ProbeCyclesIncomplete);
-        Assert.False(peer.HasReceived);
+        Assert.False(Peer.HasReceived);
     }
 
     /// <summary>A system clock may ring a little early; that is no reason to act, nor to sleep on.</summary>
     [Fact]
     public async Task An_alarm_that_rings_early_is_set_again()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var clock = new SteppedClock();
-        var node = cluster.Start(TestCluster.Options with { Config = Config, TimeProvider = clock });
-        await peer.AnnounceAsync(node);
-        Assert.Equal(TimeSpan.FromSeconds(1), await clock.AlarmSetAsync());
+        await StartAsync(Config);
 
-        clock.Advance(TimeSpan.FromMilliseconds(999));
+        _clock.Advance(TimeSpan.FromMilliseconds(999));
 
         for (var time = 0; time < 3; time++)
         {
-            clock.RingEarly();
-            Assert.Equal(TimeSpan.FromSeconds(1), await clock.AlarmSetAsync());
-            Assert.False(peer.HasReceived);
+            _clock.RingEarly();
+            Assert.Equal(TimeSpan.FromSeconds(1), await _clock.AlarmSetAsync());
+            Assert.False(Peer.HasReceived);
         }
 
-        await clock.StepAsync();
-        Assert.Equal("Ping", await SentAsync(peer));
-        Assert.Equal(TimeSpan.FromSeconds(1), clock.Elapsed);
+        await _clock.StepAsync();
+        Assert.Equal("Ping", await SentAsync(Peer));
+        Assert.Equal(TimeSpan.FromSeconds(1), _clock.Elapsed);
     }
 
     /// <summary>The alarm has whole milliseconds; one that is due in less is not rung for nothing.</summary>
     [Fact]
     public async Task An_alarm_never_rings_before_the_timer_is_due()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var clock = new SteppedClock();
         var odd = Config with
         {
             ProbePeriod = TimeSpan.FromTicks(10_000_001),
             ProbeRtt = TimeSpan.FromTicks(3_333_333),
         };
-        var node = cluster.Start(TestCluster.Options with { Config = odd, TimeProvider = clock });
-        await peer.AnnounceAsync(node);
-        await clock.AlarmSetAsync();
+        await StartAsync(odd);
 
-        await clock.StepAsync();
-        Assert.Equal("Ping", await SentAsync(peer));
-        Assert.Equal(TimeSpan.FromMilliseconds(1001), clock.Elapsed);
+        await _clock.StepAsync();
+        Assert.Equal("Ping", await SentAsync(Peer));
+        Assert.Equal(TimeSpan.FromMilliseconds(1001), _clock.Elapsed);
     }
 
     /// <summary>A day's sleep of the whole machine: one probe follows, not one for each second that was missed.</summary>
     [Fact]
     public async Task What_was_missed_in_a_long_pause_is_not_made_up_for()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var clock = new SteppedClock();
-        var node = cluster.Start(TestCluster.Options with { Config = Config, TimeProvider = clock });
-        await peer.AnnounceAsync(node);
-        await clock.AlarmSetAsync();
+        var node = await StartAsync(Config);
 
-        clock.Advance(TimeSpan.FromDays(1));
-        await clock.AlarmSetAsync();
-        Assert.Equal("Ping", await SentAsync(peer));
-        Assert.Equal(MemberStatus.Alive, StatusOf(node, peer));
+        _clock.Advance(TimeSpan.FromDays(1));
+        await _clock.AlarmSetAsync();
+        Assert.Equal("Ping", await SentAsync(Peer));
+        Assert.Equal(MemberStatus.Alive, StatusOf(node, Peer));
     }
 
     private static MemberStatus? StatusOf(SwimNode node, RawPeer peer) =>
         node.Snapshot.RecordOf(peer.Identity).Status;
 
     private static async Task<string> SentAsync(RawPeer peer) => string.Join(' ', await peer.ReceivedAsync());
+
+    private async Task<SwimNode> StartAsync(SwimConfig config)
+    {
+        var node = Cluster.Start(TestCluster.Options with { Config = config, TimeProvider = _clock });
+        await Peer.AnnounceAsync(node);
+        await _clock.AlarmSetAsync();
+        return node;
+    }
 }

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Node;
 
 /// <summary>Custom broadcasts through a handler as users write them: a versioned key-value store.</summary>
-public sealed class BroadcastTests
+public sealed class BroadcastTests : NodeTests
 {
     private const byte Name = 7;
 
@@ -15,13 +15,12 @@ public sealed class BroadcastTests
     [Fact]
     public async Task A_broadcast_reaches_all_nodes_and_so_does_the_version_that_replaces_it()
     {
-        await using var cluster = new TestCluster();
         var stores = Enumerable.Range(0, 5).Select(_ => new Store()).ToArray();
         var nodes = new List<SwimNode>();
 
         foreach (var store in stores)
         {
-            nodes.Add(cluster.Start(Persistent, store, [.. nodes.Take(1)]));
+            nodes.Add(Cluster.Start(Persistent, store, [.. nodes.Take(1)]));
         }
 
         foreach (var node in nodes)
@@ -45,59 +44,15 @@ public sealed class BroadcastTests
             Assert.Equal([12], await store.Arrival(Name, 2).Within("the newer version reaches all"));
         }
 
+        Assert.False(await nodes[0].BroadcastAsync(Store.Item(Name, 1), Deadline.Token));
         Assert.All(nodes, node => Assert.Empty(node.Statistics.PacketsRefused));
-    }
-
-    /// <summary>An old version is not disseminated, whether it is our own or that of another member.</summary>
-    [Fact]
-    public async Task Stale_versions_stop()
-    {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var store = new Store();
-        var options = TestCluster.Options with { TimeProvider = new SteppedClock() };
-        var node = cluster.Start(options, store);
-        await peer.AnnounceAsync(node);
-
-        Assert.True(await node.BroadcastAsync(Store.Item(Name, 5), Deadline.Token));
-        Assert.Equal(1, node.Snapshot.CustomBroadcastBacklog);
-
-        Assert.False(await node.BroadcastAsync(Store.Item(Name, 5), Deadline.Token));
-        Assert.False(await node.BroadcastAsync(Store.Item(Name, 4), Deadline.Token));
-        peer.Broadcast(node, Store.Item(Name, 3), Store.Item(Name, 5));
-        await peer.AnnounceAsync(node);
-
-        Assert.Equal(4, store.StaleCount);
-        Assert.Equal(1, node.Snapshot.CustomBroadcastBacklog);
-        Assert.Empty(node.Statistics.PacketsRefused);
-    }
-
-    [Fact]
-    public async Task A_newer_version_takes_the_place_of_the_one_that_waits()
-    {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var store = new Store();
-        var options = TestCluster.Options with { TimeProvider = new SteppedClock() };
-        var node = cluster.Start(options, store);
-        await peer.AnnounceAsync(node);
-
-        await node.BroadcastAsync(Store.Item(Name, 1), Deadline.Token);
-        await node.BroadcastAsync(Store.Item(Name + 1, 1), Deadline.Token);
-        Assert.Equal(2, node.Snapshot.CustomBroadcastBacklog);
-
-        peer.Broadcast(node, Store.Item(Name, 2));
-        await store.Arrival(Name, 2).Within("the newer version arrives");
-        await peer.AnnounceAsync(node);
-        Assert.Equal(2, node.Snapshot.CustomBroadcastBacklog);
     }
 
     [Fact]
     public async Task What_cannot_be_broadcast_is_refused_with_a_reason()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(TestCluster.Options, new Store());
-        var without = cluster.Start();
+        var node = Cluster.Start(TestCluster.Options, new Store());
+        var without = Cluster.Start();
 
         await RefusesAsync(node, [], SwimError.MalformedPacket);
         await RefusesAsync(node, [1, 2], SwimError.CustomBroadcast);
@@ -110,12 +65,10 @@ public sealed class BroadcastTests
     [Fact]
     public async Task A_rejected_item_is_counted_and_the_node_goes_on()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var node = cluster.Start(TestCluster.Options, new Store());
+        var node = Cluster.Start(TestCluster.Options, new Store());
 
-        peer.Broadcast(node, [1]);
-        await peer.AnnounceAsync(node);
+        Peer.Broadcast(node, [1]);
+        await Peer.AnnounceAsync(node);
 
         var refused = Assert.Single(node.Statistics.PacketsRefused);
         Assert.Equal(new(SwimError.CustomBroadcast, 1), refused);

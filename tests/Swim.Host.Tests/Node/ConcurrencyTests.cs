@@ -1,14 +1,13 @@
 namespace Swim.Host.Tests.Node;
 
 /// <summary>Calls from many threads, and calls that are given up.</summary>
-public sealed class ConcurrencyTests
+public sealed class ConcurrencyTests : NodeTests
 {
     [Fact]
     public async Task Waiting_to_become_active_can_be_cancelled_and_the_node_goes_on_trying()
     {
-        await using var cluster = new TestCluster();
         using var silent = new RawPeer();
-        var node = cluster.Start(TestCluster.Options with { Seeds = [silent.Seed] });
+        var node = Cluster.Start(TestCluster.Options with { Seeds = [silent.Seed] });
         using var cancel = new CancellationTokenSource();
         var waiting = node.WaitUntilActiveAsync(cancel.Token);
 
@@ -17,7 +16,7 @@ public sealed class ConcurrencyTests
         await silent.ReceiveUntilAsync(MessageKind.Announce);
         Assert.Equal(ConnectionState.Idle, node.ConnectionState);
 
-        var other = cluster.Start(node);
+        var other = Cluster.Start(node);
         await node.WaitUntilActiveAsync(Deadline.Token).Within("it is active after all");
         await node.SeesAsync(other);
     }
@@ -25,8 +24,7 @@ public sealed class ConcurrencyTests
     [Fact]
     public async Task A_cancelled_operation_is_not_carried_out()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
+        var node = Cluster.Start();
         var cancelled = new CancellationToken(canceled: true);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => node.LeaveAsync(cancelled));
@@ -38,12 +36,10 @@ public sealed class ConcurrencyTests
     [Fact]
     public async Task An_operation_that_is_cancelled_while_it_waits_is_not_carried_out()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
         using var gate = new Gate();
         using var cancel = new CancellationTokenSource();
-        var node = cluster.Start(TestCluster.Options, gate);
-        peer.Broadcast(node, [1]);
+        var node = Cluster.Start(TestCluster.Options, gate);
+        Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
 
         var leaving = node.LeaveAsync(cancel.Token);
@@ -58,8 +54,7 @@ public sealed class ConcurrencyTests
     [Fact]
     public async Task Thousands_of_concurrent_requests_are_all_answered()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(TestCluster.Options, new Store());
+        var node = Cluster.Start(TestCluster.Options, new Store());
 
         var requests = Enumerable
             .Range(1, 5_000)

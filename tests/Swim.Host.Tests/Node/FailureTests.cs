@@ -64,7 +64,7 @@ public sealed class FailureTests
         using var peer = new RawPeer();
         using var gate = new Gate();
         gate.Open();
-        var node = cluster.Start(TestCluster.Options with { TimeProvider = new SteppedClock() }, gate);
+        var node = cluster.Start(TestCluster.Frozen, gate);
         await peer.AnnounceAsync(node);
         await node.BroadcastAsync(new byte[1], Deadline.Token);
 

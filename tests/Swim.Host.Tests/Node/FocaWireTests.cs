@@ -8,7 +8,7 @@ namespace Swim.Host.Tests.Node;
 public sealed class FocaWireTests
 {
     // A member that was declared down for a moment, as on a busy machine, would miss the broadcasts of that moment.
-    private static readonly SwimNodeOptions Options = TestCluster.SlowToSuspect with
+    private static readonly SwimNodeOptions Options = TestCluster.Options with
     {
         WireProtocol = FocaProtocol.ForNodes(FocaFormat.Postcard),
     };

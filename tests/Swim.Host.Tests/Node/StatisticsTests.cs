@@ -3,16 +3,12 @@ using System.Net;
 namespace Swim.Host.Tests.Node;
 
 /// <summary>Every datagram is counted once, as what it was.</summary>
-public sealed class StatisticsTests
+public sealed class StatisticsTests : NodeTests
 {
-    // Nothing is sent by timers, so every packet is one that the test knows of.
-    private static SwimNodeOptions Frozen => TestCluster.Options with { TimeProvider = new SteppedClock() };
-
     [Fact]
-    public async Task A_new_node_has_done_nothing()
+    public void A_new_node_has_done_nothing()
     {
-        await using var cluster = new TestCluster();
-        var statistics = cluster.Start(Frozen).Statistics;
+        var statistics = Cluster.Start(TestCluster.Frozen).Statistics;
         Assert.Empty(statistics.PacketsRefused);
 
         Assert.Equal(
@@ -44,31 +40,20 @@ public sealed class StatisticsTests
     [Fact]
     public async Task What_is_received_sent_and_refused_is_counted()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var node = cluster.Start(Frozen);
-        var announce = peer.Packet(MessageKind.Announce, node);
+        var node = Cluster.Start(TestCluster.Frozen);
+        var announce = Peer.Packet(MessageKind.Announce, node);
         byte[] junk = [1, 2, 3];
         var broken = (byte[])announce.Clone();
         broken[^1] ^= 1;
 
         // A packet about ourselves, from a sender that claims to be us.
-        var impostor = RawPacket.Encode(
-            new PacketHeader<NodeIdentity>(
-                node.Identity,
-                0,
-                node.Identity,
-                MessageKind.Gossip,
-                default,
-                probeNumber: 0,
-                0
-            )
-        );
+        using var twin = new RawPeer { Identity = node.Identity };
+        var impostor = twin.Packet(MessageKind.Gossip, node);
 
-        peer.Send(junk, node);
-        peer.Send(broken, node);
-        peer.Send(impostor, node);
-        var feed = Assert.Single(await peer.AnnounceAsync(node));
+        Peer.Send(junk, node);
+        Peer.Send(broken, node);
+        Peer.Send(impostor, node);
+        var feed = Assert.Single(await Peer.AnnounceAsync(node));
         await node.SettleAsync();
 
         var statistics = node.Statistics;
@@ -83,8 +68,8 @@ public sealed class StatisticsTests
         Assert.Equal(2, statistics.PacketsRefused[SwimError.Decode]);
         Assert.Equal(1, statistics.PacketsRefused[SwimError.DataFromOurselves]);
         Assert.Equal(0, statistics.ReceiveQueueDrops + statistics.SendFailures + statistics.ReceiveFailures);
-        Assert.Equal(2, cluster.Log.RefusedByReason["Decode"]);
-        Assert.Equal(1, cluster.Log.RefusedByReason["DataFromOurselves"]);
+        Assert.Equal(2, Cluster.Log.RefusedByReason["Decode"]);
+        Assert.Equal(1, Cluster.Log.RefusedByReason["DataFromOurselves"]);
     }
 
     /// <summary>
@@ -93,20 +78,18 @@ public sealed class StatisticsTests
     [Fact]
     public async Task A_datagram_that_is_too_long_is_refused_as_such()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var node = cluster.Start(Frozen);
-        var longest = Frozen.Config.MaxPacketSize;
+        var node = Cluster.Start(TestCluster.Frozen);
+        var longest = TestCluster.Frozen.Config.MaxPacketSize;
         int[] tooLong = [longest + 1, longest * 2, 65_503];
 
-        peer.Send(RawPacket.Junk(longest), node);
+        Peer.Send(RawPacket.Junk(longest), node);
 
         foreach (var length in tooLong)
         {
-            peer.Send(RawPacket.Junk(length), node);
+            Peer.Send(RawPacket.Junk(length), node);
         }
 
-        await peer.AnnounceAsync(node);
+        await Peer.AnnounceAsync(node);
         Assert.Equal(tooLong.Length, node.Statistics.PacketsRefused[SwimError.DataTooBig]);
         Assert.Equal(1, node.Statistics.PacketsRefused[SwimError.Decode]);
         Assert.Equal(5, node.Statistics.PacketsReceived);
@@ -116,13 +99,11 @@ public sealed class StatisticsTests
     [Fact]
     public async Task What_cannot_be_sent_is_counted()
     {
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
         var clock = new SteppedClock();
-        var node = cluster.Start(Frozen with { TimeProvider = clock });
+        var node = Cluster.Start(TestCluster.Frozen with { TimeProvider = clock });
         var unreachable = new NodeIdentity(new IPEndPoint(IPAddress.IPv6Loopback, 9), 1);
 
-        peer.Gossip(node, new MemberRecord<NodeIdentity>(unreachable, 0, MemberStatus.Alive, null));
+        Peer.Gossip(node, new MemberRecord<NodeIdentity>(unreachable, 0, MemberStatus.Alive, null));
         await clock.AlarmSetAsync();
 
         while (node.Statistics.SendFailures == 0)

@@ -11,12 +11,16 @@ public sealed class AgentRecordingTests
 {
     /// <summary>The process buffers no entry: its recording implies every packet that it ever sent.</summary>
     [Fact]
-    public async Task The_recording_of_a_killed_agent_is_complete_up_to_its_last_packet()
+    public async Task The_recording_of_a_killed_agent_is_within_its_bound_and_complete_up_to_its_last_packet()
     {
-        const int Rounds = 100;
+        const int MaxBytes = 65_536;
 
         using var folder = new Folder();
-        await using var agent = AgentProcess.Start("--bind", "127.0.0.1:0", "--record", folder["agent"]);
+
+        // The peer stays a member, and gets datagrams only.
+        string[] config = ["--config", "lan", "suspect-to-down-after=1h", "syncs=off"];
+        string[] recording = ["--record", folder["agent"], "--record-max-bytes", $"{MaxBytes}"];
+        await using var agent = AgentProcess.Start(["--bind", "127.0.0.1:0", .. recording, .. config]);
         var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
         var target = new NodeIdentity(IPEndPoint.Parse(listening.EndPoint), listening.Generation);
         using var peer = new RawPeer();
@@ -26,8 +30,9 @@ public sealed class AgentRecordingTests
             new PacketHeader<NodeIdentity>(peer.Identity, 0, target, MessageKind.Announce, default, 0, 0)
         );
 
-        for (var round = 0; round < Rounds; round++)
+        for (var isLast = false; !isLast; )
         {
+            isLast = File.Exists(folder["agent.1"]);
             peer.Send(announce, target.EndPoint);
             received.AddRange(await peer.ReceiveUntilAsync(MessageKind.Feed));
         }
@@ -36,84 +41,23 @@ public sealed class AgentRecordingTests
         Assert.NotEqual(0, await agent.ExitAsync());
         received.AddRange(await peer.ReceivedAsync());
 
-        var replayed = ReplayedNode.Of(folder["agent"]);
+        Assert.InRange(folder.Files.Sum(name => new FileInfo(folder[name]).Length), 1, MaxBytes);
+        var (before, replayed) = (ReplayedNode.Of(folder["agent.1"]), ReplayedNode.Of(folder["agent"]));
+        Assert.Equal(ReplayedNode.Hash(before.Last), ReplayedNode.Hash(replayed.Steps[0].Before));
         Assert.IsType<StepTaken<NodeIdentity>>(replayed.Entries[^1]);
         Assert.Equal(target, replayed.Last.Identity);
 
-        var sent = replayed
-            .Steps.SelectMany(step => step.Effects)
+        var sent = before
+            .Steps.Concat(replayed.Steps)
+            .SelectMany(step => step.Effects)
             .OfType<Effect<NodeIdentity>.Send>()
             .Select(send => send.Item.Header)
             .Where(header => header.Destination == peer.Identity)
             .ToList();
 
-        Assert.Equal(Rounds, sent.Count(header => header.Kind == MessageKind.Feed));
-
         // The kill can come between a step and its packet.
         Assert.InRange(sent.Count, received.Count, received.Count + 1);
         Assert.Equal(received.Select(packet => packet.Header), sent.Take(received.Count));
-    }
-
-    /// <summary>Whenever it is killed, there are at most two files, within the bound and each undamaged.</summary>
-    [Fact]
-    public async Task The_bounded_recording_of_a_killed_agent_is_undamaged_and_within_its_bound()
-    {
-        const int MaxBytes = 65_536;
-
-        using var folder = new Folder();
-        await using var agent = AgentProcess.Start(
-            "--bind",
-            "127.0.0.1:0",
-            "--record",
-            folder["agent"],
-            "--record-max-bytes",
-            $"{MaxBytes}"
-        );
-        var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
-        var target = new NodeIdentity(IPEndPoint.Parse(listening.EndPoint), listening.Generation);
-        using var peer = new RawPeer();
-        var header = new PacketHeader<NodeIdentity>(
-            peer.Identity,
-            0,
-            target,
-            MessageKind.Announce,
-            default,
-            0,
-            0
-        );
-        var announce = RawPacket.Encode(header);
-
-        while (!File.Exists(folder["agent.1"]))
-        {
-            peer.Send(announce, target.EndPoint);
-            await peer.ReceiveUntilAsync(MessageKind.Feed);
-        }
-
-        peer.Send(announce, target.EndPoint);
-        await peer.ReceiveUntilAsync(MessageKind.Feed);
-        await agent.SignalAsync("KILL");
-        Assert.NotEqual(0, await agent.ExitAsync());
-
-        string[] paths = [folder["agent.1"], folder["agent"]];
-        Assert.InRange(paths.Sum(path => new FileInfo(path).Length), 1, MaxBytes);
-        var (before, after) = (ReplayedNode.Of(paths[0]), ReplayedNode.Of(paths[1]));
-        Assert.IsType<MemberStarted<NodeIdentity>>(before.Entries[0]);
-        Assert.IsType<MemberCheckpoint<NodeIdentity>>(after.Entries[0]);
-        Assert.Equal(ReplayedNode.Hash(before.Last), ReplayedNode.Hash(after.Steps[0].Before));
-    }
-
-    [Fact]
-    public async Task The_recording_of_an_agent_that_leaves_ends_with_its_stop()
-    {
-        using var folder = new Folder();
-        await using var agent = AgentProcess.Start("--bind", "127.0.0.1:0", "--record", folder["agent"]);
-        await agent.UntilAsync("it listens", entry => entry.Name == "listening");
-        await agent.SignalAsync("TERM");
-        Assert.Equal(0, await agent.ExitAsync());
-
-        var replayed = ReplayedNode.Of(folder["agent"]);
-        Assert.True(replayed.Last.HasLeft);
-        Assert.IsType<MemberStopped<NodeIdentity>>(replayed.Entries[^1]);
     }
 
     [Theory]

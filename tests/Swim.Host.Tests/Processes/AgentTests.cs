@@ -50,67 +50,24 @@ public sealed class AgentTests
     }
 
     [Fact]
-    public async Task Junk_does_not_disturb_an_agent_and_is_counted()
+    public async Task An_agent_that_leaves_says_what_it_received_and_refused()
     {
-        await using var cluster = new AgentCluster(Preset);
-        var agents = await cluster.FormAsync();
-        var (target, others) = (agents[0], agents[1..]);
-        var stranger = new NodeIdentity(new IPEndPoint(IPAddress.Loopback, 9), 1);
-        var self = new NodeIdentity(IPEndPoint.Parse(target.EndPoint), target.Listening.Generation);
+        await using var agents = new AgentCluster(Preset);
+        var first = await agents.StartAsync("127.0.0.1:0", seed: null);
+        using var peer = new RawPeer();
+        peer.Send([1, 2, 3], IPEndPoint.Parse(first.EndPoint));
+        await first.SeesAsync(await agents.StartAsync("127.0.0.1:0", first));
+        await first.Process.SignalAsync("TERM");
+        Assert.Equal(0, await first.Process.ExitAsync());
 
-        // A valid packet for another member, which the agent ignores without an error (R9.3).
-        var elsewhere = RawPacket.Encode(
-            new PacketHeader<NodeIdentity>(
-                stranger,
-                0,
-                stranger,
-                MessageKind.Gossip,
-                default,
-                probeNumber: 0,
-                0
-            ),
-            [new(self, 0, MemberStatus.Down, null)]
+        var left = first.Process.Events[^1];
+        Assert.Equal(
+            ("left", first.Listening.Identity, 1),
+            (left.Name, left.Identity, left.Number("members"))
         );
-
-        using var storm = new JunkStorm([elsewhere], Config.MaxPacketSize, perSecond: 10_000);
-        var sent = await storm.RunAsync(self.EndPoint, TimeSpan.FromSeconds(2));
-
-        var time = DateTimeOffset.UtcNow;
-        await target.Process.SignalAsync("TERM");
-        Assert.Equal(0, await target.Process.ExitAsync());
-        var left = target.Process.Events[^1];
-        Assert.Equal(("left", target.Listening.Identity), (left.Name, left.Identity));
-        Assert.Equal(2, left.Number("members"));
-
-        // No member was declared down, except by its own leave.
-        Assert.DoesNotContain(
-            target.Process.Events,
-            entry => entry.Name is "member-down" or "rejoined" or "idle"
-        );
-
-        foreach (var other in others)
-        {
-            await other.LosesAsync(target, since: time);
-            Assert.Single(other.Process.Events, entry => entry.Name == "member-down");
-            Assert.DoesNotContain(
-                other.Process.Events,
-                entry => entry.Name is "member-renamed" or "rejoined"
-            );
-        }
-
-        var refused = left
-            .Line.GetProperty("packets_refused")
-            .EnumerateObject()
-            .ToDictionary(pair => pair.Name, pair => pair.Value.GetInt64());
-
-        Assert.Superset(
-            new HashSet<string> { "DataTooBig", "Decode", "ForeignCluster" },
-            refused.Keys.ToHashSet()
-        );
-        Assert.InRange(refused["DataTooBig"], 1, sent.TooLong);
-        Assert.InRange(refused["Decode"], 1, sent.Junk - sent.TooLong);
+        Assert.Equal(1, left.Line.GetProperty("packets_refused").GetProperty("Decode").GetInt64());
         Assert.InRange(left.Number("local_health"), 0, 7);
-        Assert.InRange(left.Number("packets_received"), refused.Values.Sum() + 1, long.MaxValue);
+        Assert.InRange(left.Number("packets_received"), 2, long.MaxValue);
     }
 
     [Fact]

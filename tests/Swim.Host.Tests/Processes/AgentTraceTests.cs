@@ -41,6 +41,7 @@ public sealed class AgentTraceTests
             await killed.Process.SignalAsync("KILL");
             var down = await first.LosesAsync(killed, since: time);
             var restarted = await cluster.StartAsync(killed.EndPoint, first);
+            Assert.True(restarted.Listening.Generation > killed.Listening.Generation);
             await first.SeesAgainAsync(down);
 
             // Suspected although it runs, and down before it can refute: it rejoins under a new identity.
@@ -59,6 +60,10 @@ public sealed class AgentTraceTests
 
         var replayed = folder.GetFiles().Select(file => ReplayedNode.Of(file.FullName)).ToList();
         Assert.Equal(4, replayed.Count);
+        Assert.Equal(
+            3,
+            replayed.Count(node => node.Entries[^1] is Swim.Recording.MemberStopped<NodeIdentity>)
+        );
         var steps = replayed.SelectMany(node => node.Steps).ToList();
         var effects = steps.SelectMany(step => step.Effects).ToList();
 

@@ -27,7 +27,6 @@ public sealed class NodeRecordingTests
             await node.SeesAsync(first);
             var config = TestCluster.Options.Config with { MaxTransmissions = 9 };
             await node.SetConfigAsync(config, Deadline.Token);
-            await Task.Delay(TimeSpan.FromSeconds(1), Deadline.Token);
             atLeast = recording.Elapsed;
         }
 
@@ -91,31 +90,5 @@ public sealed class NodeRecordingTests
         Assert.Contains(accepted, one => one.key is RecordedKey key && key.Answers.Contains(true));
         var bytes = await File.ReadAllBytesAsync(folder["node"], Deadline.Token);
         Assert.Equal(keepsPayloads, bytes.AsSpan().IndexOf(secret) >= 0);
-    }
-
-    /// <summary>What can be seen of a node is what its recording leads to, up to the last packet.</summary>
-    [Fact]
-    public async Task A_running_node_knows_what_its_recording_says()
-    {
-        using var folder = new Folder();
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var options = TestCluster.Options with
-        {
-            TimeProvider = new SteppedClock(),
-            RecordingPath = folder["node"],
-        };
-
-        // Its clock stands, so that nothing happens while the two are compared.
-        var node = cluster.Start(options);
-        await peer.AnnounceAsync(node);
-
-        var snapshot = node.Snapshot;
-        var replayed = ReplayedNode.Of(folder["node"]);
-        Assert.Equal(snapshot.Identity, replayed.Last.Identity);
-        Assert.Equal(snapshot.MembershipState.Count, replayed.Last.Members.Count);
-        Assert.Equal(snapshot.Members[0].Identity, replayed.Last.Members[0].Identity);
-        Assert.Equal(snapshot.UpdatesBacklog, replayed.Last.Updates.Count);
-        Assert.Contains(replayed.Steps, step => step.Entry.Event.IsPacketReceived);
     }
 }

@@ -19,7 +19,7 @@ public sealed class RotatedRecordingTests
         {
             using var peer = new RawPeer();
             var node = cluster.Start(
-                TestCluster.SlowToSuspect with
+                TestCluster.Frozen with
                 {
                     RecordingPath = folder["node"],
                     RecordingMaxBytes = MaxBytes,
@@ -60,10 +60,10 @@ public sealed class RotatedRecordingTests
         await using var cluster = new TestCluster();
         using var peer = new RawPeer();
         var node = cluster.Start(
-            TestCluster.SlowToSuspect with
+            TestCluster.Frozen with
             {
                 // With syncs a stranger could not introduce that many (R18.4).
-                Config = TestCluster.SlowToSuspect.Config with
+                Config = TestCluster.Options.Config with
                 {
                     Syncs = false,
                 },

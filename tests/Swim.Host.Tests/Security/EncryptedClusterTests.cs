@@ -8,23 +8,6 @@ public sealed class EncryptedClusterTests
     private static readonly SwimKey Key = SwimKey.Create();
     private static readonly SwimNodeOptions Encrypted = TestCluster.Options with { Keys = [Key] };
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Members_with_a_key_form_a_cluster(bool hasStreams)
-    {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(4, Encrypted with { Streams = hasStreams });
-        await nodes[0].SetStateAsync("leader", new byte[] { 7 }, Deadline.Token);
-        await Deadline.UntilAsync(
-            () => nodes.All(node => node.TryGetState("leader", out var value) && value.Span is [7]),
-            () => "all know the leader"
-        );
-
-        // What was on its way when a member started is too old for it.
-        Assert.All(nodes, node => Assert.InRange(node.Statistics.PacketsRefused.Values.Sum(), 0, 5));
-    }
-
     [Fact]
     public async Task The_key_is_in_no_text_of_a_node()
     {

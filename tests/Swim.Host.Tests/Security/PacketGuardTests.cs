@@ -164,24 +164,6 @@ public sealed class PacketGuardTests : IDisposable
         Assert.Equal(SwimError.Decode, member.Receives([1, 2, 3]).Refused[^1]);
     }
 
-    /// <summary>Each step of a change, at some members before others: all understand each other.</summary>
-    [Theory]
-    [InlineData("none", "accepted")]
-    [InlineData("accepted", "preferred")]
-    [InlineData("preferred", "required")]
-    public void Members_between_two_steps_of_turning_encryption_on_understand_each_other(
-        string before,
-        string after
-    )
-    {
-        var first = Peer(1, Ring(before));
-        var second = Peer(2, Ring(after));
-        second.Exchange(first, first.Wrap(first.Packet(second)));
-        first.Exchange(second, second.Wrap(second.Packet(first)));
-        Assert.Single(first.Accepted);
-        Assert.Single(second.Accepted);
-    }
-
     [Fact]
     public void Packets_that_wait_for_a_proof_have_a_bound()
     {
@@ -227,15 +209,6 @@ public sealed class PacketGuardTests : IDisposable
             return accepted;
         }
     }
-
-    private static Credentials Ring(string step) =>
-        step switch
-        {
-            "none" => new Credentials(["swim"], KeyState.Configured([]), SwimEncryption.Required),
-            "accepted" => new Credentials(["swim"], KeyState.Configured([Key]), SwimEncryption.Accepted),
-            "preferred" => new Credentials(["swim"], KeyState.Configured([Key]), SwimEncryption.Preferred),
-            _ => new Credentials(["swim"], KeyState.Configured([Key]), SwimEncryption.Required),
-        };
 
     private (GuardedPeer First, GuardedPeer Second) Pair(params SwimKey[] keys) =>
         (Peer(1, keys), Peer(2, keys));

@@ -67,24 +67,6 @@ public sealed class PlausibleIdentityTests
         }
     }
 
-    [Fact]
-    public async Task A_claim_with_the_highest_generation_changes_nothing()
-    {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3);
-        using var peer = new RawPeer();
-        var before = nodes.Select(node => node.Identity).ToArray();
-        var claim = new NodeIdentity(nodes[1].Identity.EndPoint, ulong.MaxValue);
-        peer.Gossip(nodes[0], new MemberRecord<NodeIdentity>(claim, 0, MemberStatus.Alive, null));
-
-        await Deadline.UntilAsync(
-            () => nodes[0].Statistics.PacketsRefused.GetValueOrDefault(SwimError.Decode) == 1,
-            () => "it is refused"
-        );
-        await nodes[0].SeesAsync(nodes[1], nodes[2]);
-        Assert.Equal(before, nodes.Select(node => node.Identity));
-    }
-
     private static NodeIdentity At(ulong generation) =>
         new(new IPEndPoint(IPAddress.Loopback, 1), generation);
 

@@ -18,9 +18,7 @@ public sealed class RotationTests
 
         foreach (var provider in providers)
         {
-            nodes.Add(
-                cluster.Start(TestCluster.SlowToSuspect with { KeyProvider = provider }, [.. nodes.Take(1)])
-            );
+            nodes.Add(cluster.Start(TestCluster.Options with { KeyProvider = provider }, [.. nodes.Take(1)]));
         }
 
         await nodes[0].SeesAsync(nodes[1], nodes[2]);
@@ -48,8 +46,8 @@ public sealed class RotationTests
             providers.Add(new FileKeyProvider(path));
         }
 
-        var first = cluster.Start(TestCluster.SlowToSuspect with { KeyProvider = providers[0] });
-        var second = cluster.Start(TestCluster.SlowToSuspect with { KeyProvider = providers[1] }, first);
+        var first = cluster.Start(TestCluster.Options with { KeyProvider = providers[0] });
+        var second = cluster.Start(TestCluster.Options with { KeyProvider = providers[1] }, first);
         await first.SeesAsync(second);
         var next = SwimKey.Create();
         await File.WriteAllTextAsync(paths[0], next.Reveal(), Deadline.Token);

@@ -159,7 +159,7 @@ public sealed class SigningTests
             () => nodes[1].Snapshot.Incarnation > 0,
             () => "the member refutes its Down"
         );
-        await nodes[0].SeesAsync(nodes[1], nodes[2]);
+        await nodes[0].UntilAsync("it is back", known => known.RecordOf(before[1]).IsActive);
         Assert.Equal(before, nodes.Select(node => node.Identity));
 
         await nodes[1].LeaveAsync(Deadline.Token);

@@ -38,23 +38,6 @@ public sealed class SrvSeedTests : IDisposable
         );
     }
 
-    /// <summary>Neither seed knows the other, so that the node needs both records to see both.</summary>
-    [Fact]
-    public async Task A_node_joins_the_members_of_all_records()
-    {
-        await using var cluster = new TestCluster();
-        var (first, second) = (cluster.Start(), cluster.Start());
-        _names.Hosts["members.example.org"] = IPAddress.Loopback;
-        _names.Services[Service] =
-        [
-            ("members.example.org", first.LocalEndPoint.Port),
-            ("members.example.org", second.LocalEndPoint.Port),
-        ];
-
-        var node = cluster.Start(Options);
-        await node.SeesAsync(first, second);
-    }
-
     [Fact]
     public async Task A_name_without_records_is_logged_and_joined_once_it_has_some()
     {

@@ -4,13 +4,12 @@ using System.Text;
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>R17.2: an event is told to each member once.</summary>
-public sealed class ClusterEventTests
+public sealed class ClusterEventTests : NodeTests
 {
     [Fact]
     public async Task An_event_says_who_published_it_and_comes_after_what_its_publisher_had_read()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.AcquaintAsync(2);
+        var nodes = await Cluster.AcquaintAsync(2);
         await using var first = nodes[0]
             .SubscribeAsync(cancellationToken: Deadline.Token)
             .GetAsyncEnumerator(Deadline.Token);
@@ -35,8 +34,7 @@ public sealed class ClusterEventTests
     [Fact]
     public async Task A_slow_reader_misses_the_oldest_and_learns_how_many()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(TestCluster.Options with { EventQueueCapacity = 4 });
+        var node = Cluster.Start(TestCluster.Options with { EventQueueCapacity = 4 });
         await using var events = node.SubscribeAsync(cancellationToken: Deadline.Token)
             .GetAsyncEnumerator(Deadline.Token);
 
@@ -54,8 +52,7 @@ public sealed class ClusterEventTests
     [Fact]
     public async Task The_sequence_ends_with_the_node()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
+        var node = Cluster.Start();
         await using var events = node.SubscribeAsync(cancellationToken: Deadline.Token)
             .GetAsyncEnumerator(Deadline.Token);
         await node.DisposeAsync();
@@ -69,8 +66,7 @@ public sealed class ClusterEventTests
     [InlineData("event", 65537, "payload must have at most 65536 bytes, and not 65537")]
     public async Task What_is_out_of_bounds_is_named(string name, int length, string message)
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
+        var node = Cluster.Start();
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             node.PublishAsync(name, new byte[length], Deadline.Token)
         );

@@ -4,14 +4,13 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>R17.1: each member knows the names and the tags of the others.</summary>
-public sealed class MetadataTests
+public sealed class MetadataTests : NodeTests
 {
     [Fact]
     public async Task Members_know_the_names_and_tags_of_each_other()
     {
-        await using var cluster = new TestCluster();
-        var web = cluster.Start(Metadata.Named("web-1", ("zone", "eu"), ("role", "web")));
-        var store = cluster.Start(Metadata.Named("db-1", ("zone", "us")), web);
+        var web = Cluster.Start(Metadata.Named("web-1", ("zone", "eu"), ("role", "web")));
+        var store = Cluster.Start(Metadata.Named("db-1", ("zone", "us")), web);
 
         var seen = await store.HearsOfAsync(web, "db-1 knows web-1", metadata => metadata.Name == "web-1");
         Assert.Equal(Metadata.Tags(("role", "web"), ("zone", "eu")), seen.Tags);
@@ -23,9 +22,8 @@ public sealed class MetadataTests
     [Fact]
     public async Task A_reader_sees_that_tags_changed()
     {
-        await using var cluster = new TestCluster();
-        var first = cluster.Start(Metadata.Named("first", ("load", "low")));
-        var second = cluster.Start(first);
+        var first = Cluster.Start(Metadata.Named("first", ("load", "low")));
+        var second = Cluster.Start(first);
         await second.HearsOfAsync(first, "the first tags", metadata => metadata.Tags.Count == 1);
 
         await using var events = second.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
@@ -42,8 +40,7 @@ public sealed class MetadataTests
     [Fact]
     public async Task A_member_without_a_name_and_tags_says_nothing()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(2);
+        var nodes = await Cluster.FormAsync(2);
         Assert.Same(MemberMetadata.None, nodes[0].GetMetadata(nodes[0].Identity));
         Assert.Same(MemberMetadata.None, nodes[0].GetMetadata(nodes[1].Identity));
     }
@@ -51,8 +48,7 @@ public sealed class MetadataTests
     [Fact]
     public async Task Sixty_four_kibibytes_of_tags_reach_the_others()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(3);
+        var nodes = await Cluster.FormAsync(3);
 
         // The rest is the version, the instance id, and the lengths of the texts.
         var long64 = new string('x', SharedItem.MaxLength - 26);
@@ -80,8 +76,7 @@ public sealed class MetadataTests
     [Fact]
     public async Task The_longest_tags_leave_room_for_a_rotation_of_the_keys()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(2, TestCluster.Options with { Keys = [SwimKey.Create()] });
+        var nodes = await Cluster.FormAsync(2, TestCluster.Options with { Keys = [SwimKey.Create()] });
         var longest = new string('x', SharedItem.MaxLength - 26 - KeyClaim.MaxSize);
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest + "x")), Deadline.Token)
@@ -103,9 +98,8 @@ public sealed class MetadataTests
     [Fact]
     public async Task A_restart_is_another_instance_and_a_rejoin_is_not()
     {
-        await using var cluster = new TestCluster();
-        var observer = cluster.Start();
-        var first = cluster.Start(Metadata.Named("web-1"), observer);
+        var observer = Cluster.Start();
+        var first = Cluster.Start(Metadata.Named("web-1"), observer);
         var before = await observer.HearsOfAsync(first, "knows it", metadata => metadata.Name == "web-1");
 
         await first.LeaveAsync(Deadline.Token);
@@ -116,7 +110,7 @@ public sealed class MetadataTests
 
         var endPoint = first.Identity.EndPoint;
         await first.DisposeAsync();
-        var second = cluster.Start(Metadata.Named("web-1") with { BindEndPoint = endPoint }, observer);
+        var second = Cluster.Start(Metadata.Named("web-1") with { BindEndPoint = endPoint }, observer);
         var restarted = await observer.HearsOfAsync(
             second,
             "it restarted",

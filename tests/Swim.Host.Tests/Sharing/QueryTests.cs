@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>R17.3: a member asks the others, and each answers it alone.</summary>
-public sealed class QueryTests
+public sealed class QueryTests : NodeTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
@@ -13,7 +13,6 @@ public sealed class QueryTests
     [InlineData(true)]
     public async Task A_query_and_its_handler_end_with_their_time_or_with_the_node(bool isDisposed)
     {
-        await using var cluster = new TestCluster();
         var (clock, asked) = (
             new SteppedClock(),
             new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously)
@@ -26,7 +25,7 @@ public sealed class QueryTests
                 return new(new TaskCompletionSource<ReadOnlyMemory<byte>>().Task);
             },
         };
-        var node = cluster.Start(TestCluster.Options with { TimeProvider = clock, QueryHandlers = handlers });
+        var node = Cluster.Start(TestCluster.Options with { TimeProvider = clock, QueryHandlers = handlers });
         var answers = AskAsync(node.QueryAsync("hang", cancellationToken: Deadline.Token));
         var stop = await asked.Task.Within("the handler runs");
         await (
@@ -34,21 +33,6 @@ public sealed class QueryTests
         );
         Assert.Empty(await answers);
         await Deadline.UntilAsync(() => stop.IsCancellationRequested, () => "the handler is cancelled");
-    }
-
-    [Fact]
-    public async Task All_members_answer_a_ping_and_the_query_ends_with_the_last_answer()
-    {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.AcquaintAsync(5);
-        var answers = await AskAsync(
-            nodes[2].QueryAsync("ping", timeout: Long, cancellationToken: Deadline.Token)
-        );
-        Assert.Equal(
-            nodes.Select(node => node.Identity).ToHashSet(),
-            answers.Select(answer => answer.Member).ToHashSet()
-        );
-        Assert.All(answers, answer => Assert.InRange(answer.Elapsed, TimeSpan.Zero, Long));
     }
 
     [Fact]
@@ -71,35 +55,16 @@ public sealed class QueryTests
     }
 
     [Fact]
-    public async Task What_is_out_of_bounds_is_named()
+    public void What_is_out_of_bounds_is_named()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
-        Assert.StartsWith(
-            "name must have",
-            Assert
-                .Throws<ArgumentException>(() => node.QueryAsync("", cancellationToken: Deadline.Token))
-                .Message,
-            StringComparison.Ordinal
-        );
-        Assert.StartsWith(
-            "timeout must be",
-            Assert
-                .Throws<ArgumentException>(() =>
-                    node.QueryAsync("ping", timeout: TimeSpan.Zero, cancellationToken: Deadline.Token)
-                )
-                .Message,
-            StringComparison.Ordinal
-        );
-        Assert.StartsWith(
+        var node = Cluster.Start();
+        Refuses("name must have", () => node.QueryAsync(""));
+        Refuses("timeout must be", () => node.QueryAsync("ping", timeout: TimeSpan.Zero));
+        Refuses(
             "payload must take at most 65536 bytes with the name and the filter",
-            Assert
-                .Throws<ArgumentException>(() =>
-                    node.QueryAsync("ping", new byte[65536], cancellationToken: Deadline.Token)
-                )
-                .Message,
-            StringComparison.Ordinal
+            () => node.QueryAsync("ping", new byte[65536])
         );
+
         var options = TestCluster.Options with
         {
             QueryHandlers = new Dictionary<string, QueryHandler>
@@ -107,11 +72,10 @@ public sealed class QueryTests
                 ["ping"] = (_, _) => ValueTask.FromResult(ReadOnlyMemory<byte>.Empty),
             },
         };
-        Assert.StartsWith(
-            "QueryHandlers must not contain ping",
-            Assert.Throws<ArgumentException>(options.Validate).Message,
-            StringComparison.Ordinal
-        );
+        Refuses("QueryHandlers must not contain ping", options.Validate);
+
+        static void Refuses(string words, Action misuse) =>
+            Assert.StartsWith(words, Assert.Throws<ArgumentException>(misuse).Message);
     }
 
     [Fact]

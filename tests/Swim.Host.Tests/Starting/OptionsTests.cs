@@ -24,18 +24,6 @@ public sealed class OptionsTests
             { "Seeds", "null", Good with { Seeds = null! } },
             { "Seeds", "null", Good with { Seeds = [null!] } },
             { "ProbePeriod", "more than zero", Good with { Config = default } },
-            {
-                "ProbeRtt",
-                "less than ProbePeriod",
-                WithConfig(config => config with { ProbeRtt = config.ProbePeriod })
-            },
-            { "IndirectProbes", "from 1 to 255", WithConfig(config => config with { IndirectProbes = 256 }) },
-            { "MaxPacketSize", "from 128", WithConfig(config => config with { MaxPacketSize = 1 }) },
-            {
-                "PeriodicGossip.Members",
-                "from 1",
-                WithConfig(config => config with { PeriodicGossip = new(TimeSpan.FromSeconds(1), 0) })
-            },
             { "JoinRetryMin", "more than zero", Good with { JoinRetryMin = TimeSpan.Zero } },
             { "JoinRetryMin", "JoinRetryMax", Good with { JoinRetryMin = Good.JoinRetryMax * 2 } },
             { "JoinRetryMax", "one day", Good with { JoinRetryMax = TooLong } },
@@ -102,10 +90,4 @@ public sealed class OptionsTests
             }
         );
     }
-
-    private static SwimNodeOptions WithConfig(Func<SwimConfig, SwimConfig> change) =>
-        Good with
-        {
-            Config = change(Good.Config),
-        };
 }

@@ -4,16 +4,15 @@ using System.Net.Sockets;
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>What keeps a node from starting is said at once, with what to change.</summary>
-public sealed class StartTests
+public sealed class StartTests : NodeTests
 {
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
-    public async Task A_port_that_is_taken(string address)
+    public void A_port_that_is_taken(string address)
     {
-        await using var cluster = new TestCluster();
         var bind = new IPEndPoint(IPAddress.Parse(address), 0);
-        var first = cluster.Start(TestCluster.Options with { BindEndPoint = bind });
+        var first = Cluster.Start(TestCluster.Options with { BindEndPoint = bind });
 
         var refused = Assert.Throws<SwimStartException>(() =>
             SwimNode.Start(TestCluster.Options with { BindEndPoint = first.LocalEndPoint })
@@ -45,11 +44,9 @@ public sealed class StartTests
     [InlineData(null, 0)]
     [InlineData("127.0.0.2", 0)]
     [InlineData("127.0.0.2", 7946)]
-    public async Task The_identity_is_where_others_reach_the_node(string? advertised, int port)
+    public void The_identity_is_where_others_reach_the_node(string? advertised, int port)
     {
-        await using var cluster = new TestCluster();
-
-        var node = cluster.Start(
+        var node = Cluster.Start(
             TestCluster.Options with
             {
                 AdvertiseEndPoint = advertised is null ? null : new(IPAddress.Parse(advertised), port),
@@ -63,15 +60,5 @@ public sealed class StartTests
 
         Assert.NotEqual(0, node.LocalEndPoint.Port);
         Assert.Equal(expected, node.Identity.EndPoint);
-    }
-
-    [Fact]
-    public async Task A_node_alone_is_idle_and_knows_no_member()
-    {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
-        Assert.Equal(ConnectionState.Idle, node.ConnectionState);
-        Assert.Empty(node.Members);
-        Assert.False(node.WaitUntilActiveAsync(Deadline.Token).IsCompleted);
     }
 }

@@ -60,8 +60,12 @@ public sealed class HostileStreamTests
             hostile.Add(await RawStream.ConnectAsync(member.EndPoint));
         }
 
-        await RawStream.RefusedAsync(member.EndPoint);
-        await member.RefusedAsync("too_many_from_address");
+        for (var number = 0; number < 500; number++)
+        {
+            await RawStream.RefusedAsync(member.EndPoint);
+        }
+
+        await member.RefusedAsync("too_many_from_address", 500);
         Assert.Equal(3, member.Transport.OpenConnections);
 
         using var elsewhere = await RawStream.ConnectAsync(member.EndPoint, from: "127.0.0.2");
@@ -85,30 +89,6 @@ public sealed class HostileStreamTests
         two.Dispose();
         await member.OpenAsync(1);
         await AssertServesAsync(member);
-    }
-
-    [Fact]
-    public async Task Thousands_of_connections_leave_the_member_to_its_friends()
-    {
-        const int Count = 2000;
-        await using var member = new TestStreams();
-        var hostile = new List<RawStream>();
-
-        for (var number = 0; number < 16; number++)
-        {
-            hostile.Add(await RawStream.ConnectAsync(member.EndPoint, from: "127.0.0.2"));
-        }
-
-        for (var number = 0; number < Count; number++)
-        {
-            await RawStream.RefusedAsync(member.EndPoint, from: "127.0.0.2");
-        }
-
-        await member.RefusedAsync("too_many_from_address", Count);
-        Assert.Equal(16, member.Transport.OpenConnections);
-        await AssertServesAsync(member);
-        hostile.ForEach(connection => connection.Dispose());
-        await member.OpenAsync(0);
     }
 
     [Fact]

@@ -12,11 +12,11 @@ internal sealed class Collected : IMeterFactory
 {
     private readonly List<MetricSnapshot> _exported = [];
     private readonly MeterProvider _provider;
-    private readonly string _node;
+    private readonly string? _node;
     private readonly string _test = Guid.NewGuid().ToString();
     private Meter? _meter;
 
-    public Collected(string node)
+    public Collected(string? node)
     {
         _node = node;
         _provider = Sdk.CreateMeterProviderBuilder().AddMeter("Swim").AddInMemoryExporter(_exported).Build();
@@ -72,7 +72,9 @@ internal sealed class Collected : IMeterFactory
                     attributes[name] = value;
                 }
 
-                if (attributes.Remove("swim.node.name", out var name2) && _node.Equals(name2))
+                attributes.Remove("swim.node.name", out var node);
+
+                if (Equals(_node, node))
                 {
                     points.Add(new Point(metric.Name, metric.Unit, attributes, ValueOf(metric, point)));
                 }

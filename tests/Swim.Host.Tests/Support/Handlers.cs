@@ -18,9 +18,6 @@ internal sealed class Store : IBroadcastHandler<NodeIdentity, EntryKey>
 {
     private readonly Dictionary<byte, int> _versions = [];
     private readonly ConcurrentDictionary<EntryKey, TaskCompletionSource<byte[]>> _arrivals = new();
-    private int _staleCount;
-
-    public int StaleCount => Volatile.Read(ref _staleCount);
 
     public static byte[] Item(byte name, int version, params ReadOnlySpan<byte> value)
     {
@@ -52,7 +49,6 @@ internal sealed class Store : IBroadcastHandler<NodeIdentity, EntryKey>
 
         if (_versions.TryGetValue(entry.Name, out var known) && known >= entry.Version)
         {
-            Interlocked.Increment(ref _staleCount);
             return BroadcastVerdict.Stale;
         }
 

@@ -76,34 +76,6 @@ internal sealed record RawPacket(PacketHeader<NodeIdentity> Header, byte[] Data)
         return new RawPacket(header, data);
     }
 
-    /// <summary>The records that the packet carries.</summary>
-    public List<MemberRecord<NodeIdentity>> Updates()
-    {
-        var codec = NodeIdentityCodec.Instance;
-        var rest = Data.AsSpan(FrameSize + codec.GetHeaderSize(Header));
-        var updates = new List<MemberRecord<NodeIdentity>>();
-
-        if (Header.Kind == MessageKind.Ack && !rest.IsEmpty)
-        {
-            rest = rest[sizeof(ulong)..];
-        }
-
-        if (!rest.IsEmpty)
-        {
-            var count = BinaryPrimitives.ReadUInt16BigEndian(rest);
-            rest = rest[2..];
-
-            for (var index = 0; index < count; index++)
-            {
-                Assert.True(codec.TryDecodeMember(rest, out var member, out var size));
-                updates.Add(member);
-                rest = rest[size..];
-            }
-        }
-
-        return updates;
-    }
-
     public override string ToString() => Header.Kind.ToString();
 
     private static uint Checksum(ReadOnlySpan<byte> data)

@@ -53,21 +53,6 @@ internal sealed class RawPeer : IDisposable
     public void Broadcast(SwimNode to, params IReadOnlyCollection<byte[]> items) =>
         Send(Packet(MessageKind.Gossip, to, broadcasts: items), to);
 
-    /// <summary>Answers a ping.</summary>
-    public void Answer(SwimNode to, RawPacket ping)
-    {
-        var header = new PacketHeader<NodeIdentity>(
-            Identity,
-            0,
-            to.Identity,
-            MessageKind.Ack,
-            default,
-            ping.Header.ProbeNumber,
-            0
-        );
-        Send(RawPacket.Encode(header), to);
-    }
-
     /// <summary>A packet from this peer.</summary>
     public byte[] Packet(
         MessageKind kind,

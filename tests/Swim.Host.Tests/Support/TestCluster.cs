@@ -10,25 +10,26 @@ internal sealed class TestCluster : IAsyncDisposable
 {
     private readonly List<SwimNode> _nodes = [];
 
-    /// <summary>On a free port of the loopback address, with the quick configuration.</summary>
+    /// <summary>On a free port of loopback. Probes are quick, but neither they nor a roll call declare a member down.</summary>
     public static SwimNodeOptions Options { get; } =
         new()
         {
             BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-            Config = SwimConfig.Local(),
+            Config = SwimConfig.Local() with
+            {
+                SuspectToDownAfter = TimeSpan.FromMinutes(10),
+                AccountableAccusers = false,
+            },
+            LeaveTimeout = Deadline.Generous,
             JoinRetryMin = TimeSpan.FromMilliseconds(100),
             JoinRetryMax = TimeSpan.FromSeconds(1),
         };
 
-    /// <summary>
-    /// One that takes far longer to declare a member down than any test waits, so that what is seen before was
-    /// said by the member itself.
-    /// </summary>
-    public static SwimNodeOptions SlowToSuspect { get; } =
-        Options with
-        {
-            Config = Options.Config with { SuspectToDownAfter = TimeSpan.FromMinutes(10) },
-        };
+    /// <summary>Declares a member down within about a second: on a busy machine also one that runs.</summary>
+    public static SwimNodeOptions Hasty { get; } = Options with { Config = SwimConfig.Local() };
+
+    /// <summary>With a clock that stands still: only the test makes anything happen.</summary>
+    public static SwimNodeOptions Frozen => Options with { TimeProvider = new SteppedClock() };
 
     public TestLog Log { get; } = new();
 

@@ -22,7 +22,8 @@ internal static class TestHost
     public static void Quicken(SwimOptions options, params ISwimCluster[] seeds)
     {
         options.Bind = "127.0.0.1:0";
-        options.Preset = SwimPreset.Local;
+        options.ConfigureNode = node => node with { Config = TestCluster.Options.Config };
+        options.LeaveTimeout = Deadline.Generous;
         options.JoinRetryMax = TimeSpan.FromMilliseconds(200);
 
         foreach (var seed in seeds)

@@ -3,34 +3,31 @@ namespace Swim.Partitioning.Tests.Cluster;
 /// <summary>A change says who joined and left, and exactly which keys moved.</summary>
 public sealed class ChangeTests
 {
-    private static readonly NodeIdentity[] Members =
-    [
-        .. TestMembers.Create(6).Select(member => member.Identity),
-    ];
-
     [Fact]
     public async Task The_first_change_has_all_members_and_each_further_one_what_changed()
     {
-        var cluster = new FakeCluster(Members[0], Members[1]);
+        await using var other = TestHost.StartNode();
+        await using var cluster = TestHost.StartNode(other);
+        await cluster.WaitUntilActiveAsync(Deadline.Token);
         await using var ownership = ClusterOwnership.Start(cluster);
         await using var changes = ownership.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
 
         var first = await changes.NextAsync();
         Assert.Equal((0, 1), (first.Before.Epoch, first.After.Epoch));
-        Assert.Equal(Members.Take(2), first.Joined);
+        Assert.Equal([cluster.Identity, other.Identity], first.Joined.ToHashSet());
         Assert.True(first.HasMoved("any"));
         Assert.Null(first.Before.OwnerOf("any"));
         Assert.False(first.Before.IsMine("any"));
 
-        cluster.Join(Members[2]);
+        await using var third = TestHost.StartNode(cluster);
         var joined = await changes.NextAsync();
         Assert.Equal((1, 2), (joined.Before.Epoch, joined.After.Epoch));
-        Assert.Equal([Members[2]], joined.Joined);
+        Assert.Equal([third.Identity], joined.Joined);
         Assert.Empty(joined.Left);
 
-        cluster.Lose(Members[1]);
+        await other.LeaveAsync(Deadline.Token);
         var left = await changes.NextAsync();
-        Assert.Equal([Members[1]], left.Left);
+        Assert.Equal([other.Identity], left.Left);
         Assert.Empty(left.Joined);
         Assert.Same(left.After, ownership.Current);
     }
@@ -38,19 +35,19 @@ public sealed class ChangeTests
     [Fact]
     public async Task A_slow_reader_gets_several_changes_as_one()
     {
-        var cluster = new FakeCluster(Members[0]);
+        await using var cluster = TestHost.StartNode();
         await using var ownership = ClusterOwnership.Start(cluster);
         await using var changes = ownership.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
         await changes.NextAsync();
 
-        cluster.Join(Members[1]);
+        await using var other = TestHost.StartNode(cluster);
         await ownership.UntilAsync("two members", map => map.Members.Count == 2);
-        cluster.Join(Members[2]);
+        await using var third = TestHost.StartNode(cluster);
         await ownership.UntilAsync("three members", map => map.Members.Count == 3);
 
         var both = await changes.NextAsync();
         Assert.Equal((1, 3), (both.Before.Epoch, both.After.Epoch));
-        Assert.Equal(Members.Skip(1).Take(2), both.Joined);
+        Assert.Equal([other.Identity, third.Identity], both.Joined.ToHashSet());
     }
 
     [Theory]
@@ -95,18 +92,20 @@ public sealed class ChangeTests
     [Fact]
     public async Task A_member_that_left_owns_nothing_and_the_sequence_ends_with_the_member()
     {
-        var cluster = new FakeCluster(Members[0], Members[1]);
+        await using var other = TestHost.StartNode();
+        await using var cluster = TestHost.StartNode(other);
+        await cluster.WaitUntilActiveAsync(Deadline.Token);
         await using var ownership = ClusterOwnership.Start(cluster);
         await ownership.UntilAsync("two members", map => map.Members.Count == 2);
         Assert.Contains(Enumerable.Range(0, 100), key => ownership.IsMine((ulong)key));
 
-        cluster.Leave();
+        await cluster.LeaveAsync(Deadline.Token);
         await ownership.UntilAsync("one member", map => map.Members.Count == 1);
         Assert.DoesNotContain(Enumerable.Range(0, 100), key => ownership.IsMine((ulong)key));
 
         await using var changes = ownership.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
         await changes.NextAsync();
-        cluster.End();
+        await cluster.DisposeAsync();
         Assert.False(await changes.MoveNextAsync().AsTask().Within("the sequence ends"));
     }
 }

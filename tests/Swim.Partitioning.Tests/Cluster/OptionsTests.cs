@@ -32,11 +32,11 @@ public sealed class OptionsTests
 
     [Theory]
     [MemberData(nameof(OutOfBounds))]
-    public void An_ownership_refuses_them(Action<OwnershipOptions> set, string message)
+    public async Task An_ownership_refuses_them(Action<OwnershipOptions> set, string message)
     {
         var options = new OwnershipOptions();
         set(options);
-        var cluster = new FakeCluster(TestMembers.Identity(0));
+        await using var cluster = TestHost.StartNode();
         var refused = Assert.Throws<ArgumentException>(() => ClusterOwnership.Start(cluster, options));
         Assert.StartsWith(message, refused.Message, StringComparison.Ordinal);
     }
@@ -47,7 +47,7 @@ public sealed class OptionsTests
     {
         var options = new ClusterJobOptions();
         set(options);
-        var cluster = new FakeCluster(TestMembers.Identity(0));
+        await using var cluster = TestHost.StartNode();
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             ClusterJob.RunAsync(cluster, _ => Task.CompletedTask, options, cancellationToken: Deadline.Token)
         );

@@ -4,7 +4,7 @@ namespace Swim.Partitioning.Tests.Keys;
 public sealed class LogarithmTests
 {
     [Fact]
-    public void It_is_the_logarithm()
+    public void The_doublings_left_are_64_less_the_logarithm()
     {
         var random = new Random(1);
 
@@ -26,11 +26,10 @@ public sealed class LogarithmTests
             .Select(number => (ulong)number << 43)
             .Concat(Enumerable.Range(0, 100_000).Select(_ => (ulong)random.NextInt64() << 1));
 
-        foreach (var number in numbers)
-        {
-            var cost = Logarithm.DoublingsLeft(number);
-            Assert.InRange(cost, 1UL, Logarithm.DoublingsLeft(number - 1));
-            Assert.InRange(Logarithm.DoublingsLeft(number + 1), 1UL, cost);
-        }
+        var cost = Logarithm.DoublingsLeft;
+        Assert.DoesNotContain(
+            numbers,
+            at => cost(at - 1) < cost(at) || cost(at) < cost(at + 1) || cost(at + 1) == 0
+        );
     }
 }

@@ -9,6 +9,24 @@ namespace Swim.Partitioning.Tests.Support;
 /// <summary>A service that is a member, on a free port of this machine.</summary>
 internal static class TestHost
 {
+    /// <summary>No member is declared down, however busy the machine is.</summary>
+    private static readonly SwimConfig Patient = SwimConfig.Local() with
+    {
+        SuspectToDownAfter = TimeSpan.FromMinutes(10),
+        AccountableAccusers = false,
+    };
+
+    /// <summary>A member without a service.</summary>
+    public static SwimNode StartNode(params SwimNode[] seeds) =>
+        SwimNode.Start(
+            new()
+            {
+                BindEndPoint = new(System.Net.IPAddress.Loopback, 0),
+                Config = Patient,
+                Seeds = [.. seeds.Select(seed => SeedAddress.Parse($"{seed.LocalEndPoint}"))],
+            }
+        );
+
     /// <summary>Starts it; tags are written as <c>role=cache</c>, with blanks between them.</summary>
     public static async Task<IHost> StartAsync(
         Action<HostApplicationBuilder> configure,
@@ -18,24 +36,14 @@ internal static class TestHost
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.ClearProviders();
-        var values = new Dictionary<string, string?>
-        {
-            ["Swim:Bind"] = "127.0.0.1:0",
-            ["Swim:Preset"] = "Local",
-            ["Swim:JoinRetryMax"] = "00:00:00.2",
-        };
-
-        foreach (var tag in tags.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        {
-            values[$"Swim:Tags:{tag.Split('=')[0]}"] = tag.Split('=')[1];
-        }
-
-        foreach (var (number, seed) in seeds.Index())
-        {
-            values[$"Swim:Seeds:{number}"] = seed.Cluster().LocalEndPoint.ToString();
-        }
-
-        builder.Configuration.AddInMemoryCollection(values);
+        builder.Configuration.AddInMemoryCollection([
+            new("Swim:Bind", "127.0.0.1:0"),
+            new("Swim:Tags", tags.Replace(' ', ',')),
+            new("Swim:Seeds", string.Join(',', seeds.Select(seed => seed.Cluster().LocalEndPoint))),
+        ]);
+        builder.Services.Configure<SwimOptions>(options =>
+            options.ConfigureNode = node => node with { Config = Patient }
+        );
         configure(builder);
         var host = builder.Build();
         await host.StartAsync(Deadline.Token).Within("the host starts");

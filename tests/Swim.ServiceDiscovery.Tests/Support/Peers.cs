@@ -7,7 +7,12 @@ internal sealed class Peers : IAsyncDisposable
 {
     private readonly List<SwimNode> _nodes = [];
 
-    public SwimConfig Config { get; init; } = SwimConfig.Local();
+    /// <summary>Neither probes nor a roll call (R14.7) declare a member down, however busy the machine is.</summary>
+    private static readonly SwimConfig Config = SwimConfig.Local() with
+    {
+        SuspectToDownAfter = TimeSpan.FromMinutes(10),
+        AccountableAccusers = false,
+    };
 
     public SwimNode Start(params (string Key, string Value)[] tags)
     {

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host.Tests.Simulated;
+
+namespace Swim.Host.Tests.Telemetry;
+
+/// <summary>What the log says of events.</summary>
+public sealed class EventLogTests
+{
+    [Fact]
+    public void Each_change_of_a_record_is_one_entry()
+    {
+        var cluster = new VirtualCluster();
+        var config = SwimConfig.Lan() with { RemoveDownAfter = TimeSpan.FromSeconds(1) };
+        var (one, teller) = (cluster.Start(VirtualCluster.Defaults with { Config = config }), cluster.Add());
+        var other = new NodeIdentity(cluster.Add().EndPoint, 1);
+        Tell(other, 0, MemberStatus.Alive);
+        Tell(other, 0, MemberStatus.Suspect);
+        Tell(other, 1, MemberStatus.Alive);
+        Tell(other, 2, MemberStatus.Alive);
+        Tell(other, ushort.MaxValue, MemberStatus.Down);
+        Tell(one.Identity, 0, MemberStatus.Down);
+        cluster.Run(1.1);
+
+        Says(TestLog.Suspected, LogLevel.Information, $"Member suspected: {other} (Gossip)");
+        Says(TestLog.Refuted, LogLevel.Information, $"Member refuted: {other} is alive");
+        Says(TestLog.Updated, LogLevel.Debug, $"Member updated: {other} Alive at 2");
+        Says(TestLog.MemberLeft, LogLevel.Information, $"Member left: {other}");
+        Says(TestLog.Forgotten, LogLevel.Debug, $"Member forgotten: {other}");
+        Says(
+            TestLog.SelfRefuted,
+            LogLevel.Warning,
+            $"{one.Identity} was suspected or declared down, and refuted"
+        );
+
+        void Tell(NodeIdentity member, ushort incarnation, MemberStatus status) =>
+            one.Hears(teller, [new(member, incarnation, status, null)]);
+
+        void Says(int id, LogLevel level, string message) =>
+            Assert.Equal([new LogEntry(id, level, message, null)], one.Process.Log.Entries(id));
+    }
+}
