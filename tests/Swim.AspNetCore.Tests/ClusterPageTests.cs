@@ -5,12 +5,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>What several members believe, side by side: as JSON, and in a real browser.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class ClusterPageTests(Chromium browser) : PageTests(browser)
 {
-    private readonly FakeCluster _cluster = new();
-
     private static NodeIdentity Two => FakeCluster.IdentityOf(2);
 
     private static NodeIdentity Three => FakeCluster.IdentityOf(3);
@@ -25,24 +21,22 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
     {
         foreach (var member in new[] { Two, Three, Four })
         {
-            _cluster.Learn(member, MemberStatus.Alive);
+            Cluster.Learn(member, MemberStatus.Alive);
         }
 
-        _cluster.Describe(Four, "db-4");
-        _cluster.Beliefs =
+        Cluster.Describe(Four, "db-4");
+        Cluster.Beliefs =
         [
-            new(Two, 0, false, [Down(Four), Alive(Three), Alive(_cluster.Identity)], true, []),
-            new(Three, 0, true, [Alive(Two), Alive(Four), Alive(_cluster.Identity)], true, [Two]),
+            new(Two, 0, false, [Down(Four), Alive(Three), Alive(Cluster.Identity)], true, []),
+            new(Three, 0, true, [Alive(Two), Alive(Four), Alive(Cluster.Identity)], true, [Two]),
         ];
     }
-
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     [Fact]
     public async Task The_json_says_where_members_disagree_and_who_cannot_reach_whom()
     {
         Split();
-        await using var server = await DashboardServer.StartAsync(_cluster);
+        await using var server = await DashboardServer.StartAsync(Cluster);
         var beliefs = await server.GetAsync("beliefs");
 
         var difference = Assert.Single(beliefs.GetProperty("members").EnumerateArray());
@@ -68,9 +62,9 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
     [Fact]
     public async Task Members_that_are_gone_everywhere_are_no_disagreement()
     {
-        _cluster.Learn(Two, MemberStatus.Alive);
-        _cluster.Beliefs = [new(Two, 0, false, [Down(Four), Alive(_cluster.Identity)], true, [])];
-        await using var server = await DashboardServer.StartAsync(_cluster);
+        Cluster.Learn(Two, MemberStatus.Alive);
+        Cluster.Beliefs = [new(Two, 0, false, [Down(Four), Alive(Cluster.Identity)], true, [])];
+        await using var server = await DashboardServer.StartAsync(Cluster);
         var beliefs = await server.GetAsync("beliefs");
         Assert.Equal(0, beliefs.GetProperty("differing").GetInt32());
         Assert.Empty(beliefs.GetProperty("links").EnumerateArray());
@@ -82,15 +76,15 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
     {
         Split();
         var clock = new FakeTimeProvider();
-        var gathering = new BeliefGathering(_cluster, clock);
+        var gathering = new BeliefGathering(Cluster, clock);
         await AskAsync(null);
         await AskAsync(Four.EndPoint);
         await AskAsync(FakeCluster.IdentityOf(5).EndPoint);
-        Assert.Equal(1, _cluster.Questions);
+        Assert.Equal(1, Cluster.Questions);
 
         clock.Advance(TimeSpan.FromSeconds(5));
         await AskAsync(null);
-        Assert.Equal(2, _cluster.Questions);
+        Assert.Equal(2, Cluster.Questions);
 
         Task AskAsync(IPEndPoint? focus) =>
             Task.WhenAll(Enumerable.Range(0, 20).Select(_ => gathering.ReadAsync(focus, Deadline.Token)))
@@ -101,8 +95,8 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
     public async Task The_page_shows_the_members_that_disagree_and_only_faulty_links()
     {
         Split();
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        await using var server = await DashboardServer.StartAsync(Cluster);
+        var page = await Browser.OpenAsync(server.Page.ToString());
         await page.GetByText("Cluster view").ClickAsync();
         await page.ReadsAsync(
             "#cluster-summary",
@@ -119,24 +113,22 @@ public sealed class ClusterPageTests(Chromium browser) : IClassFixture<Chromium>
         await page.ReadsAsync("#links td[data-state=helpers] .unseen", "only through others");
         await Chromium.KeepAsync(page, "light-split");
 
-        var phone = await browser.OpenAsync(page.Url, width: 360, isDark: true);
+        var phone = await Browser.OpenAsync(page.Url, width: 360, isDark: true);
         await phone.HasAsync("#links tr", 2);
         await Chromium.KeepAsync(phone, "phone-dark-split");
         Assert.Equal(0, await phone.OverflowAsync());
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
     public async Task Members_that_agree_are_said_to()
     {
-        _cluster.Learn(Two, MemberStatus.Alive);
-        _cluster.Beliefs = [new(Two, 0, false, [Alive(_cluster.Identity)], true, [])];
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync($"{server.Page}#cluster");
+        Cluster.Learn(Two, MemberStatus.Alive);
+        Cluster.Beliefs = [new(Two, 0, false, [Alive(Cluster.Identity)], true, [])];
+        await using var server = await DashboardServer.StartAsync(Cluster);
+        var page = await Browser.OpenAsync($"{server.Page}#cluster");
         await page.ReadsAsync("#cluster-summary", "Asked 2 of 2 active members. They agree on all members.");
         await page.HasAsync("#links-none:visible", 1);
         await page.HasAsync("#differences-card:visible, #links-table:visible", 0);
-        Assert.Empty(browser.Faults);
     }
 
     private static MemberRecord<NodeIdentity> Alive(NodeIdentity member) =>

@@ -3,19 +3,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Message rates from the beginning, and counters that are alarms only while they move.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class CounterTests(Chromium browser) : PageTests(browser)
 {
-    private readonly FakeCluster _cluster = new();
-
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
-
     [Fact]
     public async Task A_page_that_is_opened_late_draws_the_time_before_at_once()
     {
         await using var server = await DashboardServer.StartAsync(
-            _cluster,
+            Cluster,
             new() { RefreshPeriod = TimeSpan.FromMinutes(1) }
         );
 
@@ -25,11 +19,10 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IA
         );
 
         // No update comes for a minute, so all is from the snapshot.
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await Browser.OpenAsync(server.Page.ToString());
         await page.HasAsync("#rates polyline", 2);
         var points = await page.Locator("#rates polyline").First.GetAttributeAsync("points");
         Assert.InRange(points!.Split(' ').Length, 3, 100);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -38,7 +31,7 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IA
         await using var scene = await Scene.StartAsync(members: 5);
         await scene.RunAsync(seconds: 2, packets: 400);
         await scene.RunAsync(seconds: 8, packets: 9);
-        var page = await browser.OpenAsync(scene.Url);
+        var page = await Browser.OpenAsync(scene.Url);
         await page.ReadsAsync("#rates text >> nth=2", "10/s");
         await page.ReadsAsync("#rates-peak:visible", "peak of 400/s is off the scale");
 
@@ -46,14 +39,13 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IA
         await page.ReloadAsync();
         await page.ReadsAsync("#rates text >> nth=2", "1000/s");
         await page.HasAsync("#rates-peak:visible", 0);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
     public async Task A_long_refresh_period_is_no_loss_of_the_connection()
     {
         await using var scene = await Scene.StartAsync(members: 1);
-        var page = await browser.OpenAsync(scene.Url);
+        var page = await Browser.OpenAsync(scene.Url);
         await page.Clock.InstallAsync();
         await page.ReloadAsync();
         await page.IsLiveAsync();
@@ -66,40 +58,21 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IA
     }
 
     [Fact]
-    public async Task A_hint_of_this_member_is_shown_while_it_holds()
-    {
-        var self = _cluster.Identity;
-        _cluster.Hints =
-        [
-            new(SwimHintKind.CutOff, DateTimeOffset.UnixEpoch, self, self.EndPoint, "It is cut off."),
-        ];
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
-        await page.ReadsAsync("#hints:visible p", "It is cut off.");
-
-        _cluster.Hints = [];
-        await page.HasAsync("#hints:visible", 0);
-        Assert.Empty(browser.Faults);
-    }
-
-    [Fact]
     public async Task Only_counters_that_move_are_alarms()
     {
-        _cluster.Statistics = Figures(failed: 7, forged: 0);
-        _cluster.Learn(FakeCluster.IdentityOf(1), MemberStatus.Alive);
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        Cluster.Statistics = Figures(failed: 7, forged: 0);
+        Cluster.Learn(FakeCluster.IdentityOf(1), MemberStatus.Alive);
+        var page = await OpenAsync(Cluster);
         await page.HasAsync("#rates polyline", 2);
         await page.HasAsync("#alarms:visible", 0);
 
-        _cluster.Statistics = Figures(failed: 7, forged: 3);
+        Cluster.Statistics = Figures(failed: 7, forged: 3);
         await page.HasAsync("#alarm-list li:visible", 1);
         await page.ReadsAsync("#alarm-list li b", "3");
         Assert.StartsWith("3 packets refused: forged", await page.Locator("#alarm-list li").InnerTextAsync());
 
-        _cluster.Publish(FakeCluster.IdentityOf(1), MemberStatus.Suspect);
+        Cluster.Publish(FakeCluster.IdentityOf(1), MemberStatus.Suspect);
         await page.HasAsync("#alarm-list li[data-alarm=suspicions]", 1);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -123,7 +96,7 @@ public sealed class CounterTests(Chromium browser) : IClassFixture<Chromium>, IA
         Assert.Equal([5], history.ReadAfter(4).Select(counters => counters.PacketsSent));
         Assert.Empty(history.ReadAfter(history.Last));
 
-        var monitor = new DashboardMonitor(_cluster, new(), TimeProvider.System, NullLogger.Instance);
+        var monitor = new DashboardMonitor(Cluster, new(), TimeProvider.System, NullLogger.Instance);
         using var stop = new CancellationTokenSource();
         var following = Task.WhenAll(monitor.FollowAsync(stop.Token), monitor.CountAsync(stop.Token));
         await monitor.Ready.Within("the members are known");

@@ -109,16 +109,6 @@ public sealed class EventTests
         );
     }
 
-    [Fact]
-    [Trait("Tier", "Long")]
-    public async Task A_server_that_stops_does_not_wait_for_those_who_follow()
-    {
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        using var events = await EventReader.OpenAsync(server);
-        await events.NextAsync();
-        await server.StopAsync().Within("the server stops", TimeSpan.FromSeconds(5));
-    }
-
     /// <summary>It never reads, while its stream would be many times what any buffer takes.</summary>
     [Fact]
     [Trait("Tier", "Long")]

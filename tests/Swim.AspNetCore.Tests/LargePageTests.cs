@@ -4,22 +4,16 @@ using Microsoft.Playwright;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>The table in a real browser: many members, and the keyboard.</summary>
-[Collection(nameof(Alone))]
-public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class LargePageTests(Chromium browser) : PageTests(browser)
 {
     private const int Count = 5_000;
 
     private static readonly TimeSpan LongestFreeze = TimeSpan.FromSeconds(1);
 
-    private readonly FakeCluster _cluster = new();
-
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
-
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task Five_thousand_members_do_not_freeze_it()
     {
-        _cluster.Learn(
+        Cluster.Learn(
             Enumerable
                 .Range(1, Count)
                 .Select(number => new MemberRecord<NodeIdentity>(
@@ -29,8 +23,8 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, 
                     null
                 ))
         );
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        await using var server = await DashboardServer.StartAsync(Cluster);
+        var page = await Browser.OpenAsync(server.Page.ToString());
         await page.HasAsync("#rows tr", 100);
         await page.ReadsAsync("#page", "1 to 100 of 5,001");
 
@@ -42,7 +36,7 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, 
         // A storm of events, while a user works with the table.
         for (var number = 1; number <= 1_000; number++)
         {
-            _cluster.Join(FakeCluster.IdentityOf(Count + number));
+            Cluster.Join(FakeCluster.IdentityOf(Count + number));
         }
 
         await page.ReadsAsync("#shown", "6,001");
@@ -56,21 +50,18 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, 
 
         var freezes = await page.EvaluateAsync<double[]>("window.freezes");
         Assert.InRange(freezes.DefaultIfEmpty().Max(), 0, LongestFreeze.TotalMilliseconds);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task The_table_is_used_by_the_keyboard()
     {
         foreach (var number in new[] { 1, 2, 9, 10 })
         {
-            _cluster.Learn(FakeCluster.IdentityOf(number), MemberStatus.Alive, (ushort)number);
+            Cluster.Learn(FakeCluster.IdentityOf(number), MemberStatus.Alive, (ushort)number);
         }
 
-        _cluster.Learn(FakeCluster.IdentityOf(9), MemberStatus.Suspect, 9);
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        Cluster.Learn(FakeCluster.IdentityOf(9), MemberStatus.Suspect, 9);
+        var page = await OpenAsync(Cluster);
         await page.HasAsync("#rows tr", 5);
 
         // The suspect is first. Numbers in addresses go by their value: 3 before 11.
@@ -103,20 +94,6 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, 
         await page.Keyboard.PressAsync("Enter");
         await page.HasAsync("th:has(button:focus)[aria-sort=descending]", 1);
         Assert.Equal("11 10 3 2 1", await LastNumbersAsync(page));
-        Assert.Empty(browser.Faults);
-    }
-
-    /// <summary>A user who cannot see the page hears what happened.</summary>
-    [Fact]
-    [Trait("Tier", "Long")]
-    public async Task Events_are_announced_to_a_screen_reader()
-    {
-        _cluster.Learn(FakeCluster.IdentityOf(1), MemberStatus.Alive);
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
-        await page.IsLiveAsync();
-        _cluster.Join(FakeCluster.IdentityOf(4));
-        await page.ReadsAsync("[aria-live=polite]", "10.1.0.5:7946 up");
     }
 
     /// <summary>In the table, in the count, in the timeline, and with the cause, none of it with a reload.</summary>
@@ -124,27 +101,22 @@ public sealed class LargePageTests(Chromium browser) : IClassFixture<Chromium>, 
     public async Task A_suspicion_and_its_refutation_are_shown_as_they_happen()
     {
         var member = FakeCluster.IdentityOf(4);
-        _cluster.Learn(member, MemberStatus.Alive);
-        await using var server = await DashboardServer.StartAsync(
-            _cluster,
-            new() { RefreshPeriod = TimeSpan.FromMinutes(1) }
-        );
-        var page = await browser.OpenAsync(server.Page.ToString());
+        Cluster.Learn(member, MemberStatus.Alive);
+        var page = await OpenAsync(Cluster, new() { RefreshPeriod = TimeSpan.FromMinutes(1) });
         await page.ShowsAsync("10.1.0.5:7946", "alive");
 
-        _cluster.Publish(member, MemberStatus.Suspect);
+        Cluster.Publish(member, MemberStatus.Suspect);
         await page.ShowsAsync("10.1.0.5:7946", "suspect");
         await page.TellsAsync("member-suspected", "10.1.0.5:7946");
         await page.ReadsAsync("#count-suspect", "1");
         await page.HasAsync("#events li[data-tone=suspect] b[title='as another member said']", 1);
 
-        _cluster.Publish(member, MemberStatus.Alive, incarnation: 1);
+        Cluster.Publish(member, MemberStatus.Alive, incarnation: 1);
         await page.ShowsAsync("10.1.0.5:7946", "alive");
         await page.TellsAsync("member-refuted", "10.1.0.5:7946");
         await page.ReadsAsync("#count-suspect", "0");
         await page.HasAsync("#events li[data-tone=alive] b[title='as it said itself']", 1);
         await page.ReadsAsync("[aria-live=polite]", "10.1.0.5:7946 refuted");
-        Assert.Empty(browser.Faults);
     }
 
     /// <summary>The last part of the addresses, in the order of the rows.</summary>

@@ -4,26 +4,19 @@ using Swim.Core;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>The page of one member, in a real browser.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class MemberPageTests(Chromium browser) : PageTests(browser)
 {
     private static readonly NodeIdentity Web = FakeCluster.IdentityOf(1, generation: 77);
     private static readonly NodeIdentity Db = FakeCluster.IdentityOf(2);
-
-    private readonly FakeCluster _cluster = new();
-
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     /// <summary>By the keyboard, and again from the address alone, as one who was sent it.</summary>
     [Fact]
     public async Task A_row_leads_to_the_page_of_its_member_which_has_an_address_of_its_own()
     {
-        _cluster.Learn(Web, MemberStatus.Alive, incarnation: 3);
-        _cluster.Describe(Web, "web-1", ("zone", "eu-1"), ("rack", "12"));
-        _cluster.Learn(Db, MemberStatus.Alive);
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        Cluster.Learn(Web, MemberStatus.Alive, incarnation: 3);
+        Cluster.Describe(Web, "web-1", ("zone", "eu-1"), ("rack", "12"));
+        Cluster.Learn(Db, MemberStatus.Alive);
+        var page = await OpenAsync(Cluster);
         await page.Row(Web.EndPoint.ToString()).GetByRole(Microsoft.Playwright.AriaRole.Link).FocusAsync();
         await page.Keyboard.PressAsync("Enter");
 
@@ -31,7 +24,7 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
         await page.HasAsync("#overview-page:visible", 0);
         Assert.EndsWith($"#member/{Web.EndPoint}", page.Url);
 
-        var sent = await browser.OpenAsync(page.Url);
+        var sent = await Browser.OpenAsync(page.Url);
         await sent.ReadsAsync("#member-title", "web-1");
         await sent.ReadsAsync("#member-address", Web.EndPoint.ToString());
         await sent.ReadsAsync("#member-status", "alive");
@@ -45,28 +38,27 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
 
         await sent.GetByText("All members").ClickAsync();
         await sent.HasAsync("#rows tr:visible", 3);
-        Assert.Empty(browser.Faults);
     }
 
     /// <summary>In the words of <c>swim why</c>, with names, and while the page is open.</summary>
     [Fact]
     public async Task It_says_why_the_member_went_down()
     {
-        _cluster.Learn(Web, MemberStatus.Alive);
-        _cluster.Describe(Web, "web-1");
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
+        Cluster.Learn(Web, MemberStatus.Alive);
+        Cluster.Describe(Web, "web-1");
+        await using var server = await DashboardServer.StartAsync(Cluster);
+        var page = await Browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
         await page.ReadsAsync("#why", Named(SwimExplanation.Of(Web.EndPoint, []).Summary));
 
         var time = new DateTimeOffset(2026, 1, 5, 7, 59, 48, TimeSpan.Zero);
-        _cluster.Evidence =
+        Cluster.Evidence =
         [
             Noticed(time, EvidenceKind.ProbeFailed),
             Noticed(time, EvidenceKind.Suspected),
             Noticed(time.AddSeconds(4), EvidenceKind.Expired),
         ];
-        _cluster.Publish(Web, MemberStatus.Down);
-        var why = SwimExplanation.Of(Web.EndPoint, _cluster.Evidence);
+        Cluster.Publish(Web, MemberStatus.Down);
+        var why = SwimExplanation.Of(Web.EndPoint, Cluster.Evidence);
         Assert.Equal(SwimCause.Crashed, why.Cause);
         await page.ReadsAsync("#why", Named(why.Summary));
         await page.ReadsAsync("#member-status", "down");
@@ -74,7 +66,6 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
             why.Steps.Select(step => Named(step.Text)),
             await page.Locator("#why-steps span").AllInnerTextsAsync()
         );
-        Assert.Empty(browser.Faults);
 
         static string Named(string text) =>
             text.Replace($"{Web.EndPoint}", "web-1").Replace("07:59:48Z", "07:59:48");
@@ -85,12 +76,11 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
     {
         await using var scene = await Scene.StartAsync(members: 5);
         await scene.CrashAsync(2);
-        var page = await browser.OpenAsync($"{scene.Url}#member/{Db.EndPoint}", timeZone: "Asia/Kolkata");
+        var page = await Browser.OpenAsync($"{scene.Url}#member/{Db.EndPoint}", timeZone: "Asia/Kolkata");
         await page.HasAsync("#why:has-text('web-2 crashed'):has-text('at 08:40:00,')", 1);
         await page.ReadsAsync("#why-steps time >> nth=0", "08:40:00");
         await page.ReadsAsync("#why-steps span >> nth=0", "api-1 got no answer from web-2");
         await page.ReadsAsync("#zone", "Times in GMT+5:30");
-        Assert.Empty(browser.Faults);
     }
 
     [Theory]
@@ -100,12 +90,12 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
         bool allowsControl
     )
     {
-        _cluster.Learn(Web, MemberStatus.Alive);
+        Cluster.Learn(Web, MemberStatus.Alive);
         await using var server = await DashboardServer.StartAsync(
-            _cluster,
+            Cluster,
             new() { AllowControl = allowsControl }
         );
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await Browser.OpenAsync(server.Page.ToString());
         await page.IsLiveAsync();
         await page.HasAsync("#leave:visible", 0);
 
@@ -117,28 +107,26 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
         await page.GotoAsync($"{server.Page}#member/{Web.EndPoint}");
         await page.HasAsync("#member-details:visible :text-is('77')", 1);
         await page.HasAsync("#leave:visible", 0);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
     public async Task It_says_what_others_believe_and_who_cannot_reach_the_member()
     {
-        _cluster.Learn(Web, MemberStatus.Alive);
-        _cluster.Learn(Db, MemberStatus.Alive);
-        _cluster.Describe(Db, "db-1");
-        _cluster.Beliefs =
+        Cluster.Learn(Web, MemberStatus.Alive);
+        Cluster.Learn(Db, MemberStatus.Alive);
+        Cluster.Describe(Db, "db-1");
+        Cluster.Beliefs =
         [
-            new(Web, 0, false, [Record(Db), Record(_cluster.Identity)], true, []),
-            new(Db, 0, false, [Record(Web), Record(_cluster.Identity)], true, [Web]),
+            new(Web, 0, false, [Record(Db), Record(Cluster.Identity)], true, []),
+            new(Db, 0, false, [Record(Web), Record(Cluster.Identity)], true, [Web]),
         ];
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
+        await using var server = await DashboardServer.StartAsync(Cluster);
+        var page = await Browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
         await page.ReadsAsync("#beliefs-summary", "2 members asked, and all say the same: alive.");
         await page.ReadsAsync("#member-links", $"{Web.EndPoint} is reached only through others by db-1");
         await page.HasAsync("#links-sound:visible", 0);
         await page.ReadsAsync("#member-sync", "In sync: it knows what the others know.");
         await page.ReadsAsync("#member-keys", "The cluster has no keys: packets are plain.");
-        Assert.Empty(browser.Faults);
     }
 
     /// <summary>What a member calls itself comes from the network.</summary>
@@ -146,11 +134,11 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
     public async Task A_name_with_markup_is_shown_as_it_is_written()
     {
         const string Hostile = "<img src=x onerror=alert(1)>";
-        _cluster.Learn(Web, MemberStatus.Alive);
-        _cluster.Describe(Web, Hostile, (Hostile, "</script><b id=injected>"));
-        _cluster.Beliefs = [new(Web, 0, false, [Record(_cluster.Identity)], true, [_cluster.Identity])];
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        Cluster.Learn(Web, MemberStatus.Alive);
+        Cluster.Describe(Web, Hostile, (Hostile, "</script><b id=injected>"));
+        Cluster.Beliefs = [new(Web, 0, false, [Record(Cluster.Identity)], true, [Cluster.Identity])];
+        await using var server = await DashboardServer.StartAsync(Cluster);
+        var page = await Browser.OpenAsync(server.Page.ToString());
         await page.ReadsAsync($"#rows tr[data-endpoint='{Web.EndPoint}'] .name", Hostile);
         await page.GotoAsync($"{server.Page}#member/{Web.EndPoint}");
         await page.ReadsAsync("#member-title", Hostile);
@@ -158,7 +146,6 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
         await page.GotoAsync($"{server.Page}#cluster");
         await page.HasAsync("#links td[data-state]", 1);
         await page.HasAsync("#injected, img:not(.mark)", 0);
-        Assert.Empty(browser.Faults);
     }
 
     [Theory]
@@ -166,7 +153,7 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
     [InlineData("beliefs/web-1")]
     public async Task What_is_no_address_is_refused(string path)
     {
-        await using var server = await DashboardServer.StartAsync(_cluster);
+        await using var server = await DashboardServer.StartAsync(Cluster);
         using var refused = await server.Client.GetAsync(path, Deadline.Token);
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
         Assert.Contains("is no address of a member", await refused.Content.ReadAsStringAsync(Deadline.Token));
@@ -176,5 +163,5 @@ public sealed class MemberPageTests(Chromium browser) : IClassFixture<Chromium>,
         new(member, 0, MemberStatus.Alive, null);
 
     private SwimEvidence Noticed(DateTimeOffset time, EvidenceKind kind) =>
-        new(time, _cluster.Identity, kind, Web, Web, 0, 1, [], [], 0, TimeSpan.FromSeconds(4), true);
+        new(time, Cluster.Identity, kind, Web, Web, 0, 1, [], [], 0, TimeSpan.FromSeconds(4), true);
 }

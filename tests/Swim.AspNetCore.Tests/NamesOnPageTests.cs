@@ -3,9 +3,7 @@ using System.Net;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Names and tags on the page, in a real browser.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class NamesOnPageTests(Chromium browser) : IClassFixture<Chromium>
+public sealed class NamesOnPageTests(Chromium browser) : PageTests(browser)
 {
     [Fact]
     public async Task A_member_shows_its_name_and_tags_and_is_found_by_them()
@@ -13,7 +11,7 @@ public sealed class NamesOnPageTests(Chromium browser) : IClassFixture<Chromium>
         await using var first = Start("web-1", "eu");
         await using var second = Start("db-1", "us", SeedAddress.Parse(first.LocalEndPoint.ToString()));
         await using var server = await DashboardServer.StartAsync(first);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await Browser.OpenAsync(server.Page.ToString());
         var row = $"#rows tr[data-endpoint='{second.LocalEndPoint}']";
         await page.ReadsAsync($"{row} .name", "db-1");
         await page.ReadsAsync($"{row} .at", second.LocalEndPoint.ToString());
@@ -30,7 +28,6 @@ public sealed class NamesOnPageTests(Chromium browser) : IClassFixture<Chromium>
         await second.UpdateTagsAsync(tags, Deadline.Token);
         await page.Locator("#filter").FillAsync("zone=asia");
         await page.ReadsAsync($"{row} td.tag", "asia");
-        Assert.Empty(browser.Faults);
     }
 
     private static SwimNode Start(string name, string zone, params SeedAddress[] seeds) =>

@@ -3,13 +3,9 @@ using Microsoft.Playwright;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Screenshots for people to look at. What a machine can tell is that they have content, and that nothing sticks out.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class PictureTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class PictureTests(Chromium browser) : PageTests(browser)
 {
     private const int MaxPictureBytes = 150_000;
-
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
 
     [Fact]
     public async Task The_pictures_of_the_readme_show_a_crash_and_are_small()
@@ -29,13 +25,12 @@ public sealed class PictureTests(Chromium browser) : IClassFixture<Chromium>, IA
         await scene.CrashAsync(3);
         await scene.RunAsync(seconds: 60);
 
-        var page = await browser.OpenAsync(scene.Url, width: 1400, height: 600, scale: 0.8f);
+        var page = await Browser.OpenAsync(scene.Url, width: 1400, height: 600, scale: 0.8f);
         await page.ReadsAsync("#trouble-down", "1 member stopped answering: web-3");
         await page.HasAsync("#probes .lost, #rates polyline", 3);
         Assert.InRange((await Chromium.KeepAsync(page, "dashboard-light")).Length, 1, MaxPictureBytes);
         await page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
         Assert.InRange((await Chromium.KeepAsync(page, "dashboard-dark")).Length, 1, MaxPictureBytes);
-        Assert.Empty(browser.Faults);
     }
 
     [Theory]
@@ -45,7 +40,7 @@ public sealed class PictureTests(Chromium browser) : IClassFixture<Chromium>, IA
     {
         await using var scene = await Scene.StartAsync(members);
         await scene.RunAsync(seconds: 10);
-        var page = await browser.OpenAsync(scene.Url);
+        var page = await Browser.OpenAsync(scene.Url);
         await KeepLooksAsync(page, $"{members}-members-none-down", down: 0);
 
         await scene.CrashAsync(members - 2, members - 1);
@@ -56,7 +51,6 @@ public sealed class PictureTests(Chromium browser) : IClassFixture<Chromium>, IA
         await scene.CrashAsync([.. Enumerable.Range(members - most, most - 2)]);
         await page.ReloadAsync();
         await KeepLooksAsync(page, $"{members}-members-most-down", most);
-        Assert.Empty(browser.Faults);
     }
 
     private static async Task KeepLooksAsync(IPage page, string name, int down)

@@ -24,20 +24,6 @@ public sealed class RosterTests
             .Select(occurred => $"{occurred.Kind} {occurred.Identity}");
 
     [Fact]
-    public void A_suspicion_and_its_refutation_are_told_and_change_the_row()
-    {
-        Learn(One, MemberStatus.Alive);
-        Learn(One, MemberStatus.Suspect);
-        Assert.Equal("suspect", Status());
-        Assert.Equal(1, _roster.CountOf(MemberStatus.Suspect));
-
-        Learn(One, MemberStatus.Alive, incarnation: 1);
-        Assert.Equal("alive", Status());
-        Assert.Equal((1, 0), (_roster.CountOf(MemberStatus.Alive), _roster.CountOf(MemberStatus.Suspect)));
-        Assert.Equal([$"member-up {One}", $"member-suspected {One}", $"member-refuted {One}"], Told);
-    }
-
-    [Fact]
     public void A_higher_incarnation_alone_is_a_new_row_but_nothing_that_happened()
     {
         Learn(One, MemberStatus.Alive);

@@ -61,23 +61,9 @@ public sealed class SampleTests
         return status.GetProperty("endpoint").GetString()!;
     }
 
-    private static async Task PeersAsync(HttpClient client, params string[] expected)
-    {
-        using var glance = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Deadline.Token);
-        deadline.CancelAfter(Deadline.Generous);
-        string[] peers = [];
-
-        try
-        {
-            do
-            {
-                peers = (await client.GetFromJsonAsync<string[]>("/peers", deadline.Token))!;
-            } while (!expected.SequenceEqual(peers) && await glance.WaitForNextTickAsync(deadline.Token));
-        }
-        catch (OperationCanceledException) when (!Deadline.Token.IsCancellationRequested)
-        {
-            Assert.Equal(expected, peers);
-        }
-    }
+    private static Task PeersAsync(HttpClient client, params string[] expected) =>
+        Deadline.UntilAsync(
+            () => expected.SequenceEqual(client.GetFromJsonAsync<string[]>("/peers", Deadline.Token).Result!),
+            () => $"the peers are [{string.Join(' ', expected)}]"
+        );
 }

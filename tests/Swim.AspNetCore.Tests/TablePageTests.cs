@@ -3,24 +3,17 @@ using System.Globalization;
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>The table of members in a real browser: names, tags, and members that left.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class TablePageTests(Chromium browser) : PageTests(browser)
 {
-    private readonly FakeCluster _cluster = new();
-
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
-
     [Fact]
     public async Task A_member_that_left_is_told_from_one_that_is_down()
     {
         var (crashed, left) = (FakeCluster.IdentityOf(1), FakeCluster.IdentityOf(2));
-        _cluster.Learn([
+        Cluster.Learn([
             new(crashed, 0, MemberStatus.Down, null),
             new(left, ushort.MaxValue, MemberStatus.Down, null),
         ]);
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await OpenAsync(Cluster);
         await page.ReadsAsync("#count-down", "1");
         await page.ReadsAsync("#count-left", "1");
         await page.ShowsAsync(left.EndPoint.ToString(), "left");
@@ -31,8 +24,6 @@ public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>, 
             await page.HasAsync("#rows tr", 1);
             await page.HasAsync($"#rows tr[data-endpoint='{member.EndPoint}']", 1);
         }
-
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -43,8 +34,8 @@ public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>, 
         for (var number = 1; number <= Count; number++)
         {
             var member = FakeCluster.IdentityOf(number);
-            _cluster.Learn(member, MemberStatus.Alive);
-            _cluster.Describe(
+            Cluster.Learn(member, MemberStatus.Alive);
+            Cluster.Describe(
                 member,
                 $"web-{number}",
                 ("zone", number % 4 == 0 ? "eu-2" : "eu-1"),
@@ -53,8 +44,7 @@ public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>, 
             );
         }
 
-        await using var server = await DashboardServer.StartAsync(_cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await OpenAsync(Cluster);
 
         // Those that divide the members into few groups are columns; names go by the numbers in them.
         await page.HasAsync("#heads th.tag", 2);
@@ -72,6 +62,5 @@ public sealed class TablePageTests(Chromium browser) : IClassFixture<Chromium>, 
         await page.ReadsAsync("#rows tr >> nth=0 >> td.tag >> nth=2", "rack-100");
         await page.ReloadAsync();
         await page.HasAsync("#heads th.tag", 3);
-        Assert.Empty(browser.Faults);
     }
 }

@@ -1,18 +1,13 @@
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>What is wrong is the first that a reader sees, in a real browser.</summary>
-[Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
-public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
 {
-    public async ValueTask DisposeAsync() => await browser.ClosePagesAsync();
-
     [Fact]
     public async Task Members_in_trouble_are_named_and_listed_first_as_long_as_it_lasts()
     {
         var cluster = Scene.ClusterOf(members: 6);
-        await using var server = await DashboardServer.StartAsync(cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await OpenAsync(cluster);
         await page.ReadsAsync("#last-trouble", "none seen");
         await page.HasAsync(".banner:visible", 0);
 
@@ -29,7 +24,6 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         cluster.Join(FakeCluster.IdentityOf(4, generation: 2));
         cluster.Publish(FakeCluster.IdentityOf(5), MemberStatus.Alive, incarnation: 1);
         await page.HasAsync(".banner:visible, .tiles .lit", 0);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -39,12 +33,10 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         cluster.Learn(FakeCluster.IdentityOf(1), MemberStatus.Down);
         cluster.Learn(FakeCluster.IdentityOf(2), MemberStatus.Alive);
         cluster.Describe(FakeCluster.IdentityOf(2), "web-1");
-        await using var server = await DashboardServer.StartAsync(cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await OpenAsync(cluster);
         await page.ReadsAsync("#trouble-down a", "web-1 (10.1.0.2:7946)");
         await page.Locator("#trouble-down a").ClickAsync();
         await page.ReadsAsync("#member-status", "down");
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -52,7 +44,7 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
     {
         await using var scene = await Scene.StartAsync(members: 4);
         await scene.CrashAsync(2);
-        var page = await browser.OpenAsync(scene.Url);
+        var page = await Browser.OpenAsync(scene.Url);
         await page.IsLiveAsync();
         Assert.NotEqual(await page.ColourAsync("#tile-alive"), await page.ColourAsync("#tile-down"));
         Assert.Equal(await page.ColourAsync("#tile-alive"), await page.ColourAsync("#tile-suspect"));
@@ -62,7 +54,6 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         await page.ListsAsync("web-2");
         await page.Locator("#tile-down[aria-pressed=true]").PressAsync("Enter");
         await page.HasAsync("#rows tr", 4);
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -74,9 +65,8 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         scene.Clock.Advance(TimeSpan.FromHours(1));
         await scene.JoinAsync(3);
         await scene.BecomeAsync(MemberStatus.Down, [2], ushort.MaxValue);
-        var page = await browser.OpenAsync(scene.Url);
+        var page = await Browser.OpenAsync(scene.Url);
         await page.ReadsAsync("#last-trouble", "1 h ago");
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -85,7 +75,7 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         await using var scene = await Scene.StartAsync(members: 63);
         await scene.CrashAsync(1, 2);
         await scene.CrashAsync(7, 8, 9, 10, 11, 12);
-        var page = await browser.OpenAsync($"{scene.Url}#cluster");
+        var page = await Browser.OpenAsync($"{scene.Url}#cluster");
         await page.ReadsAsync("#cluster-summary", "Asked 16 of 55 active members. Only this one answered.");
         await page.ReadsAsync(
             "#trouble-down:visible",
@@ -93,7 +83,6 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         );
         await page.GetByText("2 more").ClickAsync();
         await page.ReadsAsync("#shown:visible", "8 of 63");
-        Assert.Empty(browser.Faults);
     }
 
     [Fact]
@@ -101,7 +90,7 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
     {
         await using var scene = await Scene.StartAsync(members: 3);
         await scene.CrashAsync(2);
-        var page = await browser.OpenAsync(scene.Url, width: 390);
+        var page = await Browser.OpenAsync(scene.Url, width: 390);
         await page.IsLiveAsync();
         string[] parts = ["#trouble-down", ".tiles", "#events", "#members", "#probes"];
         var tops = await Task.WhenAll(parts.Select(page.TopAsync));
@@ -113,7 +102,7 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
     {
         var cluster = Scene.ClusterOf(members: 2);
         await using var server = await DashboardServer.StartAsync(cluster);
-        var page = await browser.OpenAsync(server.Page.ToString(), timeZone: "Asia/Tokyo");
+        var page = await Browser.OpenAsync(server.Page.ToString(), timeZone: "Asia/Tokyo");
 
         cluster.Hints = [Hint(SwimHintKind.NoSeeds, "It begins a cluster of its own.")];
         await page.ReadsAsync("#remarks:visible", "It begins a cluster of its own.");
@@ -144,7 +133,8 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         await page.HasAsync(".banner:visible", 2);
         await page.ReadsAsync("#hints-title", "api-1 needs attention");
         await Chromium.KeepAsync(page, "light-hints");
-        Assert.Empty(browser.Faults);
+        cluster.Hints = [];
+        await page.HasAsync("#hints:visible", 0);
 
         SwimHint Hint(SwimHintKind kind, string text) =>
             new(kind, DateTimeOffset.UnixEpoch, cluster.Identity, cluster.Identity.EndPoint, text);
@@ -157,10 +147,8 @@ public sealed class TroublePageTests(Chromium browser) : IClassFixture<Chromium>
         var cluster = new FakeCluster(generation: ulong.MaxValue);
         cluster.Learn(cluster.Identity, MemberStatus.Down, ushort.MaxValue - 1);
         Assert.Equal(ConnectionState.Defunct, cluster.ConnectionState);
-        await using var server = await DashboardServer.StartAsync(cluster);
-        var page = await browser.OpenAsync(server.Page.ToString());
+        var page = await OpenAsync(cluster);
         await page.HasAsync("#hints:visible:has-text('It takes no part')", 1);
         await page.HasAsync("#trouble-down:visible", 0);
-        Assert.Empty(browser.Faults);
     }
 }

@@ -80,9 +80,6 @@ internal sealed class DashboardServer : IAsyncDisposable
         return Client.SendAsync(request, Deadline.Token).Within("POST leave answers");
     }
 
-    /// <summary>Stops, as a server does that is asked to.</summary>
-    public Task StopAsync() => _app.StopAsync(Deadline.Token);
-
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();

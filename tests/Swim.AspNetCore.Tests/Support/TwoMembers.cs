@@ -24,6 +24,7 @@ public abstract class TwoMembers(Func<SwimNodeOptions, SwimNodeOptions>? configu
         SwimConfig.Local() with
         {
             SuspectToDownAfter = TimeSpan.FromMinutes(10),
+            AccountableAccusers = false,
         };
 
     public async ValueTask InitializeAsync()
