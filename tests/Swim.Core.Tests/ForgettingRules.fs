@@ -21,7 +21,7 @@ let private tombstoneTests =
     [
         testCase "R12.7 a delayed packet does not bring back a forgotten member"
         <| fun () ->
-            let core = forgotten two
+            let core = forgottenWith Given.final two
             let older = { two with Generation = 0 }
 
             let words =
@@ -103,14 +103,14 @@ let private orderTests =
                 ]
 
             for order in [ updates; List.rev updates; updates.Tail @ [ updates.Head ] ] do
-                let core = Given.coreWith Given.simple Given.me
+                let core = Given.coreWith Given.final Given.me
                 core.Step(Given.apply order) |> ignore
                 Expect.equal (Seen.records core) [ Given.down 2 ] $"%A{order}"
 
         testCase "R12.9 at the highest incarnation only a suspicion of that incarnation counts"
         <| fun () ->
             let me = Given.renewableMe
-            let core = Given.heardBy me Given.simple [ Given.alive 2 ]
+            let core = Given.heardBy me Given.final [ Given.alive 2 ]
             core.Step(Given.apply [ MemberRecord.suspect me 65534us ]) |> ignore
             Expect.equal core.State.Incarnation 65535us "the highest"
 
@@ -243,7 +243,7 @@ let private buddyTests =
             Expect.equal updates.Head (Given.suspect 2) "first"
             Expect.equal updates.Length 13 "and the rest of the packet is filled"
 
-        testCase "R12.14 the ping of a helper carries the Suspect record too"
+        testCase "R12.14 the ping of a helper carries the Suspect record"
         <| fun () ->
             let core = Given.knowing [ Given.suspect 2; Given.alive 3 ]
             let effects = core.Step(Given.from (Given.peer 3) (Message.pingReq two 1u))

@@ -9,7 +9,7 @@ open Swim.Core
 let private highest = UInt16.MaxValue
 
 /// A core of this identity that knows the members 2 to 6.
-let private core identity = Given.heardBy identity Given.simple (List.map Given.alive [ 2..6 ])
+let private core identity = Given.heardBy identity Given.final (List.map Given.alive [ 2..6 ])
 
 let private coreAt identity incarnation =
     let core = core identity
@@ -22,7 +22,7 @@ let private coreAt identity incarnation =
 
 let private coreWhoseRenewalIs (renew: TestId -> TestId voption) =
     let identities = TestId.operationsWith id renew
-    let core = CheckedMember(Rules.create Given.simple identities TestId.sizes, Given.me, 1UL)
+    let core = CheckedMember(Rules.create Given.final identities TestId.sizes, Given.me, 1UL)
     core.Step(Given.restore [ Given.alive 2 ]) |> ignore
     core
 
@@ -65,7 +65,7 @@ let private refutationTests =
             let core = core Given.me
             let effects = core.Step(Given.apply [ MemberRecord.suspect Given.me 4us ])
             let packets = Seen.packets effects
-            Expect.equal packets.Length Given.simple.IndirectProbes "as many as R8.2 chooses"
+            Expect.equal packets.Length Given.final.IndirectProbes "as many as R8.2 chooses"
             let receivers = Seen.receivers Message.gossip effects
             Expect.equal (List.distinct receivers) receivers "each to another member"
 
@@ -113,7 +113,7 @@ let private rejoinTests =
         testCase "R5.3 a packet that ends our last peer and us tells Idle of the old identity, then Rejoined"
         <| fun () ->
             let me, next = Given.renewableMe, Given.newer Given.renewableMe
-            let core = Given.heardBy me Given.simple [ Given.alive 2 ]
+            let core = Given.heardBy me Given.final [ Given.alive 2 ]
             let effects = core.Step(Given.apply [ Given.down 2; MemberRecord.down me 0us ])
 
             Expect.equal

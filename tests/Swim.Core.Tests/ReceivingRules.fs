@@ -38,7 +38,7 @@ let private addressTests =
             for destination in [ Given.peer 9; Given.newer Given.me; { Given.me with Generation = 0 } ] do
                 for message in
                     [ Message.ping 1u; Message.gossip; Message.feed; Message.turnUndead; Message.broadcast ] do
-                    let core = Given.knowingAlive [ 2 ]
+                    let core = Given.finalKnowingAlive [ 2 ]
                     let packet = Given.packet two 5us destination message [ Given.alive 3 ] []
                     Expect.isEmpty (refused core (PacketReceived packet)) $"%A{message}"
 

@@ -163,7 +163,7 @@ let private batchTests =
         <| fun () ->
             for status in [ MemberStatus.Alive; MemberStatus.Suspect; MemberStatus.Down ] do
                 for other in [ Given.newer Given.me; { Given.me with Generation = 0 } ] do
-                    let core = Given.knowingAlive [ 2 ]
+                    let core = Given.finalKnowingAlive [ 2 ]
                     core.Step(Given.apply [ MemberRecord.create other 7us status ]) |> ignore
                     Expect.equal (core.RecordAt 1) (Some(MemberRecord.down other 0us)) $"{other} {status}"
                     Expect.equal core.Identity Given.me "we stay who we are"

@@ -20,7 +20,7 @@ public sealed class RoomTests
         ["Text"] = [],
         ["Codec"] = ["Identity"],
         ["Broadcasts"] = [],
-        ["Instance"] = ["Broadcasts", "Codec"],
+        ["Instance"] = ["Broadcasts", "Codec", "Identity.StateMark"],
         ["Recording"] = ["Codec"],
     };
 
@@ -32,16 +32,29 @@ public sealed class RoomTests
         ["Wire"] = ["Options", "Telemetry.StreamRefusal"],
         ["Member"] = ["Options", "Telemetry", "Wire"],
         ["Diagnosis"] = ["Member", "Telemetry", "Wire"],
-        ["Joining"] = ["Member", "Options", "Telemetry"],
+        ["Identity"] = ["Member", "Options", "Telemetry", "Wire"],
+        ["Joining"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Keys"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Recording"] = ["Member", "Options", "Telemetry"],
         ["Remembering"] = ["Member", "Options", "Telemetry"],
         ["Sharing"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Signing"] = ["Member", "Options", "Wire"],
-        ["Sockets"] = ["Joining", "Keys", "Member", "Options", "Remembering", "Sharing", "Telemetry", "Wire"],
+        ["Sockets"] =
+        [
+            "Identity",
+            "Joining",
+            "Keys",
+            "Member",
+            "Options",
+            "Remembering",
+            "Sharing",
+            "Telemetry",
+            "Wire",
+        ],
         ["Node"] =
         [
             "Diagnosis",
+            "Identity",
             "Joining",
             "Keys",
             "Member",
@@ -59,6 +72,7 @@ public sealed class RoomTests
             "Diagnosis",
             "Joining",
             "Keys",
+            "Member",
             "Node",
             "Options",
             "Sharing",
@@ -216,7 +230,7 @@ public sealed class RoomTests
     {
         var table = new Dictionary<string, string[]>(CSharp)
         {
-            ["Instance"] = ["Broadcasts", "Codec.ICodec"],
+            ["Instance"] = ["Broadcasts", "Codec.ICodec", "Identity.StateMark"],
         };
         var offences = new RoomTable(Of("Swim.CSharp"), table).Offences().ToList();
         Assert.Contains("Swim.SwimInstance`1 uses Swim.WireProtocol`1", offences);

@@ -16,6 +16,8 @@ type Options =
     {
         Bind: IPEndPoint
         Advertise: IPEndPoint option
+        /// The interface or network, if `--advertise` names one.
+        AdvertiseWithin: string option
         Seeds: SeedAddress list
         ClusterName: string
         /// The file with the keys of the cluster.
@@ -29,10 +31,11 @@ type Options =
         LogLevel: LogLevel
         /// The interval at which the statistics are printed, if they are.
         Stats: TimeSpan option
-        /// The file to record the member's inputs in, which does not exist yet.
+        /// The file to record the member's inputs in.
         Record: string option
         /// The dashboard is served on the first of these that is free.
         Dashboard: IPEndPoint list
+        ControlToken: string option
         /// How many bytes of recordings to keep.
         RecordMaxBytes: int64 option
         Json: bool
@@ -55,6 +58,13 @@ module Options =
                 $"--nodes is for --config foca-lan and foca-wan, as {name} needs no size; leave --nodes out"
         | _ -> Values.config "--config" (Option.defaultValue 16 nodes) words
 
+    /// What becomes of the recording of an earlier start is up to the member.
+    let private recording (text: string) : string =
+        if File.Exists text then
+            Path.GetFullPath text
+        else
+            Values.newFile "--record" text
+
     let private recordMaxBytes (arguments: ParseResults<AgentArgument>) =
         match arguments.TryGetResult AgentArgument.RecordMaxBytes with
         | Some _ when not (arguments.Contains AgentArgument.Record) ->
@@ -66,26 +76,14 @@ module Options =
             )
 
     /// The endpoint at which others reach this member, if it is not the one that it listens on.
-    let private advertised (bind: IPEndPoint) (given: IPEndPoint option) =
-        let candidates = lazy (OwnAddress.Candidates(OwnAddress.List(), bind.Address) |> List.ofSeq)
-        let endPoint (own: OwnAddress) = IPEndPoint(own.Address, bind.Port)
+    let private advertised (text: string) : IPEndPoint =
+        let endPoint = Values.own "--advertise" 0 text
 
-        match given with
-        | Some endPoint when SwimNodeOptions.IsAny endPoint.Address ->
+        if SwimNodeOptions.IsAny endPoint.Address then
             Fail.usage
                 $"other members cannot send to {endPoint.Address}; type --advertise with an address of this machine, or leave it out"
-        | None when SwimNodeOptions.IsAny bind.Address ->
-            match candidates.Value with
-            | [ own ] -> Some(endPoint own)
-            | [] ->
-                Fail.usage
-                    $"this machine has no address that others can reach; type --bind 127.0.0.1:{bind.Port} for members on this machine"
-            | first :: _ as several ->
-                let all = several |> List.map string |> String.concat ", "
 
-                Fail.usage
-                    $"this machine has several addresses, {all}; type --advertise {endPoint first}, or another one that the other members can reach"
-        | _ -> given
+        endPoint
 
     let private dashboard (arguments: ParseResults<AgentArgument>) =
         match arguments.TryGetResult AgentArgument.Dashboard with
@@ -162,16 +160,33 @@ module Options =
             ]
         |> Option.map (fun format -> FocaProtocol.ForNodes(format, ignoresRefutedDowns = true))
 
+    /// What a service would understand, and an agent does not. It may be meant as it is, so the agent starts.
+    let doubts (options: Options) : string list =
+        let variables =
+            Environment.GetEnvironmentVariables().Keys
+            |> Seq.cast<string>
+            |> Seq.filter _.StartsWith("Swim__", StringComparison.OrdinalIgnoreCase)
+            |> String.concat ", "
+
+        [
+            if variables <> "" then
+                $"an agent does not read {variables}; type options such as --keys and --join, which swim agent --help lists"
+
+            for tag in options.Tags do
+                if tag.Value.Split ',' |> Seq.skip 1 |> Seq.exists _.Contains('=') then
+                    $"{tag.Key}={tag.Value} is one tag; for several type --tag {tag.Key}={tag.Value.Replace(',', ' ')}"
+        ]
+
     /// Reads the options; fails with exit code 2 if a value cannot be used.
     let read (arguments: ParseResults<AgentArgument>) : Options =
         let bind =
             arguments.GetResult(AgentArgument.Bind, ":7946")
             |> Values.own "--bind" AddressText.DefaultPort
 
-        let advertise =
-            arguments.TryGetResult AgentArgument.Advertise
-            |> Option.map (Values.own "--advertise" 0)
-            |> advertised bind
+        let advertise, within =
+            match arguments.TryGetResult AgentArgument.Advertise with
+            | Some text when AddressText.IsInterfaceOrNetwork text -> None, Some text
+            | text -> Option.map advertised text, None
 
         let seeds =
             [
@@ -189,6 +204,7 @@ module Options =
         {
             Bind = bind
             Advertise = advertise
+            AdvertiseWithin = within
             Seeds = seeds
             ClusterName = arguments.GetResult(AgentArgument.Cluster, "swim")
             Keys = arguments.TryGetResult AgentArgument.Keys |> Option.map keysFile
@@ -210,8 +226,13 @@ module Options =
             Stats =
                 arguments.TryGetResult AgentArgument.Stats
                 |> Option.map (Values.number "--stats" 1 86_400 10 >> float >> TimeSpan.FromSeconds)
-            Record = arguments.TryGetResult AgentArgument.Record |> Option.map (Values.newFile "--record")
+            Record = arguments.TryGetResult AgentArgument.Record |> Option.map recording
             Dashboard = dashboard arguments
+            ControlToken =
+                if arguments.Contains AgentArgument.NoDashboard then
+                    None
+                else
+                    ControlToken.read ()
             RecordMaxBytes = recordMaxBytes arguments
             Json = arguments.Contains AgentArgument.Json
         }

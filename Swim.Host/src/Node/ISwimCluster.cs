@@ -19,6 +19,9 @@ public interface ISwimCluster
     /// <summary>Whether this member is Idle, Active or Defunct (R4.1).</summary>
     ConnectionState ConnectionState { get; }
 
+    /// <inheritdoc cref="SwimNode.IsJoining"/>
+    bool IsJoining => false;
+
     /// <summary>The other active members, in no particular order.</summary>
     IReadOnlyList<MemberRecord<NodeIdentity>> Members { get; }
 
@@ -55,6 +58,9 @@ public interface ISwimCluster
     /// <inheritdoc cref="SwimNode.WaitUntilActiveAsync"/>
     Task WaitUntilActiveAsync(CancellationToken cancellationToken = default);
 
+    /// <inheritdoc cref="SwimNode.WaitWhileJoiningAsync"/>
+    Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+
     /// <inheritdoc cref="SwimNode.WatchAsync"/>
     IAsyncEnumerable<WatchedEvent> WatchAsync(CancellationToken cancellationToken = default);
 
@@ -89,8 +95,20 @@ public interface ISwimCluster
         CancellationToken cancellationToken = default
     ) => SubscribeAsync(name, cancellationToken);
 
-    /// <inheritdoc cref="SwimNode.SetStateAsync"/>
+    /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, CancellationToken)"/>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, TimeSpan, CancellationToken)"/>
+    Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        TimeSpan lifetime,
+        CancellationToken cancellationToken = default
+    ) => Task.FromException(new NotSupportedException($"{GetType()} has no keys with a lifetime."));
+
+    /// <inheritdoc cref="SwimNode.RemoveStateAsync"/>
+    Task RemoveStateAsync(string key, CancellationToken cancellationToken = default) =>
+        Task.FromException(new NotSupportedException($"{GetType()} cannot remove keys."));
 
     /// <inheritdoc cref="SwimNode.TryGetState"/>
     bool TryGetState(string key, out ReadOnlyMemory<byte> value);

@@ -37,7 +37,7 @@ public sealed class ReceiveQueueTests : NodeTests
     [Theory]
     [InlineData(10)]
     [InlineData(2_000)]
-    public async Task After_a_pause_the_loop_goes_on_by_itself(int waiting)
+    public async Task After_a_pause_the_loop_continues_by_itself(int waiting)
     {
         using var gate = new Gate();
         var clock = new SteppedClock();

@@ -54,7 +54,7 @@ public sealed class RotatedRecordingTests
     }
 
     [Fact]
-    public async Task A_node_that_knows_too_many_ends_its_recording_and_goes_on()
+    public async Task A_node_that_knows_too_many_ends_its_recording_and_continues()
     {
         using var folder = new Folder();
         await using var cluster = new TestCluster();
@@ -88,29 +88,6 @@ public sealed class RotatedRecordingTests
         // What there is up to then is good, and was not touched.
         Assert.NotEmpty(ReplayedNode.Of(folder["node"]).Steps);
         Assert.False(File.Exists(folder["node.1"]));
-    }
-
-    [Fact]
-    public async Task An_older_recording_is_not_written_over()
-    {
-        using var folder = new Folder();
-        await File.WriteAllTextAsync(folder["node.1"], "precious", Deadline.Token);
-        var options = TestCluster.Options with { RecordingPath = folder["node"] };
-        var refused = Assert.Throws<SwimStartException>(() =>
-            SwimNode.Start(options with { RecordingMaxBytes = MaxBytes })
-        );
-
-        Assert.Equal(
-            $"Cannot record within a bound: {folder["node.1"]} exists already, and would be overwritten. "
-                + "Move it away, or choose another RecordingPath.",
-            refused.Message
-        );
-        Assert.False(File.Exists(folder["node"]));
-        Assert.Equal("precious", await File.ReadAllTextAsync(folder["node.1"], Deadline.Token));
-
-        // Without a bound nothing would happen to it.
-        await using var cluster = new TestCluster();
-        cluster.Start(options);
     }
 
     private static MemberRecord<NodeIdentity> Other(int number, ushort incarnation = 0) =>
