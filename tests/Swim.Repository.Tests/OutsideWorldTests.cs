@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Swim.Repository.Tests;
 
 /// <summary>Sockets, files, meters and frameworks each have their rooms, and the others keep away from them.</summary>
@@ -77,6 +79,25 @@ public sealed class OutsideWorldTests
         Offenders.AssertNone(
             UsersOf(outside)
                 .Where(room => room.Split('/') is ["Swim.Host", not ("Sockets" or "Node" or "Hosting")])
+        );
+
+    /// <summary>Any other way would lose the owner, the mode or the links of a file, or leave half of it on a full disk.</summary>
+    [Fact]
+    public void A_running_member_replaces_its_files_in_one_place() =>
+        Assert.Equal(
+            ["RecordingFiles.cs", "TextFile.cs"],
+            from file in RepositoryTexts.All.Order(StringComparer.Ordinal)
+            where
+                Regex.IsMatch(
+                    file,
+                    @"^Swim\.(AspNetCore|Caching|Host|Partitioning|ServiceDiscovery|Cli/src/Agent)/"
+                )
+            where
+                Regex.IsMatch(
+                    RepositoryFiles.Read(file),
+                    @"\bFile\.(Move|Replace|Write|Create|Append|OpenWrite)|FileAccess\.Write"
+                )
+            select Path.GetFileName(file)
         );
 
     private static IEnumerable<string> UsersOf(string outside) =>
