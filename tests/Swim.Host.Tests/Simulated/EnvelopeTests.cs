@@ -138,4 +138,16 @@ public sealed class EnvelopeTests
         );
         Assert.NotEqual(0, all[0].Refused(SwimError.ForeignCluster));
     }
+
+    [Fact]
+    public void Packets_that_were_proved_leave_their_room_to_later_ones()
+    {
+        var (held, packet) = (new HeldPackets(new MemberClock(Midnight)), new byte[60_000]);
+        for (var session = 0UL; session < 40; session++)
+        {
+            held.Add(new(session, 0), packet, null);
+            Assert.False(held.TryTakeStale(out _));
+            Assert.True(held.TryTake(session, out _));
+        }
+    }
 }

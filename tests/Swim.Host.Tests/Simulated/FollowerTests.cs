@@ -13,7 +13,7 @@ public sealed class FollowerTests
     public void Members_own_keys_by_their_weights_and_none_that_left_or_has_said_nothing()
     {
         var all = _cluster.Form(5);
-        string[] weights = ["3", "0", "99999999", "2"];
+        string[] weights = ["100", "0", "101", "2"];
         var choice = new MemberChoice(MemberFilter.All, "weight");
         Array.ForEach(all[..4], one => one.Tag(("weight", weights[one.Number - 1])));
         _cluster.Run(2);
@@ -23,7 +23,7 @@ public sealed class FollowerTests
             all,
             one =>
                 Assert.Equal(
-                    [new(all[0].Identity, 3, ""), new(all[2].Identity, 1, "")],
+                    [new(all[0].Identity, 100, ""), new(all[2].Identity, 1, "")],
                     choice.From(one.Member.Snapshot)
                 )
         );

@@ -98,4 +98,35 @@ public sealed class IdentityTests
         _cluster.Run(30);
         Assert.Equal((count + 1, true), (sessions.Count, _cluster.IsWhole));
     }
+
+    [Theory]
+    [InlineData("10.0.0.99", false, true)]
+    [InlineData("10.0.0.99", true, false)]
+    [InlineData("fd00::5", false, false)]
+    public void A_member_moves_only_to_where_it_listens_and_not_after_it_left(
+        string to,
+        bool hasLeft,
+        bool moves
+    )
+    {
+        var one = _cluster.Form(1, prepare: machine => machine.Addresses = [Docker])[0];
+        var before = one.Identity;
+        one.Do(hasLeft ? one.Leave : () => { });
+        one.Addresses = [new(IPAddress.Parse(to), "eth0")];
+        _cluster.Run(10);
+        Assert.Equal(moves, one.Identity != before);
+    }
+
+    [Fact]
+    public void A_jump_of_the_clock_begins_a_new_session_for_streams_too()
+    {
+        var one = _cluster.Start(Defaults with { Keys = [_cluster.DrawKey()] });
+        var before = Session();
+        one.ClockError = TimeSpan.FromMinutes(1);
+        one.Publish("any");
+        Assert.NotEqual(before, Session());
+
+        ulong Session() =>
+            Envelope.Number(one.Member.Guard.Wrap(one.Identity, new byte[40], PacketChannel.Stream)).Session;
+    }
 }

@@ -204,6 +204,16 @@ public sealed class JobTests
         AssertRuns(160, (1, 60), (1, 150));
     }
 
+    [Fact]
+    public void The_failures_of_an_earlier_turn_put_off_no_run()
+    {
+        (_options.MinimumMembers, _job.Failing) = (2, [1, 2, 3]);
+        var all = Scheduled(2);
+        _cluster.After(90, all[1].Stop);
+        _cluster.After(92, () => all[1].Start());
+        AssertRuns(110, (1, 60), (1, 70), (1, 90), (1, 104));
+    }
+
     private int Failures() => _job.Log.Entries().Count(entry => entry.Level == LogLevel.Error);
 
     private VirtualMachine[] Form(int size) => _cluster.Form(size, prepare: one => one.Job = _job);

@@ -234,6 +234,16 @@ public sealed class JoiningTests
         Assert.True(_cluster.IsWhole);
     }
 
+    [Fact]
+    public void A_seed_that_left_does_not_excuse_one_that_is_silent()
+    {
+        var seed = _cluster.Start();
+        var one = _cluster.Start(Defaults, seed, _cluster.Add());
+        _cluster.Run(5);
+        seed.Stop();
+        _cluster.Within(30, () => one.Hint(SwimHintKind.NoAnswer) is not null);
+    }
+
     private SwimNodeOptions Provided => Defaults with { SeedProviders = [_provider] };
 
     /// <summary>A record, whose hash changes with its seeds.</summary>

@@ -304,6 +304,32 @@ public sealed class KeyTests
         Assert.Empty(all[1].Hints);
     }
 
+    [Fact]
+    public void A_file_with_a_retired_key_and_a_new_one_brings_only_the_new_one()
+    {
+        var (one, key) = (Form(1)[0], _cluster.DrawKey());
+        one.Rotate();
+        _cluster.Run(30);
+        one.KeyFile = [_old, key];
+        one.Do(one.Parts.Keys.ProviderChanged);
+        _cluster.Within(60, () => AllHave(key));
+    }
+
+    [Fact]
+    public void The_retention_counts_from_the_last_crash_of_a_member()
+    {
+        var all = Form(2);
+        all[1].Crash();
+        _cluster.After(30, () => all[1].Start());
+        _cluster.After(200, all[1].Crash);
+        _cluster.Run(350);
+        _cluster.Start(Defaults with { Keys = [_old] }, all[0]);
+        _cluster.Run(2);
+        all[0].Rotate();
+        _cluster.Run(30);
+        Assert.Equal([all[1].Identity], all[0].Parts.Keys.Awaited);
+    }
+
     private static void AssertRefused(string words, Func<object> step) =>
         Assert.Contains(words, Assert.ThrowsAny<SystemException>(step).Message);
 

@@ -165,6 +165,40 @@ public sealed class RemovalTests
         Assert.True(NoneHas("order") && AllHave("swim:own") && AllHave("future"));
     }
 
+    [Fact]
+    public void R17_5_a_confirmation_counts_for_one_list_only()
+    {
+        var all = HalfFull();
+        all[0].SetState("more");
+        Remove(all[1], "0");
+        _cluster.Run(120);
+        Assert.True(AllKeep((Room / 2) + 1));
+        all[2].Do(() => all[2].Member.Start([]));
+        Remove(all[1], "1");
+        _cluster.Run(120);
+        Assert.Single(
+            all[1].Process.Items,
+            item => QueryFormat.Decode(item.Content)?.Name == RemovalsFormat.Forget
+        );
+    }
+
+    [Theory]
+    [InlineData(300, 300)]
+    [InlineData(9000, 600)]
+    public void R17_5_the_longest_wait_that_a_member_asks_for_counts_up_to_ten_minutes(int asked, int waited)
+    {
+        var one = _cluster.Start();
+        var removed = new RemovedStates(one.Member, one.Parts.Lifetimes);
+        foreach (var seconds in new[] { 5, asked, 0 })
+        {
+            var answer = new ContentWriter();
+            answer.Write(seconds);
+            removed.TakeWait(new(one.Identity, answer.Written, default));
+        }
+
+        Assert.Equal(TicksOf(waited), removed.WaitsUntil);
+    }
+
     internal static void Remove(VirtualMachine one, string key) =>
         one.Do(() => one.Parts.Lifetimes.Remove(key));
 
