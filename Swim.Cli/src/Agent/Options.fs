@@ -107,11 +107,11 @@ module Options =
         // What is typed here ends up in logs.
         if isKey path then
             Fail.usage
-                "--keys needs the name of a file and not a key; type swim keygen > swim.keys, and --keys swim.keys"
+                "--keys needs the name of a file and not a key; type (umask 077; swim keygen > swim.keys), and --keys swim.keys"
 
         if not (File.Exists path) then
             Fail.usage
-                $"there is no file {path}; copy that of another member, or for a new cluster type swim keygen > {path}"
+                $"there is no file {path}; copy that of another member, or for a new cluster type (umask 077; swim keygen > {path})"
 
         path
 
@@ -186,6 +186,11 @@ module Options =
         let advertise, within =
             match arguments.TryGetResult AgentArgument.Advertise with
             | Some text when AddressText.IsInterfaceOrNetwork text -> None, Some text
+            | Some text when
+                text.Split(':').Length = 2 && AddressText.IsInterfaceOrNetwork(text.Split(':')[0])
+                ->
+                Fail.usage
+                    "--advertise takes a port only after an IP address; type --advertise 10.0.0.2:7946, or --advertise eth1"
             | text -> Option.map advertised text, None
 
         let seeds =

@@ -114,6 +114,11 @@ internal sealed partial class HostedMember
 
     private void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection)
     {
+        if (IsOutOfReach(destination))
+        {
+            return;
+        }
+
         if (connection is not null)
         {
             _effects.SendFrame(destination, envelope, connection, StreamPurpose.Exchange);
@@ -123,6 +128,13 @@ internal sealed partial class HostedMember
             Notice(new Finding.SocketFault(EvidenceKind.OwnSendFailure, destination));
         }
     }
+
+    /// <summary>A member that waits on loopback for an address must not make itself known to other machines by that.</summary>
+    private bool IsOutOfReach(NodeIdentity destination) =>
+        Options.ChoosesAddress && IsLoopback(Instance.Identity) && !IsLoopback(destination);
+
+    private static bool IsLoopback(NodeIdentity member) =>
+        member.IsIPv4 ? (uint)member.AddressBits >> 24 == 127 : member.AddressBits == 1;
 
     private void CountRefusal(SwimError reason, int length)
     {
@@ -198,6 +210,17 @@ internal sealed partial class HostedMember
             ReadOnlySpan<byte> data,
             StreamConnection? over,
             StreamPurpose purpose
-        ) => member._effects.SendFrame(to, member.Guard.Wrap(to, data, PacketChannel.Stream), over, purpose);
+        )
+        {
+            if (!member.IsOutOfReach(to))
+            {
+                member._effects.SendFrame(
+                    to,
+                    member.Guard.Wrap(to, data, PacketChannel.Stream),
+                    over,
+                    purpose
+                );
+            }
+        }
     }
 }

@@ -8,11 +8,13 @@ namespace Swim.Host;
 /// <param name="Interface">The name of the network interface that has it; empty if the system does not tell.</param>
 /// <param name="ReachesSeeds">Whether the system sends from it to a seed.</param>
 /// <param name="IsDefault">Whether it sends from it by the default route.</param>
+/// <param name="IsDown">Whether its interface has no link.</param>
 internal readonly record struct OwnAddress(
     IPAddress Address,
     string Interface,
     bool ReachesSeeds = false,
-    bool IsDefault = false
+    bool IsDefault = false,
+    bool IsDown = false
 )
 {
     // Every machine with such software has the same address there.
@@ -50,7 +52,7 @@ internal readonly record struct OwnAddress(
     /// <param name="own">The addresses of the machine.</param>
     /// <param name="within">An interface or a network that they must belong to; null for any but loopback.</param>
     public static IReadOnlyList<OwnAddress> Best(IEnumerable<OwnAddress> own, string? within) =>
-        own.Where(one => !one.IsLinkLocal && one.IsWithin(within))
+        own.Where(one => !one.IsDown && !one.IsLinkLocal && one.IsWithin(within))
             .DistinctBy(one => one.Address)
             .GroupBy(one =>
                 (one.ReachesSeeds, !one.IsBridge || one.IsDefault, one.IsIPv4, one.IsPrivate, one.IsDefault)
@@ -59,7 +61,7 @@ internal readonly record struct OwnAddress(
             ?.ToList()
         ?? [];
 
-    private bool IsWithin(string? within) =>
+    public bool IsWithin(string? within) =>
         within is null ? !IPAddress.IsLoopback(Address)
         : AddressText.Network(within) is { } network ? network.Contains(Address)
         : Interface.Equals(within, StringComparison.OrdinalIgnoreCase);

@@ -20,7 +20,6 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
         "address",
         "addresses",
         "ip",
-        "port",
         "host:port",
         "endpoint",
     ];
@@ -111,11 +110,12 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
             .Where(cell => cell.Length > 0)
             .ToArray() switch
         {
-            var cells when !cells.Except(Titles, StringComparer.OrdinalIgnoreCase).Any() => [],
-            [var host, var port] when port.All(char.IsAsciiDigit) =>
-            [
-                $"{AddressText.Split(host, 0).Host}:{port}",
-            ],
+            var cells
+                when cells.Contains("port", StringComparer.OrdinalIgnoreCase)
+                    || !cells.Except(Titles, StringComparer.OrdinalIgnoreCase).Any() => [],
+            var cells
+                when Array.FindIndex(cells, cell => cell.All(char.IsAsciiDigit)) is > 0 and var port
+                    && AddressText.Split(cells[port - 1], 0) is (var host, 0) => [$"{host}:{cells[port]}"],
             var cells => cells,
         };
 }

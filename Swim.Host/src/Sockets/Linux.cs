@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Host;
 
-/// <summary>Two things that .NET has no call for: the source address of a datagram, and the owner of a file.</summary>
+/// <summary>What .NET has no call for: the source address of a datagram, and the owner and type of a file.</summary>
 internal static unsafe partial class Linux
 {
     /// <summary>The control message IP_PKTINFO or IPV6_PKTINFO with a source address.</summary>
@@ -44,23 +44,32 @@ internal static unsafe partial class Linux
     }
 
     /// <summary>Gives a new file the owner and the group of another. False if that is not permitted, or the other has hard links.</summary>
-    public static bool TryCopyOwner(string from, SafeFileHandle to)
+    public static bool TryCopyOwner(string from, SafeFileHandle to) =>
+        StatusOf(from) is { Links: <= 1 } status && ChangeOwner(to, status.Owner, status.Group) == 0;
+
+    public static bool TryCopyGroup(string from, SafeFileHandle to) =>
+        StatusOf(from) is { } status && ChangeOwner(to, owner: uint.MaxValue, status.Group) == 0;
+
+    /// <summary>Whether it is a plain file, and no device or pipe.</summary>
+    public static bool IsRegular(string path) => StatusOf(path)?.Mode >> 12 == 8;
+
+    private static (uint Links, uint Owner, uint Group, ushort Mode)? StatusOf(string path)
     {
         const int CurrentFolder = -100;
-        const uint LinksOwnerAndGroup = 0x1C;
+        const uint UpToGroup = 0x1F;
 
         // struct statx, which is the same on all processors.
         var status = stackalloc uint[64];
 
         try
         {
-            return Status(CurrentFolder, from, 0, LinksOwnerAndGroup, status) == 0
-                && status[4] <= 1
-                && ChangeOwner(to, status[5], status[6]) == 0;
+            return Status(CurrentFolder, path, 0, UpToGroup, status) == 0
+                ? (status[4], status[5], status[6], *(ushort*)(status + 7))
+                : null;
         }
         catch (EntryPointNotFoundException)
         {
-            return false;
+            return null;
         }
     }
 

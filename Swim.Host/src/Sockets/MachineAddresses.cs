@@ -16,7 +16,7 @@ internal static class MachineAddresses
         IPAddress.Parse("2001:db8:ffff::1"),
     ];
 
-    /// <summary>The addresses of the interfaces that are up. Where a sandbox hides those, the routes still tell some.</summary>
+    /// <summary>The addresses of all interfaces. Where a sandbox hides those, the routes still tell some.</summary>
     public static IReadOnlyList<OwnAddress> List(IEnumerable<IPAddress> seeds)
     {
         var (toSeeds, byDefault) = (Sources(seeds.Take(MaxSeeds)), Sources(Elsewhere));
@@ -52,7 +52,16 @@ internal static class MachineAddresses
                 bind.Port
             )
             : options.AdvertiseEndPoint ?? bind;
-        var needsIPv6 = bind.Address.Equals(IPAddress.Any) && !SwimNodeOptions.IsIPv4(advertised.Address);
+
+        // The address that a member still waits for may be of either family.
+        var mayGetIPv6 =
+            options.ChoosesAddress
+            && Socket.OSSupportsIPv6
+            && (
+                IPAddress.IsLoopback(advertised.Address) || options.Seeds.Any(seed => seed.Host.Contains(':'))
+            );
+        var needsIPv6 =
+            bind.Address.Equals(IPAddress.Any) && (mayGetIPv6 || !SwimNodeOptions.IsIPv4(advertised.Address));
         return (needsIPv6 ? new IPEndPoint(IPAddress.IPv6Any, bind.Port) : bind, advertised);
     }
 
@@ -90,9 +99,9 @@ internal static class MachineAddresses
     // Some kinds of interfaces do not say whether they are up.
     private static IEnumerable<OwnAddress> OfInterfaces() =>
         from network in Interfaces()
-        where network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
+        let isUp = network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
         from unicast in network.GetIPProperties().UnicastAddresses
-        select new OwnAddress(unicast.Address, network.Name);
+        select new OwnAddress(unicast.Address, network.Name, IsDown: !isUp);
 
     private static NetworkInterface[] Interfaces()
     {

@@ -13,7 +13,7 @@ internal static class TextFile
 
     public static string Bare(string text) => text.AsSpan().Trim().Trim(Padding).ToString();
 
-    /// <summary>All lines, each <see cref="Bare"/>.</summary>
+    /// <summary>All lines, each <see cref="Bare"/>. One that is commented out as in an INI file is empty.</summary>
     /// <exception cref="FormatException">The file is too long to be one of that kind.</exception>
     public static string[] ReadLines(string path, string kind, int maxBytes)
     {
@@ -36,25 +36,44 @@ internal static class TextFile
         using var text = new StreamReader(new MemoryStream(bytes, 0, length), unmarked);
 
         return length <= maxBytes
-            ? Array.ConvertAll(text.ReadToEnd().ReplaceLineEndings("\n").Split('\n'), Bare)
+            ? Array.ConvertAll(
+                text.ReadToEnd().ReplaceLineEndings("\n").Split('\n'),
+                line => line.TrimStart().StartsWith(';') ? "" : Bare(line)
+            )
             : throw new FormatException(
                 $"A file of {kind} can have at most {maxBytes} bytes, but {path} has more."
             );
     }
 
     /// <summary>The file that a path leads to, through all links.</summary>
-    public static string Target(string path) =>
-        new FileInfo(path) is { LinkTarget: not null } link
-            ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
+    public static string Target(string path, int linksLeft = 40)
+    {
+        // Folders first: a relative link counts from where its folder really is.
+        if (
+            Path.GetDirectoryName(path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
+                is not { } folder
+            || linksLeft == 0
+        )
+        {
+            return path;
+        }
+
+        folder = Target(folder, linksLeft);
+        path = Path.Combine(folder, Path.GetFileName(path));
+        return new FileInfo(path).LinkTarget is { } link
+            ? Target(Path.Combine(folder, link), linksLeft - 1)
             : path;
+    }
 
     /// <summary>Whether <see cref="Replace"/> is permitted.</summary>
     public static bool CanReplace(string path)
     {
         return CanOpen(Target(path), FileMode.Open, FileOptions.None)
-            || CanOpen(DraftOf(Target(path)), FileMode.CreateNew, FileOptions.DeleteOnClose);
+            ?? CanOpen(DraftOf(Target(path)), FileMode.CreateNew, FileOptions.DeleteOnClose)
+            ?? false;
 
-        static bool CanOpen(string file, FileMode mode, FileOptions options)
+        // Null if only a permission is missing. A file that is mounted read-only cannot be renamed either.
+        static bool? CanOpen(string file, FileMode mode, FileOptions options)
         {
             try
             {
@@ -63,7 +82,7 @@ internal static class TextFile
             }
             catch (Exception exception) when (IsFault(exception))
             {
-                return false;
+                return exception is IOException ? false : null;
             }
         }
     }
@@ -121,7 +140,12 @@ internal static class TextFile
         var isAlike =
             !OperatingSystem.IsLinux() || !File.Exists(path) || Linux.TryCopyOwner(path, file.SafeFileHandle);
 
-        if (isAlike && !OperatingSystem.IsWindows() && File.Exists(path))
+        // Not for another group, which may have more members.
+        if (
+            (isAlike || Linux.TryCopyGroup(path, file.SafeFileHandle))
+            && !OperatingSystem.IsWindows()
+            && File.Exists(path)
+        )
         {
             File.SetUnixFileMode(file.SafeFileHandle, File.GetUnixFileMode(path));
         }

@@ -70,8 +70,7 @@ internal sealed class WatchedFile : IDisposable
     {
         try
         {
-            var file = new FileInfo(FullPath);
-            var target = file.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? file;
+            var target = new FileInfo(TextFile.Target(FullPath));
             return target.Exists ? (target.FullName, target.LastWriteTimeUtc, target.Length) : default;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

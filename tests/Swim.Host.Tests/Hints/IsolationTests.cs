@@ -26,16 +26,17 @@ public sealed class IsolationTests
         await survivor.SeesAsync(2);
         await Task.WhenAll(others.Select(other => other.DisposeAsync().AsTask()));
 
-        var hint = await survivor.HintAsync(SwimHintKind.OthersGone);
+        await survivor.HintAsync(SwimHintKind.OthersGone);
         await survivor.SeesAsync(0);
-        Assert.Equal(hint.Text, Why(survivor, survivor).Summary);
+        Assert.Equal(SwimCause.OthersGone, Why(survivor, survivor).Cause);
         Assert.All(others, other => Assert.Equal(SwimCause.Crashed, Why(other, survivor).Cause));
 
         var report = await host
             .Services.GetRequiredService<HealthCheckService>()
             .CheckHealthAsync(Deadline.Token);
         var health = report.Entries["swim"];
-        Assert.Equal((HealthStatus.Healthy, $"1 member. {hint}"), (health.Status, health.Description));
+        Assert.Equal(HealthStatus.Healthy, health.Status);
+        Assert.StartsWith($"1 member. {survivor.Identity.EndPoint} is left alone", health.Description);
         Assert.Equal("OthersGone", health.Data["isolation"]);
         await host.StopAsync(Deadline.Token);
     }

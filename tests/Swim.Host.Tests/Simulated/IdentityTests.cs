@@ -15,10 +15,11 @@ public sealed class IdentityTests
     public void An_address_that_comes_late_replaces_that_of_a_bridge_or_of_loopback(bool hasDocker)
     {
         var one = _cluster.Add(null, _cluster.Start());
-        (one.Addresses, one.HasRoute) = (hasDocker ? [Docker] : [], false);
+        (one.Addresses, one.HasRoute) = (hasDocker ? [Docker] : [], !hasDocker);
         one.Start();
         _cluster.Run(20);
         Assert.Equal(hasDocker, one.Hint(SwimHintKind.NoAddress) is null);
+        Assert.Empty(_cluster.Machines[0].Process.Events);
 
         (one.Addresses, one.HasRoute) = ([Docker, new(one.EndPoint.Address, "eth0")], true);
         _cluster.Within(4, () => one.EndPoint.Equals(one.Identity.EndPoint));
@@ -45,7 +46,7 @@ public sealed class IdentityTests
         );
         var (before, next) = (
             all[0].Identity,
-            new OwnAddress(IPAddress.Parse("10.0.0.99"), "eth1", ReachesSeeds: true)
+            new OwnAddress(IPAddress.Parse("10.0.0.99"), "eth0", ReachesSeeds: true)
         );
         all[0].Addresses = [next, .. all[0].Addresses!];
         all[3].Crash();
@@ -74,12 +75,14 @@ public sealed class IdentityTests
         one.Start();
         _cluster.Run(10);
         Assert.False(_cluster.IsWhole);
+        one.SetState("early");
         one.ClockError = default;
         _cluster.After(restarts ? 0 : 1000, () => one.Start());
         _cluster.Within(restarts ? 1 : 20, () => _cluster.IsWhole);
         _cluster.Run(30);
         Assert.True(_cluster.IsWhole);
         Assert.Empty(one.Hints);
+        Assert.Equal(!restarts, _cluster.Machines[0].Member.Snapshot.TryGetState("early", out _));
     }
 
     [Theory]
@@ -128,5 +131,36 @@ public sealed class IdentityTests
 
         ulong Session() =>
             Envelope.Number(one.Member.Guard.Wrap(one.Identity, new byte[40], PacketChannel.Stream)).Session;
+    }
+
+    [Theory]
+    [InlineData(true, 200, 0)]
+    [InlineData(false, 40, 0)]
+    [InlineData(false, 200, 2)]
+    public void A_link_that_flaps_moves_no_member_to_another_network_for_good(
+        bool keepsAddress,
+        int seconds,
+        int moves
+    )
+    {
+        var outside = new OwnAddress(IPAddress.Parse("198.51.100.7"), "eth0", IsDefault: true);
+        var one = _cluster.Form(
+            2,
+            prepare: machine => machine.Addresses = [new(machine.EndPoint.Address, "eth1"), outside, Docker]
+        )[1];
+        var all = one.Addresses!;
+        one.HasRoute = false;
+        one.Addresses =
+        [
+            outside with
+            {
+                ReachesSeeds = true,
+            },
+            keepsAddress ? all[0] with { IsDown = true } : Docker,
+        ];
+        _cluster.Run(seconds);
+        (one.Addresses, one.HasRoute) = (all, true);
+        _cluster.Run(40);
+        Assert.Equal((one.EndPoint, moves, true), (one.Identity.EndPoint, one.Logged(82), _cluster.IsWhole));
     }
 }

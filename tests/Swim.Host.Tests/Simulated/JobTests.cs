@@ -214,6 +214,20 @@ public sealed class JobTests
         AssertRuns(110, (1, 60), (1, 70), (1, 90), (1, 104));
     }
 
+    [Fact]
+    public void A_wrong_clock_that_is_gone_puts_no_newcomer_first()
+    {
+        var wrong = _cluster.Add();
+        wrong.ClockError = TimeSpan.FromDays(1);
+        var second = _cluster.Add(null, wrong.Start());
+        var third = _cluster.Add(Defaults with { AloneAfter = TimeSpan.Zero }, second);
+        second.Job = third.Job = _job;
+        second.Start();
+        _cluster.After(20, wrong.Stop);
+        _cluster.After(40, () => third.Start());
+        AssertRuns(80, (2, 30));
+    }
+
     private int Failures() => _job.Log.Entries().Count(entry => entry.Level == LogLevel.Error);
 
     private VirtualMachine[] Form(int size) => _cluster.Form(size, prepare: one => one.Job = _job);

@@ -13,14 +13,16 @@ public sealed class FileTests : IDisposable
     [Theory]
     [InlineData("utf-8", "\uFEFF", "{0}\r\n")]
     [InlineData("utf-8", "\n", " {0}\t\u00A0\r\r")]
-    [InlineData("utf-8", "# ours\n", "\"{0}\";;\n;;\n")]
+    [InlineData("utf-8", "# ours\n;old:1\n", "\"{0}\";;\n;;\n")]
     [InlineData("utf-16", "", "{0}\r\n")]
     [InlineData("utf-16BE", "\uFEFF", "{0},\n")]
     [InlineData("latin1", "# Z\u00FCrich\n", "{0}\u00A0\n\u001A")]
     public async Task Keys_seeds_and_members_are_read(string encoding, string head, string line)
     {
         using var keys = new FileKeyProvider(Save("keys", "Key", _key.Reveal()));
-        using var seeds = new FileSeedProvider(Save("seeds", "Host;Port", "a;1", "b:2, c", "fd00::1\t3"));
+        using var seeds = new FileSeedProvider(
+            Save("seeds", "Name;Host;Port", "web;a;1", "b:2, c", "fd00::1\t3")
+        );
         var members = Save("members", "swim-members 1", "generation 7", "10.0.0.1:1", "end 1");
 
         Assert.Equal([_key], keys.GetKeys());
@@ -88,5 +90,29 @@ public sealed class FileTests : IDisposable
         Directory.CreateDirectory(_folder["later"]);
         File.WriteAllText(_folder["later/seeds"], "a:1");
         await changed.Task.Within("the file is found");
+    }
+
+    [Fact]
+    public void A_relative_link_counts_from_where_its_folder_really_is()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a privilege.");
+        Directory.CreateSymbolicLink(
+            _folder["current"],
+            Directory.CreateDirectory(_folder["releases/1"]).FullName
+        );
+        File.CreateSymbolicLink(_folder["current/keys"], "../keys");
+        TextFile.Replace(_folder["current/keys"], ["new"]);
+        Assert.Equal("new\n", File.ReadAllText(_folder["releases/keys"]));
+    }
+
+    [Fact]
+    public async Task A_pipe_is_not_taken_for_an_earlier_recording()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "It needs mkfifo.");
+        await System.Diagnostics.Process.Start("mkfifo", [_folder["pipe"]]).WaitForExitAsync(Deadline.Token);
+        var files = new RecordingFiles(TestCluster.Options with { RecordingPath = _folder["pipe"] });
+        await Assert.ThrowsAsync<IOException>(() =>
+            Task.Run(() => files.Open(new())).Within("it is refused")
+        );
     }
 }

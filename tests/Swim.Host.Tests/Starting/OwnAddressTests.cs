@@ -28,7 +28,8 @@ public sealed class OwnAddressTests
     )
     {
         var (bind, advertised) = Choose(machine, advertise);
-        Assert.Equal((expected, advertised.AddressFamily), ($"{advertised.Address}", bind.AddressFamily));
+        var hasIPv6 = expected.Contains(':') || (expected == "127.0.0.1" && Socket.OSSupportsIPv6);
+        Assert.Equal((expected, hasIPv6 ? "::" : "0.0.0.0"), ($"{advertised.Address}", $"{bind.Address}"));
     }
 
     [Theory]

@@ -6,12 +6,16 @@ namespace Swim.Host;
 internal sealed record ListAddresses(IReadOnlyList<IPAddress> Seeds) : Errand<IReadOnlyList<OwnAddress>>;
 
 /// <summary>
-/// Chooses the address of a member anew while it is alone or its probes fail. One that is in a cluster keeps its address as long as
-/// the machine has it.
+/// Chooses the address of a member anew while it is alone or its probes fail. An address at which others have reached it is its home: it
+/// keeps that as long as the machine has it, and returns if it comes back soon.
 /// </summary>
 internal sealed class AddressFollower(HostedMember member, IPEndPoint local) : Feature
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
+
+    // A link that flaps must not move the member to another network that the machine always had.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan HomeMemory = TimeSpan.FromHours(1);
 
     private IPAddress[] _seeds =
     [
@@ -19,6 +23,10 @@ internal sealed class AddressFollower(HostedMember member, IPEndPoint local) : F
     ];
     private long _nextAt;
     private bool _isListing;
+    private bool _wasReached;
+    private IPAddress? _home;
+    private long? _homeGoneAt;
+    private IReadOnlyList<OwnAddress> _besideHome = [];
 
     public override void Noticed(Finding finding)
     {
@@ -30,8 +38,17 @@ internal sealed class AddressFollower(HostedMember member, IPEndPoint local) : F
         }
     }
 
-    public override void Probed(in SwimProbe probe) =>
-        DueAt = probe.RoundTrip is null || probe.WasIndirect ? _nextAt : DueAt;
+    public override void Probed(in SwimProbe probe)
+    {
+        if (probe.RoundTrip is null || probe.WasIndirect)
+        {
+            DueAt = _nextAt;
+        }
+        else
+        {
+            _wasReached = true;
+        }
+    }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) =>
         DueAt = occurred.Kind is SwimEventKind.Idle or SwimEventKind.Rejoined ? _nextAt : DueAt;
@@ -55,30 +72,28 @@ internal sealed class AddressFollower(HostedMember member, IPEndPoint local) : F
             )
             .ToList();
         var best = OwnAddress.Best(usable, within);
-        var isMakeshift = !usable.Exists(own =>
-            IsCurrent(own)
-            && (
-                within is not null
-                    ? OwnAddress.Best([own], within).Count > 0
-                    : !own.IsBridge && !IPAddress.IsLoopback(own.Address)
-            )
-        );
-        var isOpen = isMakeshift || member.Snapshot.Members.Count == 0;
+        var isMakeshift = !usable.Exists(own => IsCurrent(own) && IsProper(own));
+        _home ??=
+            _wasReached && _besideHome.Any(own => IsCurrent(own) && IsProper(own))
+                ? self.EndPoint.Address
+                : null;
+
+        // Without seeds nothing says that another address is better, and others may be told this one.
+        var next =
+            _home is not null ? NearHome(usable.FindAll(IsProper))
+            : isMakeshift || best is [{ ReachesSeeds: true }, ..] ? best
+            : [];
+        _besideHome = _homeGoneAt is null ? usable : _besideHome;
+        var isOpen = isMakeshift || _homeGoneAt is not null || member.Snapshot.Members.Count == 0;
         (_isListing, DueAt) = (false, isOpen ? _nextAt : MemberClock.Never);
 
         var text =
             $"This machine has no address {(within is null ? "that others can reach" : $"in {within}")}, so this member stays at {self.EndPoint} until it gets one. Look at its network, or set Advertise.";
         member.Notice(new Finding.Problem(SwimHintKind.NoAddress, "", best.Count == 0 ? text : null));
 
-        // Without seeds nothing says that another address is better, and others may be told this one.
-        if (
-            isOpen
-            && best is [var first, ..]
-            && (isMakeshift || first.ReachesSeeds)
-            && !best.Any(IsCurrent)
-            && !member.IsDefunct
-        )
+        if (next is [var first, ..] && !next.Any(IsCurrent) && !member.IsDefunct)
         {
+            _wasReached = false;
             var generation = Math.Max(self.Generation + 1, member.Clock.Generation);
             member.Move(
                 new NodeIdentity(new IPEndPoint(first.Address, self.Port), generation),
@@ -86,6 +101,37 @@ internal sealed class AddressFollower(HostedMember member, IPEndPoint local) : F
             );
         }
 
+        bool IsProper(OwnAddress own) =>
+            own.IsWithin(within) && (within is not null || !own.IsBridge || own.IsDefault);
+
         bool IsCurrent(OwnAddress own) => own.Address.Equals(self.EndPoint.Address);
+    }
+
+    /// <summary>The home if it is there; otherwise the best addresses that may take its place by now, unless one has.</summary>
+    private IReadOnlyList<OwnAddress> NearHome(List<OwnAddress> proper)
+    {
+        var home = proper.FindAll(own => own.Address.Equals(_home));
+        _homeGoneAt = home.Count > 0 ? null : _homeGoneAt ?? member.Clock.Now;
+
+        if (_homeGoneAt is not { } goneAt)
+        {
+            return home;
+        }
+
+        var absence = member.Clock.GetElapsedTime(goneAt);
+        var link = _besideHome.First(own => own.Address.Equals(_home)).Interface;
+        (_home, _homeGoneAt) = absence < HomeMemory ? (_home, _homeGoneAt) : (null, null);
+
+        return
+            _wasReached && proper.Exists(own => own.Address.Equals(member.Instance.Identity.EndPoint.Address))
+            ? []
+            : OwnAddress.Best(
+                proper.Where(own =>
+                    absence >= Patience
+                    || own.Interface == link
+                    || !_besideHome.Any(known => known.Address.Equals(own.Address))
+                ),
+                member.Options.AdvertiseWithin
+            );
     }
 }

@@ -12,6 +12,12 @@ internal sealed class ClockFollower(HostedMember member) : Feature
         if (self.Generation > PlausibleIdentityCodec.HighestAt(member.Clock) && !member.IsDefunct)
         {
             member.Move(NodeIdentity.Create(self.EndPoint, member.Clock), "it started with a wrong clock");
+
+            // Others refuse each packet that names the former identity, and with it a whole sync.
+            foreach (var state in member.Snapshot.States.Where(state => state.Owner == self))
+            {
+                member.Instance.SetState(state.Key, state.Content, member.Runtime);
+            }
         }
     }
 }

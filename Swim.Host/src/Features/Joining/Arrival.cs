@@ -19,21 +19,25 @@ internal sealed class Arrival : Feature
     public Arrival(HostedMember member, bool hasSeeds, Action ended)
     {
         (_member, _ended) = (member, ended);
-        DueAt = _meetsUntil = member.Clock.After(member.Options.AloneAfter);
+        DueAt = member.Clock.After(member.Options.AloneAfter);
+        _meetsUntil = hasSeeds ? Math.Max(DueAt, AfterMeeting) : 0;
 
         if (!hasSeeds || member.Options.AloneAfter == TimeSpan.Zero)
         {
-            End(meetsUntil: 0);
+            End();
         }
     }
 
     public bool IsJoining { get; private set; } = true;
 
+    private long AfterMeeting => _member.Clock.After(MeetingPeriods * _member.Options.Config.ProbePeriod);
+
     public override void Noticed(Finding finding)
     {
         if (finding is Finding.OnlySeed)
         {
-            End(meetsUntil: 0);
+            _meetsUntil = 0;
+            End();
         }
     }
 
@@ -42,14 +46,17 @@ internal sealed class Arrival : Feature
         switch (occurred.Kind)
         {
             case SwimEventKind.Active or SwimEventKind.Defunct:
-                End(_member.Clock.After(MeetingPeriods * _member.Options.Config.ProbePeriod));
+                _meetsUntil = IsJoining ? AfterMeeting : _meetsUntil;
+                End();
                 break;
-            case SwimEventKind.MemberUp when _member.Clock.Now < _meetsUntil && !_member.Guard.IsOff:
+            case SwimEventKind.MemberUp when !_member.Guard.IsOff:
                 RankBehind(occurred.Identity.Generation);
                 break;
             // A rank counts only in favour of a member that shows by its traits that it reads ranks.
             case SwimEventKind.MetadataChanged
-                when snapshot.GetMetadata(occurred.Identity).Traits?.RankedAs > 0:
+                when snapshot.GetMetadata(occurred.Identity).Traits?.RankedAs is > 0 and var rank:
+                // The same rank, within which generations decide: two newcomers would pass each other without end.
+                RankBehind(rank - 1);
                 (_hasTraitsToSay, DueAt) = (true, 0);
                 break;
         }
@@ -57,7 +64,7 @@ internal sealed class Arrival : Feature
 
     public override void Tick()
     {
-        End(meetsUntil: 0);
+        End();
 
         if (_hasTraitsToSay)
         {
@@ -70,7 +77,8 @@ internal sealed class Arrival : Feature
         var traits = _member.Metadata.Traits;
 
         if (
-            generation > _member.Clock.Generation + ClockToleranceMicroseconds
+            _member.Clock.Now < _meetsUntil
+            && generation > _member.Clock.Generation + ClockToleranceMicroseconds
             && generation >= traits.RankedAs
         )
         {
@@ -79,11 +87,11 @@ internal sealed class Arrival : Feature
         }
     }
 
-    private void End(long meetsUntil)
+    private void End()
     {
         if (IsJoining)
         {
-            (IsJoining, _meetsUntil, DueAt) = (false, meetsUntil, _hasTraitsToSay ? 0 : MemberClock.Never);
+            (IsJoining, DueAt) = (false, _hasTraitsToSay ? 0 : MemberClock.Never);
             _ended();
         }
     }

@@ -232,7 +232,8 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     private void Take(IReadOnlyList<SwimKey> keys, KeyState state)
     {
         var retired = _former.RetiredAmong(keys, state.Ring);
-        var isKnown = keys.SequenceEqual(_provided) || keys.SequenceEqual(state.Ring.Keys);
+        var isKnown =
+            (!_former.TakeNewMarks() && keys.SequenceEqual(_provided)) || keys.SequenceEqual(state.Ring.Keys);
         _provided = keys;
 
         if (isKnown)

@@ -11,6 +11,14 @@ internal sealed class FormerKeys(IKeyHistory? history)
     public const string StateKey = SharedItem.ReservedPrefix + "former-keys";
 
     private IReadOnlyList<uint> _ids = history?.Former ?? [];
+    private IReadOnlyList<uint> _reinstated = history?.Reinstated ?? [];
+
+    /// <summary>Whether an operator has marked a key since the last call.</summary>
+    public bool TakeNewMarks()
+    {
+        (var before, _reinstated) = (_reinstated, history?.Reinstated ?? []);
+        return _reinstated.Except(before).Any();
+    }
 
     public void Add(IEnumerable<SwimKey> keys) => Add(keys.Select(key => key.Number));
 

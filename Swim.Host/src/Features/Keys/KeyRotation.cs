@@ -214,7 +214,7 @@ internal sealed class KeyRotation(
         RequireKeys();
         return _state.Ring.Keys.FirstOrDefault(key => key.Id == keyId)
             ?? throw new ArgumentException(
-                $"No key {keyId} is installed, but {string.Join(", ", _state.Ring.Keys)}.",
+                $"No key {keyId} is installed. The installed keys are {string.Join(", ", _state.Ring.Keys)}.",
                 nameof(keyId)
             );
     }
