@@ -6,7 +6,9 @@ namespace Swim.Partitioning;
 /// </remarks>
 public sealed class OwnershipChange
 {
-    // For each member before, its place after, or -1.
+    private const int Gone = -2;
+
+    // For each member before, its place after.
     private readonly int[] _places;
 
     internal OwnershipChange(OwnershipMap before, OwnershipMap after)
@@ -19,7 +21,7 @@ public sealed class OwnershipChange
         var places = after
             .Members.Index()
             .ToDictionary(member => member.Item.EndPoint, member => member.Index);
-        _places = [.. before.Members.Select(member => places.GetValueOrDefault(member.EndPoint, -1))];
+        _places = [.. before.Members.Select(member => places.GetValueOrDefault(member.EndPoint, Gone))];
     }
 
     /// <summary>
@@ -89,7 +91,7 @@ public sealed class OwnershipChange
         return last;
     }
 
-    // By the places after: -1 for a member that is gone or never was.
+    // By the places after: -1 without an owner, which differs from one that is gone.
     private int PlaceBefore(int slot) => Number(Before, slot) is >= 0 and var owner ? _places[owner] : -1;
 
     private int PlaceAfter(int slot) => Number(After, slot);

@@ -106,4 +106,12 @@ public sealed class FollowerTests
                 )!
                 .Placement.Owners;
     }
+
+    [Fact]
+    public void Keys_have_moved_when_their_last_owner_goes()
+    {
+        var (maker, self) = (new MapMaker(new()), _cluster.Start().Identity);
+        var before = maker.Next(OwnershipMap.Empty, [new(self, 1, "")], self)!;
+        Assert.True(new OwnershipChange(before, maker.Next(before, [], self)!).HasMoved("key"));
+    }
 }
