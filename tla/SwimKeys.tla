@@ -129,8 +129,11 @@ Wait(member) ==
     /\ waited' = waited \cup {member}
     /\ UNCHANGED <<views, active, known, said, left>>
 
+(* It need not wait to use a ring that another member uses already.        *)
 Proceed(member) ==
-    /\ member \in waited
+    /\ \/ member \in waited
+       \/ /\ ~views[member].uses
+          /\ \E n \in known[member] : [ring |-> views[member].ring, uses |-> TRUE] \in said[n]
     /\ Become(member, IF views[member].uses THEN Drop(views[member]) ELSE Use(views[member]))
     /\ UNCHANGED <<active, known, left>>
 

@@ -103,9 +103,5 @@ public sealed class RotationTests
         await keys.RemoveAsync(Old.Id, Deadline.Token);
         Assert.Equal([(next, true), (Old.Id, false)], keys.Uses.Select(use => (use.Id, use.IsInstalled)));
         Assert.Equal(["keys"], folder.Files);
-        Assert.True(
-            OperatingSystem.IsWindows()
-                || File.GetUnixFileMode(folder["keys"]) == (UnixFileMode.UserRead | UnixFileMode.UserWrite)
-        );
     }
 }

@@ -115,7 +115,9 @@ public sealed class SimulatedRotationTests
                     refusal is SwimError.UnknownKey or SwimError.Forged
                         && IsHealthy(source, GraceSeconds)
                         && IsHealthy(machine.Identity, GraceSeconds),
-                    "A healthy member is refused."
+                    refusal == SwimError.None
+                        ? null
+                        : $"At {cluster.Seconds} s {machine.Number} refuses {source}, healthy since {_healthySince.GetValueOrDefault(source.EndPoint)} s.\n{string.Join('\n', cluster.Machines)}"
                 );
             machine.Process.Told = occurred =>
                 Assert.False(

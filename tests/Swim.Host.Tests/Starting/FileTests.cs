@@ -74,6 +74,10 @@ public sealed class FileTests : IDisposable
             next = new(_folder["keys"]);
         first.SaveKeys([_key]);
         first.SaveKeys([SwimKey.Create()]);
+        Assert.True(
+            OperatingSystem.IsWindows()
+                || File.GetUnixFileMode(_folder["keys"]) == (UnixFileMode.UserRead | UnixFileMode.UserWrite)
+        );
         var (ring, former) = (new KeyRing(default, next.GetKeys()), new FormerKeys(next));
         File.WriteAllText(_folder["keys"], _key.Reveal() + comment);
         Assert.Equal(retired, former.RetiredAmong(next.GetKeys(), ring).Length);

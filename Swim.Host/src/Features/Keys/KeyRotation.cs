@@ -96,6 +96,15 @@ internal sealed class KeyRotation(
     /// <summary>Comes to the next stage, if all others have been as far as this member for long enough.</summary>
     public bool TryAdvance(SwimSnapshot<NodeIdentity> snapshot)
     {
+        // That member has done the waiting, and may drop the old key without this one if this one came late.
+        if (
+            !_state.IsUsed
+            && Claims(snapshot).Any(other => other.Claim.IsUsed && other.Claim.Ring == _state.Ring.Id)
+        )
+        {
+            return Become(_state.Advance());
+        }
+
         if (_state.IsDone || Awaited(snapshot).Any())
         {
             _readySince = null;
@@ -191,9 +200,9 @@ internal sealed class KeyRotation(
     /// <summary>Whether it saw all go Down that may still run. If not, it lets another member continue first.</summary>
     private bool KnowsTheAbsent => _joinedAt is not { } since || clock.GetElapsedTime(since) >= retention;
 
-    /// <summary>Whether a member that is as far as this one came to the next stage already.</summary>
+    /// <summary>Whether a member has dropped the other keys already.</summary>
     private bool IsAhead(KeyClaim other) =>
-        other.IsUsed && (!_state.IsUsed || other.Accepted.Count == _state.Ring.Keys.Count);
+        other.Ring == _state.Ring.Id && other.IsUsed && other.Accepted.Count == _state.Ring.Keys.Count;
 
     private bool Become(KeyState state)
     {
