@@ -54,7 +54,10 @@ public sealed class JobTests
     public void A_member_that_is_its_only_seed_does_not_wait()
     {
         var one = _cluster.Add(Defaults with { Seeds = [SeedAddress.Parse("pods")] });
-        (_cluster.Names["pods"], one.Job) = ([one.EndPoint], _job);
+        (_cluster.Names["pods"], one.Job) = (
+            [one.EndPoint, new(System.Net.IPAddress.IPv6Loopback, 7946)],
+            _job
+        );
         one.Start();
         AssertRuns(20, (1, 10));
     }

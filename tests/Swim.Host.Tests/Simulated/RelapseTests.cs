@@ -45,7 +45,7 @@ public sealed class RelapseTests
         var hints = one.Parts.Diagnosis.Joining;
         var seed = NodeIdentity.Unknown(_cluster.Add().EndPoint);
         Ask(1);
-        hints.Told(default, seed);
+        hints.HandleNotice(default, seed);
         Ask(4);
         Assert.Equal(SwimHintKind.WrongAddress, Assert.Single(one.Hints).Kind);
         hints.BelongsToOther(seed);
@@ -54,7 +54,7 @@ public sealed class RelapseTests
 
         hints.End();
         Assert.False(hints.IsSeed(seed));
-        hints.Told(default, seed);
+        hints.HandleNotice(default, seed);
         Ask(4);
         Assert.Empty(one.Hints);
         Ask(1);

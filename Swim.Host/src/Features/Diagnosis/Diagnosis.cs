@@ -52,7 +52,7 @@ internal sealed class Diagnosis : Feature
                 Hints.Add(warning.Kind, warning.Text);
                 break;
             case Finding.Notice { Source.Port: not 0 } notice:
-                Joining.Told(notice.Content, notice.Source);
+                Joining.HandleNotice(notice.Content, notice.Source);
                 break;
             // Seeds and Down members are asked without end, and would fill the log.
             case Finding.SocketFault fault

@@ -29,7 +29,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
 
     // Repeated evidence would displace the rest.
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
-    private readonly Dictionary<(EvidenceKind, NodeIdentity), Outcast> _outcasts = [];
+    private readonly Dictionary<(EvidenceKind, NodeIdentity), Repeat> _repeats = [];
     private Rules<NodeIdentity>? _rules;
 
     // What the sockets told of late. Each counts once in a silence, and otherwise once in this time.
@@ -165,7 +165,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
 
         if (
             piece.Kind != EvidenceKind.SpokeWhileDown
-            || !_outcasts.TryGetValue(key, out var last)
+            || !_repeats.TryGetValue(key, out var last)
             || last.IsReported
             || last.Incarnation != piece.Incarnation
             || time - last.KeptAt < CauseFinder.Refutation
@@ -174,7 +174,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
             return false;
         }
 
-        _outcasts[key] = last with { IsReported = true };
+        _repeats[key] = last with { IsReported = true };
         return true;
     }
 
@@ -185,17 +185,17 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
             return false;
         }
 
-        if (_outcasts.TryGetValue((piece.Kind, piece.Identity), out var last) && time - last.KeptAt < Pause)
+        if (_repeats.TryGetValue((piece.Kind, piece.Identity), out var last) && time - last.KeptAt < Pause)
         {
             return true;
         }
 
-        if (_outcasts.Count >= Capacity)
+        if (_repeats.Count >= Capacity)
         {
-            _outcasts.Clear();
+            _repeats.Clear();
         }
 
-        _outcasts[(piece.Kind, piece.Identity)] = new Outcast(time, piece.Incarnation, IsReported: false);
+        _repeats[(piece.Kind, piece.Identity)] = new Repeat(time, piece.Incarnation, IsReported: false);
         return false;
     }
 
@@ -204,5 +204,5 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
     // Evidence needs the identity operations of the rules, which stay.
     public void ConfigChanged(SwimConfig config) { }
 
-    private readonly record struct Outcast(DateTimeOffset KeptAt, ushort Incarnation, bool IsReported);
+    private readonly record struct Repeat(DateTimeOffset KeptAt, ushort Incarnation, bool IsReported);
 }

@@ -16,7 +16,7 @@ internal sealed record Incident(
     IReadOnlyList<SwimEvidence> All
 )
 {
-    // A member that was well for this long has put an earlier trouble behind it. What an outcast says again is kept once a
+    // A member that was well for this long has put an earlier trouble behind it. Repeated evidence is kept once a
     // minute, so this is longer.
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(90);
 

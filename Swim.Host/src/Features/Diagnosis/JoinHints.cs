@@ -121,7 +121,7 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
         );
 
     /// <summary>Another member says something of a packet of this one, as anyone can.</summary>
-    public void Told(PacketNotice notice, NodeIdentity source)
+    public void HandleNotice(PacketNotice notice, NodeIdentity source)
     {
         if (notice.Reason == SwimError.NotEncrypted)
         {

@@ -39,7 +39,8 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
     public string[] Unresolved =>
         [.. All.Where(seed => _names.GetValueOrDefault(seed) is []).Select(seed => $"{seed}")];
 
-    public bool NamesSelfOnly => !IsWaiting && All.Any() && Seeds.Length + Unresolved.Length == 0;
+    public bool NamesSelfOnly =>
+        !IsWaiting && All.Any() && Unresolved.Length == 0 && Seeds.All(IsOwnByLoopback);
 
     private IEnumerable<SeedAddress> All => given.Union(_provided.Values.SelectMany(last => last.Seeds!));
 
@@ -55,6 +56,15 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
 
     private IReadOnlyList<IPEndPoint> EndPointsOf(SeedAddress seed) =>
         seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed) ?? [];
+
+    /// <summary>The name of a machine may stand for 127.0.1.1, and <c>localhost</c> for both families.</summary>
+    private bool IsOwnByLoopback(NodeIdentity seed) =>
+        seed.Port == member.Instance.Identity.Port
+        && IPAddress.IsLoopback(seed.EndPoint.Address)
+        && (
+            SwimNodeOptions.IsAny(member.Options.BindEndPoint.Address)
+            || seed.IsIPv4 != member.Instance.Identity.IsIPv4
+        );
 
     private void Read(ISeedProvider provider)
     {
