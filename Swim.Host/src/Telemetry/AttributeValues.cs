@@ -1,57 +1,7 @@
 using System.Reflection;
+using System.Text.Json;
 
 namespace Swim.Host;
-
-/// <summary>An event in the course of a suspicion.</summary>
-internal enum SuspicionEvent
-{
-    /// <summary>A member became Suspect because a probe by this one failed.</summary>
-    Raised,
-
-    /// <summary>A member became Suspect because other members say so.</summary>
-    Learned,
-
-    /// <summary>The suspect refuted the suspicion.</summary>
-    Refuted,
-
-    /// <summary>The suspicion expired, and the suspect was declared Down.</summary>
-    Expired,
-}
-
-/// <summary>A change in this member's part in the cluster.</summary>
-internal enum LifecycleEvent
-{
-    /// <summary>The first active member is known (R4.2), or one accepted a new identity (R12.2).</summary>
-    Join,
-
-    /// <summary>This member left.</summary>
-    Leave,
-
-    /// <summary>This member was declared Down and continues under a renewed identity.</summary>
-    Rejoin,
-
-    /// <summary>
-    /// The same, although it had refuted a suspicion under that identity: others did not hear that in time, or follow foca's
-    /// rules, where a Down is final (R12.1, R19.3).
-    /// </summary>
-    RejoinAfterRefutation,
-
-    /// <summary>This member was declared Down, and its identity cannot be renewed.</summary>
-    Defunct,
-
-    /// <summary>Another process claims the address of this member (R13.5).</summary>
-    AddressConflict,
-}
-
-/// <summary>A change of the link between this member and another (R14.5).</summary>
-internal enum LinkEvent
-{
-    /// <summary>Several probes in a row were answered through helpers only.</summary>
-    Impaired,
-
-    /// <summary>The other member answered directly again.</summary>
-    Restored,
-}
 
 /// <summary>What shows that the process of a node runs late (R14.4).</summary>
 internal enum HostSign
@@ -105,16 +55,13 @@ internal static class AttributeValues
     public static string Of<T>(T value)
         where T : struct, Enum => Table<T>.Names[value];
 
-    private static string Write(string name) =>
-        string.Concat(
-                name.Select((letter, at) => at > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{letter}")
-            )
-            .ToLowerInvariant();
-
     private static class Table<T>
         where T : struct, Enum
     {
         public static readonly Dictionary<T, string> Names = Enum.GetValues<T>()
-            .ToDictionary(value => value, value => Write(value.ToString()));
+            .ToDictionary(
+                value => value,
+                value => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString())
+            );
     }
 }

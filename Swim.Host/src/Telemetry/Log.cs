@@ -233,64 +233,41 @@ internal static partial class Log
     /// <summary>Logs an event under the number of its kind.</summary>
     public static void Occurred(ILogger logger, in SwimEvent<NodeIdentity> occurred)
     {
-        var identity = occurred.Identity;
-
         switch (occurred.Kind)
         {
-            case SwimEventKind.MemberUp:
-                MemberUp(logger, identity);
-                break;
-            case SwimEventKind.MemberDown when occurred.Cause == ChangeCause.Leave:
-                MemberLeft(logger, identity);
-                break;
-            case SwimEventKind.MemberDown:
-                MemberDown(logger, identity);
-                break;
             case SwimEventKind.MemberRenamed:
-                Renamed(logger, occurred.Before.Identity, identity);
+                Renamed(logger, occurred.Before.Identity, occurred.Identity);
                 break;
             case SwimEventKind.MemberSuspected:
-                Suspected(logger, identity, occurred.Cause);
-                break;
-            case SwimEventKind.MemberRefuted:
-                Refuted(logger, identity);
+                Suspected(logger, occurred.Identity, occurred.Cause);
                 break;
             case SwimEventKind.MemberUpdated:
                 Updated(logger, occurred.After);
                 break;
-            case SwimEventKind.MemberForgotten:
-                Forgotten(logger, identity);
-                break;
-            case SwimEventKind.Active:
-                Active(logger, identity);
-                break;
-            case SwimEventKind.Idle:
-                Idle(logger, identity);
-                break;
-            case SwimEventKind.Defunct when occurred.Cause == ChangeCause.Leave:
-                Left(logger, identity);
-                break;
-            case SwimEventKind.Defunct:
-                Defunct(logger, identity);
-                break;
-            case SwimEventKind.Rejoined:
-                Rejoined(logger, identity);
-                break;
-            case SwimEventKind.SelfRefuted:
-                SelfRefuted(logger, identity);
-                break;
             case SwimEventKind.AddressConflict:
-                AddressConflict(logger, occurred.Before.Identity, identity);
+                AddressConflict(logger, occurred.Before.Identity, occurred.Identity);
                 break;
-            case SwimEventKind.LinkImpaired:
-                LinkImpaired(logger, identity);
-                break;
-            case SwimEventKind.LinkRestored:
-                LinkRestored(logger, identity);
-                break;
-            case SwimEventKind.MetadataChanged:
-                MetadataChanged(logger, identity);
+            default:
+                EntryOf(occurred.Kind, occurred.Cause)?.Invoke(logger, occurred.Identity);
                 break;
         }
     }
+
+    private static Action<ILogger, NodeIdentity>? EntryOf(SwimEventKind kind, ChangeCause cause) =>
+        kind switch
+        {
+            SwimEventKind.MemberUp => MemberUp,
+            SwimEventKind.MemberDown => cause == ChangeCause.Leave ? MemberLeft : MemberDown,
+            SwimEventKind.MemberRefuted => Refuted,
+            SwimEventKind.MemberForgotten => Forgotten,
+            SwimEventKind.Active => Active,
+            SwimEventKind.Idle => Idle,
+            SwimEventKind.Defunct => cause == ChangeCause.Leave ? Left : Defunct,
+            SwimEventKind.Rejoined => Rejoined,
+            SwimEventKind.SelfRefuted => SelfRefuted,
+            SwimEventKind.LinkImpaired => LinkImpaired,
+            SwimEventKind.LinkRestored => LinkRestored,
+            SwimEventKind.MetadataChanged => MetadataChanged,
+            _ => null,
+        };
 }

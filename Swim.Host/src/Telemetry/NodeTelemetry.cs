@@ -13,7 +13,6 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
 {
     private const int MaxRecentProbes = 128;
     private const string DirectionAttribute = "network.io.direction";
-    private const string SuspicionAttribute = "swim.suspicion.event";
     private static readonly MessageKind[] Kinds = Enum.GetValues<MessageKind>();
 
     private readonly SwimMeter _meter = SwimMeter.Of(factory);
@@ -155,59 +154,43 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
     {
         if (occurred.IsAboutMember)
         {
-            CountSuspicion(occurred);
+            Count(_meter.Suspicions, "swim.suspicion.event", SuspicionOf(occurred));
         }
         else if (occurred.IsAboutLink)
         {
-            Count(
-                _meter.Links,
-                "swim.link.event",
-                occurred.Kind == SwimEventKind.LinkImpaired ? LinkEvent.Impaired : LinkEvent.Restored
-            );
+            var change = occurred.Kind == SwimEventKind.LinkImpaired ? "impaired" : "restored";
+            Count(_meter.Links, "swim.link.event", change);
         }
         else if (occurred.Kind == SwimEventKind.SelfRefuted)
         {
             _meter.Refutations.Add(1, _node);
         }
-        else if (LifecycleOf(occurred) is { } lifecycle)
+        else
         {
-            Count(_meter.Lifecycle, "swim.lifecycle.event", lifecycle);
+            Count(_meter.Lifecycle, "swim.lifecycle.event", LifecycleOf(occurred));
         }
     }
 
-    private void CountSuspicion(in SwimEvent<NodeIdentity> occurred)
-    {
-        var wasSuspect = occurred is { HasBefore: true, Before.Status: MemberStatus.Suspect };
-        var isSuspect = occurred is { HasAfter: true, After.Status: MemberStatus.Suspect };
+    private static string? SuspicionOf(in SwimEvent<NodeIdentity> occurred) =>
+        occurred switch
+        {
+            { HasAfter: true, After.Status: MemberStatus.Suspect, Cause: ChangeCause.Probe } => "raised",
+            { HasAfter: true, After.Status: MemberStatus.Suspect } => "learned",
+            not { HasBefore: true, Before.Status: MemberStatus.Suspect } => null,
+            { Kind: SwimEventKind.MemberRefuted } => "refuted",
+            { Cause: ChangeCause.Timer or ChangeCause.Probe } => "expired",
+            _ => null,
+        };
 
-        if (isSuspect)
-        {
-            Count(
-                _meter.Suspicions,
-                SuspicionAttribute,
-                occurred.Cause == ChangeCause.Probe ? SuspicionEvent.Raised : SuspicionEvent.Learned
-            );
-        }
-        else if (wasSuspect && occurred.Kind == SwimEventKind.MemberRefuted)
-        {
-            Count(_meter.Suspicions, SuspicionAttribute, SuspicionEvent.Refuted);
-        }
-        else if (wasSuspect && occurred.Cause is ChangeCause.Timer or ChangeCause.Probe)
-        {
-            Count(_meter.Suspicions, SuspicionAttribute, SuspicionEvent.Expired);
-        }
-    }
-
-    private static LifecycleEvent? LifecycleOf(in SwimEvent<NodeIdentity> occurred) =>
+    private static string? LifecycleOf(in SwimEvent<NodeIdentity> occurred) =>
         occurred.Kind switch
         {
-            SwimEventKind.Active => LifecycleEvent.Join,
-            SwimEventKind.Rejoined when occurred.Before.Incarnation > 0 =>
-                LifecycleEvent.RejoinAfterRefutation,
-            SwimEventKind.Rejoined => LifecycleEvent.Rejoin,
-            SwimEventKind.AddressConflict => LifecycleEvent.AddressConflict,
-            SwimEventKind.Defunct when occurred.Cause == ChangeCause.Leave => LifecycleEvent.Leave,
-            SwimEventKind.Defunct => LifecycleEvent.Defunct,
+            SwimEventKind.Active => "join",
+            // Others did not hear the refutation in time, or follow foca's rules, where a Down is final (R12.1, R19.3).
+            SwimEventKind.Rejoined when occurred.Before.Incarnation > 0 => "rejoin_after_refutation",
+            SwimEventKind.Rejoined => "rejoin",
+            SwimEventKind.AddressConflict => "address_conflict",
+            SwimEventKind.Defunct => occurred.Cause == ChangeCause.Leave ? "leave" : "defunct",
             _ => null,
         };
 
@@ -240,11 +223,14 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
     }
 
     private void Count<T>(Counter<long> counter, string attribute, T value)
-        where T : struct, Enum
+        where T : struct, Enum =>
+        Count(counter, attribute, counter.Enabled ? AttributeValues.Of(value) : null);
+
+    private void Count(Counter<long> counter, string attribute, string? value)
     {
-        if (counter.Enabled)
+        if (value is not null && counter.Enabled)
         {
-            counter.Add(1, Tagged(attribute, AttributeValues.Of(value)));
+            counter.Add(1, Tagged(attribute, value));
         }
     }
 

@@ -4,6 +4,18 @@ using System.Runtime.CompilerServices;
 
 namespace Swim.Host;
 
+/// <summary>The figures of a node that are read at collection, by the collector and not by the loop of the node.</summary>
+/// <param name="Tags">The attributes of all figures of the node.</param>
+/// <param name="Snapshot">Returns all that the node knows.</param>
+/// <param name="Queued">Returns the number of packets that wait for the loop.</param>
+/// <param name="Streams">Returns the number of open TCP connections.</param>
+internal sealed record NodeGauges(
+    KeyValuePair<string, object?>[] Tags,
+    Func<SwimSnapshot<NodeIdentity>> Snapshot,
+    Func<int> Queued,
+    Func<int> Streams
+);
+
 /// <summary>
 /// The meter <c>Swim</c> with its instruments, by the conventions of OpenTelemetry: units in UCUM, and no
 /// identities of members as attributes. All nodes that report to one meter share its instruments: collectors treat
@@ -12,8 +24,6 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class SwimMeter
 {
-    private const string Name = "Swim";
-
     private static readonly ConditionalWeakTable<Meter, SwimMeter> OfMeter = [];
 
     // For nodes without a factory of meters. It lives as long as the process.
@@ -23,67 +33,58 @@ internal sealed class SwimMeter
 
     private SwimMeter(Meter meter)
     {
-        Packets = meter.CreateCounter<long>("swim.packets", "{packet}", "Packets by kind and direction.");
-        Bytes = meter.CreateCounter<long>("swim.packet.io", "By", "Bytes of packets by kind and direction.");
-        Refused = meter.CreateCounter<long>(
-            "swim.packets.refused",
-            "{packet}",
-            "Packets that were refused, by reason."
-        );
-        Drops = meter.CreateCounter<long>(
+        Packets = Counter("swim.packets", "{packet}", "Packets by kind and direction.");
+        Bytes = Counter("swim.packet.io", "By", "Bytes of packets by kind and direction.");
+        Refused = Counter("swim.packets.refused", "{packet}", "Packets that were refused, by reason.");
+        Drops = Counter(
             "swim.receive_queue.drops",
             "{packet}",
             "Packets dropped because the node's queue was full."
         );
-        StreamsRefused = meter.CreateCounter<long>(
+        StreamsRefused = Counter(
             "swim.streams.refused",
             "{refusal}",
             "TCP connections and frames that were refused, by reason."
         );
-        StreamBytes = meter.CreateCounter<long>(
-            "swim.streams.bytes",
-            "By",
-            "Bytes over TCP connections, by direction."
-        );
-        Probes = meter.CreateCounter<long>("swim.probes", "{probe}", "Probes that ended, by result.");
-        RoundTrip = meter.CreateHistogram(
-            "swim.probe.duration",
-            "s",
-            "From a Ping to the first answer.",
-            advice: Seconds(0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5)
-        );
-        Suspicions = meter.CreateCounter<long>(
-            "swim.suspicions",
-            "{suspicion}",
-            "What became of suspicions of others."
-        );
-        Refutations = meter.CreateCounter<long>(
+        StreamBytes = Counter("swim.streams.bytes", "By", "Bytes over TCP connections, by direction.");
+        Probes = Counter("swim.probes", "{probe}", "Probes that ended, by result.");
+        Suspicions = Counter("swim.suspicions", "{suspicion}", "What became of suspicions of others.");
+        Refutations = Counter(
             "swim.refutations",
             "{refutation}",
             "Suspicions of this member that it refuted."
         );
-        Lifecycle = meter.CreateCounter<long>(
+        Lifecycle = Counter(
             "swim.lifecycle.events",
             "{event}",
             "Joins, leaves, rejoins and declarations as down of this member."
         );
-        Links = meter.CreateCounter<long>(
+        Links = Counter(
             "swim.link.events",
             "{event}",
             "Links to other members that were impaired or restored."
         );
-        Impairments = meter.CreateCounter<long>(
+        Impairments = Counter(
             "swim.host.impairments",
             "{impairment}",
             "Times that this process began to run late, by the first sign."
         );
-        Lateness = meter.CreateHistogram(
-            "swim.timer.lateness",
-            "s",
-            "How late timers fired.",
-            advice: Seconds(0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
-        );
+
+        double[] bounds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
+        RoundTrip = Seconds("swim.probe.duration", "From a Ping to the first answer.", [0.0005, .. bounds]);
+        Lateness = Seconds("swim.timer.lateness", "How late timers fired.", [.. bounds, 10]);
         CreateGauges(meter);
+
+        Counter<long> Counter(string name, string unit, string text) =>
+            meter.CreateCounter<long>(name, unit, text);
+
+        Histogram<double> Seconds(string name, string text, double[] buckets) =>
+            meter.CreateHistogram<double>(
+                name,
+                "s",
+                text,
+                advice: new() { HistogramBucketBoundaries = buckets }
+            );
     }
 
     public Counter<long> Packets { get; }
@@ -112,54 +113,82 @@ internal sealed class SwimMeter
     public void Remove(NodeGauges? node) =>
         ImmutableInterlocked.Update(ref _nodes, nodes => Array.FindAll(nodes, other => other != node));
 
-    private static MeterOptions Options() => new(Name) { Version = AttributeValues.Version };
-
-    private static InstrumentAdvice<double> Seconds(params double[] boundaries) =>
-        new() { HistogramBucketBoundaries = boundaries };
+    private static MeterOptions Options() => new("Swim") { Version = AttributeValues.Version };
 
     private void CreateGauges(Meter meter)
     {
         meter.CreateObservableUpDownCounter(
             "swim.members",
-            () => Volatile.Read(ref _nodes).SelectMany(node => node.Members()),
+            Each("swim.member.status", CountMembers),
             "{member}",
             "Known members by status, without this one."
         );
         meter.CreateObservableUpDownCounter(
             "swim.backlog",
-            () => Volatile.Read(ref _nodes).SelectMany(node => node.Backlogs()),
+            Each(
+                "swim.backlog.kind",
+                now => [("updates", now.UpdatesBacklog), ("broadcasts", now.CustomBroadcastBacklog)]
+            ),
             "{item}",
             "Updates and custom broadcasts that wait to be disseminated."
         );
         meter.CreateObservableGauge(
             "swim.local_health",
-            () => Volatile.Read(ref _nodes).Select(node => node.LocalHealth()),
+            Each(node => node.Snapshot().LocalHealth),
             "1",
             "The member's view of its own health; 0 is good."
         );
         meter.CreateObservableGauge(
             "swim.state.utilization",
-            () => Volatile.Read(ref _nodes).Select(node => node.StateUtilization()),
+            Each(node => node.Snapshot().StateUtilization),
             "1",
             "How full the table of shared state is; at 1 new keys are refused."
         );
         meter.CreateObservableUpDownCounter(
             "swim.tombstones",
-            () => Volatile.Read(ref _nodes).Select(node => node.Tombstones()),
+            Each(node => node.Snapshot().TombstoneCount),
             "{tombstone}",
             "Forgotten members that a delayed packet cannot bring back yet."
         );
         meter.CreateObservableUpDownCounter(
             "swim.receive_queue.length",
-            () => Volatile.Read(ref _nodes).Select(node => node.QueueLength()),
+            Each(node => node.Queued()),
             "{packet}",
             "Packets that wait for the node's loop."
         );
         meter.CreateObservableUpDownCounter(
             "swim.streams.open",
-            () => Volatile.Read(ref _nodes).Select(node => node.OpenStreams()),
+            Each(node => node.Streams()),
             "{connection}",
             "TCP connections to and from other members."
         );
+    }
+
+    private Func<IEnumerable<Measurement<T>>> Each<T>(Func<NodeGauges, T> read)
+        where T : struct =>
+        () => Volatile.Read(ref _nodes).Select(node => new Measurement<T>(read(node), node.Tags));
+
+    /// <summary>One figure of each node for each value of an attribute.</summary>
+    private Func<IEnumerable<Measurement<int>>> Each(
+        string attribute,
+        Func<SwimSnapshot<NodeIdentity>, (string Value, int Count)[]> read
+    ) =>
+        () =>
+            from node in Volatile.Read(ref _nodes)
+            from figure in read(node.Snapshot())
+            select new Measurement<int>(figure.Count, [.. node.Tags, new(attribute, figure.Value)]);
+
+    private static (string, int)[] CountMembers(SwimSnapshot<NodeIdentity> now)
+    {
+        var suspects = now.Members.Count(member => member.Status == MemberStatus.Suspect);
+        var left = now.MembershipState.Count(member => member.HasLeft);
+        var down = now.MembershipState.Count - now.Members.Count - left;
+        return
+        [
+            ("alive", now.Members.Count - suspects),
+            ("suspect", suspects),
+            ("down", down),
+            ("left", left),
+        ];
     }
 }
