@@ -12,6 +12,7 @@ internal sealed class Encryption : Workload, IDisposable
         SwimEncryption.Required
     );
     private readonly NodeIdentity _receiverIdentity = new(new IPEndPoint(IPAddress.Loopback, 2), 1);
+    private readonly Queue<byte[]> _answers = [];
     private readonly PacketGuard _sender;
     private readonly PacketGuard _receiver;
     private readonly byte[] _packet = new byte[Config.MaxPacketSize];
@@ -50,7 +51,12 @@ internal sealed class Encryption : Workload, IDisposable
     }
 
     private PacketGuard Guard(NodeIdentity identity) =>
-        new(_credentials.With(_credentials.Keys), Config.MaxPacketSize, () => identity, TimeProvider.System);
+        new(
+            _credentials.With(_credentials.Keys),
+            Config.MaxPacketSize,
+            new Member(identity, _answers),
+            TimeProvider.System
+        );
 
     private ReadOnlySpan<byte> Send()
     {
@@ -65,17 +71,27 @@ internal sealed class Encryption : Workload, IDisposable
         Send();
         var (from, to) = (_receiver, _sender);
 
-        while (from.TryTakeAnswer(out _, out var answer))
+        while (_answers.TryDequeue(out var answer))
         {
             Expect(to.Open(answer, default, null, out _));
             (from, to) = (to, from);
         }
+    }
 
-        var copies = 0;
+    private sealed record Member(NodeIdentity Identity, Queue<byte[]> Answers) : IGuardedMember
+    {
+        public void Send(
+            NodeIdentity destination,
+            ReadOnlySpan<byte> envelope,
+            StreamConnection? connection
+        ) => Answers.Enqueue(envelope.ToArray());
 
-        while (_receiver.TryTakeProved(out var held, ref copies))
-        {
-            held.Return();
-        }
+        public SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection) => SwimError.None;
+
+        public void CountCopy() { }
+
+        public void TakeKeys(KeyState keys) { }
+
+        public void TakeNotice(PacketNotice notice, NodeIdentity source) { }
     }
 }

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <content>The packets that arrive and leave, as datagrams and over streams.</content>
-internal sealed partial class HostedMember
+internal sealed partial class HostedMember : IGuardedMember
 {
     // A member whose datagrams get through receives two in a probe period, and at least one in eight (R14.1).
     private const int SilentPeriods = 8;
@@ -65,54 +65,33 @@ internal sealed partial class HostedMember
     public void AnnounceOverStream(NodeIdentity seed) =>
         Instance.Announce(seed, new Route(this, Announces.OverStreams));
 
-    /// <summary>Takes what arrived out of its envelope, and handles the packets that can be handled now.</summary>
     private SwimError Open(ReadOnlySpan<byte> envelope, NodeIdentity source, StreamConnection? connection)
     {
-        var copies = Guard.DropStale();
         var error = Guard.Open(envelope, source, connection, out var packet);
         CountRefusal(error, envelope.Length);
-
-        if (Guard.ReceivedKeys is { } keys)
-        {
-            Notice(new Finding.LaterKeys(keys));
-        }
-        else if (Guard.Notice is { } notice)
-        {
-            Notice(new Finding.Notice(notice, source));
-        }
-        else if (!packet.IsEmpty)
-        {
-            error = Handle(packet, connection);
-        }
-
-        while (Guard.TryTakeAnswer(out var destination, out var answer))
-        {
-            Send(destination, answer, connection);
-        }
-
-        while (Guard.TryTakeProved(out var held, ref copies))
-        {
-            Handle(held.Data, held.Connection);
-            held.Return();
-        }
-
-        CountCopies(copies);
-        return error;
+        return packet.IsEmpty ? error : Handle(packet, connection);
     }
 
-    private SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
+    void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
+
+    void IGuardedMember.TakeKeys(KeyState keys) => Notice(new Finding.LaterKeys(keys));
+
+    void IGuardedMember.TakeNotice(PacketNotice notice, NodeIdentity source) =>
+        Notice(new Finding.Notice(notice, source));
+
+    public SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
         var error = connection is null
             ? Instance.HandleData(packet, Runtime)
             : Instance.HandleStreamData(
                 packet,
-                new Route(this, default, connection, HeaderOf(packet)?.Source)
+                new Route(this, default, connection, SigningCodec.HeaderOf(packet)?.Source)
             );
         CountRefusal(error, packet.Length);
         return error;
     }
 
-    private void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection)
+    public void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection)
     {
         if (IsOutOfReach(destination))
         {
@@ -131,7 +110,7 @@ internal sealed partial class HostedMember
 
     /// <summary>A member that waits on loopback for an address must not make itself known to other machines by that.</summary>
     private bool IsOutOfReach(NodeIdentity destination) =>
-        Options.ChoosesAddress && IsLoopback(Instance.Identity) && !IsLoopback(destination);
+        Options.ChoosesAddress && IsLoopback(Identity) && !IsLoopback(destination);
 
     private static bool IsLoopback(NodeIdentity member) =>
         member.IsIPv4 ? (uint)member.AddressBits >> 24 == 127 : member.AddressBits == 1;
@@ -144,20 +123,6 @@ internal sealed partial class HostedMember
             Log.Refused(Logger, length, reason);
         }
     }
-
-    private void CountCopies(int count)
-    {
-        for (var copy = 0; copy < count; copy++)
-        {
-            Telemetry.Refused(SwimError.Replayed);
-        }
-    }
-
-    private static PacketHeader<NodeIdentity>? HeaderOf(ReadOnlySpan<byte> packet) =>
-        packet.Length > PacketFrame.Size
-        && SigningCodec.Unsigned.TryDecodeHeader(packet[PacketFrame.Size..], out var header, out _)
-            ? header
-            : null;
 
     /// <summary>Carries out the effects of a step. If an asker's packet came over a connection, its answers go back over that.</summary>
     private sealed class Route(
@@ -175,7 +140,10 @@ internal sealed partial class HostedMember
                 return;
             }
 
-            if (announces != Announces.AsDatagrams && HeaderOf(data)?.Kind == MessageKind.Announce)
+            if (
+                announces != Announces.AsDatagrams
+                && SigningCodec.HeaderOf(data)?.Kind == MessageKind.Announce
+            )
             {
                 SendFrame(destination, data, null, StreamPurpose.Announce);
             }
@@ -190,7 +158,7 @@ internal sealed partial class HostedMember
         {
             if (member.Options.Streams)
             {
-                var isProbe = HeaderOf(data)?.Kind == MessageKind.Ping;
+                var isProbe = SigningCodec.HeaderOf(data)?.Kind == MessageKind.Ping;
                 var purpose = isProbe ? StreamPurpose.Probe : StreamPurpose.Exchange;
                 SendFrame(destination, data, isAnswer ? connection : null, purpose);
             }

@@ -27,7 +27,7 @@ internal sealed partial class HostedMember
         (Options, Instance, Clock, Telemetry, _effects) = (options, instance, clock, telemetry, effects);
         string[] names = [options.ClusterName, .. options.AcceptedClusterNames];
         var credentials = new Credentials(names, KeyState.Configured(keys), options.Encryption);
-        Guard = new PacketGuard(credentials, options.Config.MaxPacketSize, () => instance.Identity, clock)
+        Guard = new PacketGuard(credentials, options.Config.MaxPacketSize, this, clock)
         {
             IsOff = options.WireProtocol?.IsFoca == true,
         };
@@ -49,6 +49,8 @@ internal sealed partial class HostedMember
     public PacketGuard Guard { get; }
     public OwnMetadata Metadata { get; }
     public bool IsStopped { get; private set; }
+
+    public NodeIdentity Identity => Instance.Identity;
 
     public SwimSnapshot<NodeIdentity> Snapshot => Instance.Snapshot;
 
@@ -118,7 +120,7 @@ internal sealed partial class HostedMember
     public void Tick(Moment now)
     {
         SetTime(now);
-        CountCopies(Guard.DropStale());
+        Guard.DropStale();
 
         while (_timers.TryTakeDue(now.Ticks, out var timer, out var due))
         {
@@ -187,7 +189,7 @@ internal sealed partial class HostedMember
     /// <summary>R6.2: continues under another identity, and asks the seeds again.</summary>
     public void Move(NodeIdentity identity, string reason)
     {
-        Log.Moved(Logger, Instance.Identity, identity, reason);
+        Log.Moved(Logger, Identity, identity, reason);
         Instance.ChangeIdentity(identity, Runtime);
         Notice(new Finding.Returned());
     }

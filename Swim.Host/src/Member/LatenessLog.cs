@@ -19,18 +19,13 @@ internal sealed class LatenessLog(HostedMember member) : Feature
         if (impairment is { } sign && _count++ == 0)
         {
             _beganAt = member.Clock.Now;
-            Log.RunsLate(member.Logger, member.Instance.Identity, sign);
+            Log.RunsLate(member.Logger, member.Identity, sign);
         }
     }
 
     public override void Tick()
     {
-        Log.KeepsUp(
-            member.Logger,
-            member.Instance.Identity,
-            (_endedAt - _beganAt) / TimeSpan.TicksPerSecond,
-            _count
-        );
+        Log.KeepsUp(member.Logger, member.Identity, (_endedAt - _beganAt) / TimeSpan.TicksPerSecond, _count);
         _count = 0;
     }
 }

@@ -35,7 +35,7 @@ internal sealed class AssembledMember
     public AssembledMember(SwimNodeOptions options, Surroundings world, InstanceMaker create)
     {
         Member = Create(options, world, create, out var signatures);
-        var identity = Member.Instance.Identity;
+        var identity = Member.Identity;
 
         // All members can have the same list of seeds: each leaves out itself.
         var given = options.Seeds.Where(seed =>

@@ -158,11 +158,11 @@ public sealed partial class SwimNode
         var query = new QueryFormat(name, limit, filter ?? MemberFilter.All, payload);
 
         // What is too long is refused by this call, and not by the first read.
-        return AskAsync(QueryFormat.Decode(query.Encode())!, cancellationToken);
+        return AskAsync(query.Encode(), cancellationToken);
     }
 
     private async IAsyncEnumerable<QueryAnswer> AskAsync(
-        QueryFormat query,
+        ReadOnlyMemory<byte> query,
         [EnumeratorCancellation] CancellationToken stop
     )
     {

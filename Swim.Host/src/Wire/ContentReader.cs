@@ -1,69 +1,50 @@
-using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
+using System.Numerics;
 using System.Text;
 using System.Text.Unicode;
 
 namespace Swim.Host;
 
-/// <summary>Reads what a <see cref="ContentWriter"/> of another member wrote. Bytes that it did not write are no exception.</summary>
+/// <summary>
+/// Reads what a <see cref="ContentWriter"/> of another member wrote. Bytes that it did not write are no exception: from the first
+/// fault on all that is read is empty or zero, and the caller asks <see cref="HasFailed"/> at the end.
+/// </summary>
 internal ref struct ContentReader(ReadOnlySpan<byte> content)
 {
     /// <summary>What was not read yet.</summary>
     public ReadOnlySpan<byte> Rest { get; private set; } = content;
 
-    public bool TryRead(int length, out ReadOnlySpan<byte> bytes)
-    {
-        if (length > Rest.Length)
-        {
-            bytes = default;
-            return false;
-        }
+    public bool HasFailed { get; private set; }
 
-        bytes = Rest[..length];
-        Rest = Rest[length..];
-        return true;
+    public ReadOnlySpan<byte> ReadBytes(int length)
+    {
+        HasFailed |= length > Rest.Length;
+        var bytes = HasFailed ? default : Rest[..length];
+        Rest = Rest[bytes.Length..];
+        return bytes;
     }
 
-    public bool TryRead(out int count)
+    public T ReadNumber<T>()
+        where T : IBinaryInteger<T>, IUnsignedNumber<T> =>
+        T.ReadLittleEndian(ReadBytes(T.Zero.GetByteCount()), isUnsigned: true);
+
+    public string ReadText()
     {
-        var isThere = TryRead(sizeof(ushort), out var bytes);
-        count = isThere ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : 0;
-        return isThere;
+        var bytes = ReadBytes(ReadNumber<ushort>());
+        HasFailed |= !Utf8.IsValid(bytes);
+        return HasFailed ? "" : Encoding.UTF8.GetString(bytes);
     }
 
-    public bool TryRead([NotNullWhen(true)] out string? text)
+    public Dictionary<string, string> ReadPairs()
     {
-        text = null;
-
-        if (TryRead(out int length) && TryRead(length, out var bytes) && Utf8.IsValid(bytes))
-        {
-            text = Encoding.UTF8.GetString(bytes);
-        }
-
-        return text is not null;
-    }
-
-    public bool TryRead([NotNullWhen(true)] out Dictionary<string, string>? pairs)
-    {
-        pairs = null;
-
-        if (!TryRead(out int count))
-        {
-            return false;
-        }
-
         // Not of that capacity: the count may be a lie.
-        var read = new Dictionary<string, string>(StringComparer.Ordinal);
+        var pairs = new Dictionary<string, string>(StringComparer.Ordinal);
 
-        for (var index = 0; index < count; index++)
+        for (var count = ReadNumber<ushort>(); count > 0 && !HasFailed; count--)
         {
-            if (!TryRead(out string? key) || !TryRead(out string? value) || !read.TryAdd(key, value))
-            {
-                return false;
-            }
+            var isNew = pairs.TryAdd(ReadText(), ReadText());
+            HasFailed |= !isNew;
         }
 
-        pairs = read;
-        return true;
+        return pairs;
     }
 }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using System.Buffers.Binary;
+using System.Numerics;
 using System.Text;
 
 namespace Swim.Host;
@@ -27,19 +27,15 @@ internal sealed class ContentWriter
         }
     }
 
-    public void Write(int count)
+    public void WriteNumber<T>(T number)
+        where T : IBinaryInteger<T>, IUnsignedNumber<T>
     {
-        Span<byte> bytes = stackalloc byte[sizeof(ushort)];
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes, (ushort)Math.Min(count, ushort.MaxValue));
+        Span<byte> bytes = stackalloc byte[number.GetByteCount()];
+        number.WriteLittleEndian(bytes);
         Write(bytes);
     }
 
-    public void WriteUInt32(uint number)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, number);
-        Write(bytes);
-    }
+    public void Write(int count) => WriteNumber((ushort)Math.Min(count, ushort.MaxValue));
 
     public void Write(string text)
     {

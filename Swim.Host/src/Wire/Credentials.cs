@@ -3,42 +3,34 @@ namespace Swim.Host;
 /// <summary>
 /// The cluster names and the keys that a node uses at a moment. It does not change; another one takes its place.
 /// </summary>
-internal sealed class Credentials : IDisposable
+/// <param name="names">The names of the cluster: the first is sent, all are accepted.</param>
+/// <param name="keys">The keys.</param>
+/// <param name="encryption">What is done where there are keys.</param>
+internal sealed class Credentials(IReadOnlyList<string> names, KeyState keys, SwimEncryption encryption)
+    : IDisposable
 {
-    private readonly uint[] _tags;
-    private readonly PacketCipher[] _ciphers;
+    private readonly uint[] _tags = [.. names.Select(Envelope.TagOf)];
 
-    /// <param name="names">The names of the cluster: the first is sent, all are accepted.</param>
-    /// <param name="keys">The keys.</param>
-    /// <param name="encryption">What is done where there are keys.</param>
-    public Credentials(IReadOnlyList<string> names, KeyState keys, SwimEncryption encryption)
-    {
-        Names = names;
-        Keys = keys;
-        Encryption = encryption;
-        _tags = [.. names.Select(Envelope.TagOf)];
-        // Those that send come first.
-        _ciphers = [.. names.SelectMany(name => keys.Accepted.Select(key => new PacketCipher(key, name)))];
-    }
+    // Those that send come first.
+    private readonly PacketCipher[] _ciphers =
+    [
+        .. names.SelectMany(name => keys.Accepted.Select(key => new PacketCipher(key, name))),
+    ];
 
-    public IReadOnlyList<string> Names { get; }
-
-    public KeyState Keys { get; }
-
-    public SwimEncryption Encryption { get; }
+    public KeyState Keys => keys;
 
     /// <summary>The tag of the packets that are sent.</summary>
     public uint Tag => _tags[0];
 
     /// <summary>Encrypts what is sent; null if it is sent plain.</summary>
     public PacketCipher? Sending =>
-        _ciphers.Length > 0 && Encryption != SwimEncryption.Accepted ? _ciphers[0] : null;
+        _ciphers.Length > 0 && encryption != SwimEncryption.Accepted ? _ciphers[0] : null;
 
     /// <summary>Whether plain packets are accepted.</summary>
-    public bool AcceptsPlain => _ciphers.Length == 0 || Encryption != SwimEncryption.Required;
+    public bool AcceptsPlain => _ciphers.Length == 0 || encryption != SwimEncryption.Required;
 
     /// <summary>The same with other keys.</summary>
-    public Credentials With(KeyState keys) => new(Names, keys, Encryption);
+    public Credentials With(KeyState others) => new(names, others, encryption);
 
     /// <summary>Whether this is the tag of a name that is accepted.</summary>
     public bool Accepts(uint tag) => Array.IndexOf(_tags, tag) >= 0;
@@ -57,11 +49,5 @@ internal sealed class Credentials : IDisposable
         return null;
     }
 
-    public void Dispose()
-    {
-        foreach (var cipher in _ciphers)
-        {
-            cipher.Dispose();
-        }
-    }
+    public void Dispose() => Array.ForEach(_ciphers, cipher => cipher.Dispose());
 }

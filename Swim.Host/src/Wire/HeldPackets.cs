@@ -1,20 +1,12 @@
-using System.Buffers;
-
 namespace Swim.Host;
 
-/// <summary>A packet whose sender has not proved yet that it is there, in a rented buffer.</summary>
+/// <summary>A packet whose sender has not proved yet that it is there.</summary>
 internal readonly record struct HeldPacket(
     PacketNumber Number,
-    byte[] Buffer,
-    int Length,
+    byte[] Data,
     StreamConnection? Connection,
     long Since
-)
-{
-    public ReadOnlySpan<byte> Data => Buffer.AsSpan(0, Length);
-
-    public void Return() => ArrayPool<byte>.Shared.Return(Buffer);
-}
+);
 
 /// <summary>
 /// The packets that wait for a proof, at most 256 and at most 1 MiB in all. The earliest give way. What no sender proves for
@@ -43,28 +35,24 @@ internal sealed class HeldPackets(TimeProvider clock)
             held.Number.Session == number.Session
             && clock.GetElapsedTime(held.Since, now) < TimeSpan.FromMilliseconds(250)
         );
-        var buffer = ArrayPool<byte>.Shared.Rent(packet.Length);
-        packet.CopyTo(buffer);
-        _packets.Add(new HeldPacket(number, buffer, packet.Length, connection, now));
+        _packets.Add(new HeldPacket(number, packet.ToArray(), connection, now));
         _bytes += packet.Length;
         return isFirst;
     }
 
-    /// <summary>Takes the earliest packet of a session that proved to be there. The caller returns its buffer.</summary>
+    /// <summary>Takes the earliest packet of a session that proved to be there.</summary>
     public bool TryTake(ulong session, out HeldPacket packet) =>
         TryTakeAt(_packets.FindIndex(held => held.Number.Session == session), out packet);
 
     /// <summary>Takes a packet that no sender proved in time, or that has to give way.</summary>
     public bool TryTakeStale(out HeldPacket packet)
     {
-        packet = default;
-        return _packets.Count > 0
-            && (_packets.Count > MaxCount || _bytes > MaxBytes || clock.GetTimestamp() >= StaleAt)
-            && TryTakeAt(0, out packet);
+        var isFull = _packets.Count > MaxCount || _bytes > MaxBytes;
+        return TryTakeAt(
+            isFull || (_packets.Count > 0 && clock.GetTimestamp() >= StaleAt) ? 0 : -1,
+            out packet
+        );
     }
-
-    /// <summary>Takes any packet.</summary>
-    public bool TryTakeAny(out HeldPacket packet) => TryTakeAt(_packets.Count - 1, out packet);
 
     private bool TryTakeAt(int index, out HeldPacket packet)
     {
@@ -76,7 +64,7 @@ internal sealed class HeldPackets(TimeProvider clock)
 
         packet = _packets[index];
         _packets.RemoveAt(index);
-        _bytes -= packet.Length;
+        _bytes -= packet.Data.Length;
         return true;
     }
 }

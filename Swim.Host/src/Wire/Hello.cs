@@ -46,28 +46,22 @@ internal readonly record struct Hello(
         return length + KeyRingId.Size;
     }
 
-    public static bool TryRead(ReadOnlySpan<byte> source, out Hello hello)
+    /// <summary>Reads what <see cref="Write"/> wrote; null if it is something else.</summary>
+    public static Hello? Read(ReadOnlySpan<byte> source)
     {
-        hello = default;
-        var at = SourceOffset;
-
-        if (
-            source.Length < SourceOffset
-            || source[FlagOffset] > 1
-            || !NodeIdentityCodec.TryDecodeIdentity(source, ref at, out var identity)
-            || source.Length - at != (source[FlagOffset] == 1 ? 0 : KeyRingId.Size)
-        )
-        {
-            return false;
-        }
-
-        hello = new Hello(
-            PacketNumber.Read(source),
-            source[FlagOffset] == 1,
-            BinaryPrimitives.ReadUInt32BigEndian(source[ValueOffset..]),
-            identity,
-            source[FlagOffset] == 1 ? default : KeyRingId.Read(source[at..])
-        );
-        return true;
+        var (at, asks) = (SourceOffset, source.Length > FlagOffset && source[FlagOffset] == 1);
+        return
+            source.Length >= SourceOffset
+            && source[FlagOffset] <= 1
+            && NodeIdentityCodec.TryDecodeIdentity(source, ref at, out var identity)
+            && source.Length - at == (asks ? 0 : KeyRingId.Size)
+            ? new Hello(
+                PacketNumber.Read(source),
+                asks,
+                BinaryPrimitives.ReadUInt32BigEndian(source[ValueOffset..]),
+                identity,
+                asks ? default : KeyRingId.Read(source[at..])
+            )
+            : null;
     }
 }

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace Swim.Host;
 
 /// <summary>What a member says of its keys in its metadata (R18.3), so that others know whether they can continue.</summary>
@@ -35,23 +33,24 @@ internal sealed record KeyClaim(KeyRingId Ring, bool IsUsed, IReadOnlyList<uint>
 
         foreach (var key in Accepted)
         {
-            writer.WriteUInt32(key);
+            writer.WriteNumber(key);
         }
     }
 
     /// <summary>Reads it. A member whose version of the library does not write it has none.</summary>
     public static KeyClaim Read(ref ContentReader reader)
     {
-        if (!reader.TryRead(KeyRingId.Size + 2, out var head))
+        if (reader.Rest.Length < KeyRingId.Size + 2)
         {
             return None;
         }
 
+        var head = reader.ReadBytes(KeyRingId.Size + 2);
         var accepted = new List<uint>();
 
-        while (accepted.Count < head[^1] && reader.TryRead(sizeof(uint), out var key))
+        while (accepted.Count < head[^1] && reader.Rest.Length >= sizeof(uint))
         {
-            accepted.Add(BinaryPrimitives.ReadUInt32LittleEndian(key));
+            accepted.Add(reader.ReadNumber<uint>());
         }
 
         return new KeyClaim(KeyRingId.Read(head), head[^2] == 1, accepted);

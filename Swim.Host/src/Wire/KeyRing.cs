@@ -31,13 +31,7 @@ internal sealed record KeyRing(KeyRingId Id, IReadOnlyList<SwimKey> Keys)
     /// <summary>The bytes of a ring, which a member with one of the readers' keys can read.</summary>
     public static byte[] Encode(IReadOnlyList<SwimKey> keys, IReadOnlyList<SwimKey> readers)
     {
-        var secrets = new byte[keys.Count * SwimKey.Size];
-
-        for (var index = 0; index < keys.Count; index++)
-        {
-            keys[index].CopyTo(secrets.AsSpan(index * SwimKey.Size));
-        }
-
+        var secrets = SecretsOf(keys);
         var size = HeadSize + secrets.Length + TagSize;
         var content = new byte[2 + readers.Count * size];
         content[0] = Version;
@@ -83,7 +77,7 @@ internal sealed record KeyRing(KeyRingId Id, IReadOnlyList<SwimKey> Keys)
                 && TryDecrypt(key, rest[..size], secrets)
             )
             {
-                var keys = secrets.Chunk(SwimKey.Size).Select(SwimKey.FromSecret).ToArray();
+                var keys = KeysOf(secrets);
                 // No member writes one twice, and stages are told by how many there are.
                 return keys.Distinct().Count() == keys.Length ? new KeyRing(KeyRingId.Of(item), keys) : null;
             }
@@ -91,6 +85,22 @@ internal sealed record KeyRing(KeyRingId Id, IReadOnlyList<SwimKey> Keys)
 
         return null;
     }
+
+    /// <summary>The secrets of keys, one after the other, behind so many bytes that are left to the caller.</summary>
+    public static byte[] SecretsOf(IReadOnlyList<SwimKey> keys, int headSize = 0)
+    {
+        var secrets = new byte[headSize + keys.Count * SwimKey.Size];
+
+        for (var index = 0; index < keys.Count; index++)
+        {
+            keys[index].CopyTo(secrets.AsSpan(headSize + index * SwimKey.Size));
+        }
+
+        return secrets;
+    }
+
+    public static SwimKey[] KeysOf(byte[] secrets) =>
+        [.. secrets.Chunk(SwimKey.Size).Select(SwimKey.FromSecret)];
 
     private static bool TryDecrypt(SwimKey key, ReadOnlySpan<byte> entry, Span<byte> secrets)
     {

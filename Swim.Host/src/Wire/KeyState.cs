@@ -50,17 +50,10 @@ internal sealed record KeyState(KeyRing Ring, bool IsUsed, IReadOnlyList<SwimKey
     /// <summary>The bytes for a member that joins, which takes all over. They are sent encrypted.</summary>
     public byte[] ToBytes()
     {
-        var keys = Ring.Keys.Concat(Accepted).ToArray();
-        var bytes = new byte[HeadSize + keys.Length * SwimKey.Size];
+        var bytes = KeyRing.SecretsOf([.. Ring.Keys, .. Accepted], HeadSize);
         Ring.Id.Write(bytes);
         bytes[KeyRingId.Size] = IsUsed ? (byte)1 : (byte)0;
         bytes[KeyRingId.Size + 1] = (byte)Ring.Keys.Count;
-
-        for (var index = 0; index < keys.Length; index++)
-        {
-            keys[index].CopyTo(bytes.AsSpan(HeadSize + index * SwimKey.Size));
-        }
-
         return bytes;
     }
 
@@ -76,15 +69,14 @@ internal sealed record KeyState(KeyRing Ring, bool IsUsed, IReadOnlyList<SwimKey
             return null;
         }
 
-        var count = bytes[KeyRingId.Size + 1];
-        var all = (bytes.Length - HeadSize) / SwimKey.Size;
+        var (count, all) = (bytes[KeyRingId.Size + 1], (bytes.Length - HeadSize) / SwimKey.Size);
 
         if (count is < 1 or > Bounds.MaxKeysRead || all <= count || all > count + KeyRing.MaxClaimed)
         {
             return null;
         }
 
-        var keys = bytes[HeadSize..].ToArray().Chunk(SwimKey.Size).Select(SwimKey.FromSecret).ToArray();
+        var keys = KeyRing.KeysOf(bytes[HeadSize..].ToArray());
         var state = new KeyState(
             new KeyRing(KeyRingId.Read(bytes), keys[..count]),
             bytes[KeyRingId.Size] == 1,

@@ -14,30 +14,17 @@ public sealed class MemberMetadata
     /// <summary>The value of a tag that says that something holds.</summary>
     internal const string IsTrue = "true";
 
-    internal MemberMetadata(
-        string? name,
-        IReadOnlyDictionary<string, string> tags,
-        Guid instanceId,
-        KeyClaim keys,
-        ReadOnlyMemory<byte> publicKey
-    )
-    {
-        Name = name;
-        Tags = tags;
-        InstanceId = instanceId;
-        Keys = keys;
-        PublicKey = publicKey;
-    }
+    internal MemberMetadata() { }
 
     /// <summary>Of a member that says nothing that can be read, or nothing yet: no name and no tags.</summary>
-    public static MemberMetadata None { get; } =
-        new(null, ReadOnlyDictionary<string, string>.Empty, Guid.Empty, KeyClaim.None, default);
+    public static MemberMetadata None { get; } = new();
 
     /// <summary>The name of the member, such as <c>web-1</c>; null if it has none. Several members may share one.</summary>
-    public string? Name { get; }
+    public string? Name { get; internal init; }
 
     /// <summary>The tags of the member, such as <c>zone</c> with <c>eu-1</c>. Upper and lower case differ in keys.</summary>
-    public IReadOnlyDictionary<string, string> Tags { get; }
+    public IReadOnlyDictionary<string, string> Tags { get; internal init; } =
+        ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>Whether the member wants no new work, by its <see cref="DrainingTag"/>.</summary>
     public bool IsDraining => Tags.GetValueOrDefault(DrainingTag) == IsTrue;
@@ -46,13 +33,13 @@ public sealed class MemberMetadata
     /// Drawn when the member started. It stays when the member takes a new identity because it was declared Down falsely,
     /// and changes with a restart. Empty for a member without a name and tags, which says nothing.
     /// </summary>
-    public Guid InstanceId { get; }
+    public Guid InstanceId { get; internal init; }
 
     /// <summary>Which keys the member has (R18.3).</summary>
-    internal KeyClaim Keys { get; }
+    internal KeyClaim Keys { get; init; } = KeyClaim.None;
 
     /// <summary>With which the member signs its incarnations (R18.5); empty if it does not.</summary>
-    internal ReadOnlyMemory<byte> PublicKey { get; }
+    internal ReadOnlyMemory<byte> PublicKey { get; init; }
 
     /// <summary>Null for a member of the first release, and for one that says nothing.</summary>
     internal MemberTraits? Traits { get; init; }

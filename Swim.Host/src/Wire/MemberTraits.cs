@@ -19,11 +19,6 @@ internal sealed record MemberTraits(bool LosesKeys = false, ulong RankedAs = 0)
         writer.Write(RankedAs == 0 ? bytes[..1] : bytes);
     }
 
-    public static MemberTraits? Read(ReadOnlySpan<byte> rest) =>
-        rest.IsEmpty
-            ? null
-            : new(
-                (rest[0] & 1) == 1,
-                rest.Length < MaxSize ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(rest[1..])
-            );
+    public static MemberTraits? Read(ref ContentReader reader) =>
+        reader.Rest.IsEmpty ? null : new((reader.ReadNumber<byte>() & 1) == 1, reader.ReadNumber<ulong>());
 }

@@ -12,6 +12,7 @@ internal static class MetadataFormat
 {
     private const byte Version = 1;
     private const int IdLength = 16;
+    private const int KeyLength = ISignatures.SignatureSize;
 
     // A content is read once, however often a list is shown. An entry goes when its content does.
     private static readonly ConditionalWeakTable<byte[], MemberMetadata> Known = [];
@@ -60,23 +61,20 @@ internal static class MetadataFormat
     private static MemberMetadata Read(ReadOnlySpan<byte> content)
     {
         var reader = new ContentReader(content);
+        var version = reader.ReadNumber<byte>();
+        var id = reader.ReadBytes(IdLength);
+        var (name, tags) = (reader.ReadText(), reader.ReadPairs());
 
-        return
-            reader.TryRead(1, out var version)
-            && version[0] == Version
-            && reader.TryRead(IdLength, out var id)
-            && reader.TryRead(out string? name)
-            && reader.TryRead(out Dictionary<string, string>? tags)
-            ? new MemberMetadata(
-                name.Length == 0 ? null : name,
-                tags.AsReadOnly(),
-                new Guid(id),
-                KeyClaim.Read(ref reader),
-                reader.TryRead(ISignatures.SignatureSize, out var publicKey) ? publicKey.ToArray() : default
-            )
+        return reader.HasFailed || version != Version
+            ? MemberMetadata.None
+            : new MemberMetadata
             {
-                Traits = MemberTraits.Read(reader.Rest),
-            }
-            : MemberMetadata.None;
+                Name = name.Length == 0 ? null : name,
+                Tags = tags.AsReadOnly(),
+                InstanceId = new Guid(id),
+                Keys = KeyClaim.Read(ref reader),
+                PublicKey = reader.Rest.Length < KeyLength ? default : reader.ReadBytes(KeyLength).ToArray(),
+                Traits = MemberTraits.Read(ref reader),
+            };
     }
 }

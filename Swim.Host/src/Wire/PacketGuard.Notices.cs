@@ -9,7 +9,7 @@ internal sealed partial class PacketGuard
     /// </summary>
     private SwimError HandleNotice(ReadOnlySpan<byte> envelope, NodeIdentity source)
     {
-        if (!PacketNotice.TryRead(envelope, out var notice))
+        if (PacketNotice.Read(envelope) is not { } notice)
         {
             return SwimError.Decode;
         }
@@ -25,7 +25,7 @@ internal sealed partial class PacketGuard
         }
         else
         {
-            Notice = notice;
+            member.TakeNotice(notice, source);
         }
 
         return SwimError.None;
@@ -38,7 +38,7 @@ internal sealed partial class PacketGuard
         {
             // Another cluster learns nothing of our keys.
             var used = reason == SwimError.ForeignCluster ? 0 : _credentials.Sending?.Key ?? 0;
-            _notice.Tell(new PacketNotice(reason, key, used), source, _credentials.Tag);
+            Tell(new PacketNotice(reason, key, used), source);
         }
 
         return reason;
@@ -51,11 +51,17 @@ internal sealed partial class PacketGuard
     private void NoteAddress(NodeIdentity named, NodeIdentity source)
     {
         // What comes through a proxy at our own address would come back to us.
-        if (source.Port != 0 && !named.HasSameAddress(source) && !source.HasSameAddress(identity()))
+        if (source.Port != 0 && !named.HasSameAddress(source) && !source.HasSameAddress(member.Identity))
         {
-            _notice.Tell(new PacketNotice(SwimError.None, 0, 0), source, _credentials.Tag);
+            Tell(new PacketNotice(SwimError.None, 0, 0), source);
             _elsewhere.Add(named);
         }
+    }
+
+    private void Tell(PacketNotice notice, NodeIdentity destination)
+    {
+        notice.Write(_credentials.Tag, _outgoing);
+        member.Send(destination, _outgoing.AsSpan(0, PacketNotice.Size), null);
     }
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace Swim.Host;
 internal sealed partial class PacketGuard(
     Credentials credentials,
     int maxPacketSize,
-    Func<NodeIdentity> identity,
+    IGuardedMember member,
     TimeProvider clock
 ) : IDisposable
 {
@@ -23,12 +23,9 @@ internal sealed partial class PacketGuard(
     private readonly HeldPackets _held = new(clock);
     private readonly OtherKeys _otherKeys = new(clock);
     private readonly HeardElsewhere _elsewhere = new(clock);
-    private readonly GuardAnswer _answer = new();
-    private readonly GuardAnswer _notice = new();
     private byte[] _outgoing = new byte[2048];
     private byte[] _incoming = new byte[2048];
     private Credentials _credentials = credentials;
-    private ulong _proved;
 
     /// <summary>Whether packets have no envelope, as those of foca (R19).</summary>
     public bool IsOff { get; init; }
@@ -44,12 +41,6 @@ internal sealed partial class PacketGuard(
         }
     }
 
-    /// <summary>The keys that a member told us in the envelope that was opened last, as ours are older (R18.3).</summary>
-    public KeyState? ReceivedKeys { get; private set; }
-
-    /// <summary>What another member said of a packet of ours in the envelope that was opened last.</summary>
-    public PacketNotice? Notice { get; private set; }
-
     /// <summary>The envelope of a packet that is sent now.</summary>
     public ReadOnlySpan<byte> Wrap(NodeIdentity destination, ReadOnlySpan<byte> packet, PacketChannel channel)
     {
@@ -61,10 +52,7 @@ internal sealed partial class PacketGuard(
         if (_credentials.Sending is { } sending)
         {
             var cipher = _otherKeys.Find(destination, _credentials) ?? sending;
-            var content = packet[PacketFrame.Size..];
-            var envelope = Envelope.Room(ref _outgoing, Envelope.Overhead + content.Length);
-            cipher.Encrypt(Envelope.PacketKind, SessionOf(channel).Take(), content, envelope);
-            return envelope;
+            return Encrypt(Envelope.PacketKind, packet[PacketFrame.Size..], SessionOf(channel), cipher);
         }
 
         var plain = Envelope.Room(ref _outgoing, Envelope.TagSize + packet.Length);
@@ -87,8 +75,7 @@ internal sealed partial class PacketGuard(
     )
     {
         packet = default;
-        Notice = null;
-        ReceivedKeys = null;
+        DropStale();
 
         if (IsOff)
         {
@@ -124,7 +111,7 @@ internal sealed partial class PacketGuard(
         if (
             packet.Length > PacketFrame.Size
             && packet[PacketFrame.Size] == (byte)MessageKind.Announce
-            && SigningCodec.Unsigned.TryDecodeHeader(packet[PacketFrame.Size..], out var header, out _)
+            && SigningCodec.HeaderOf(packet) is { } header
         )
         {
             NoteAddress(header.Source, source);
@@ -134,47 +121,16 @@ internal sealed partial class PacketGuard(
         return SwimError.None;
     }
 
-    /// <summary>
-    /// Takes an answer to the envelope that was opened last, if it needs one or more. They go back the way that the envelope came.
-    /// </summary>
-    public bool TryTakeAnswer(out NodeIdentity destination, out ReadOnlySpan<byte> envelope) =>
-        _answer.TryTake(out destination, out envelope) || _notice.TryTake(out destination, out envelope);
-
-    /// <summary>
-    /// Takes a packet that waited for the proof that came last; the caller returns its buffer. Packets that arrived twice are
-    /// left out and counted in <paramref name="copies"/>.
-    /// </summary>
-    public bool TryTakeProved(out HeldPacket packet, ref int copies)
-    {
-        while (_held.TryTake(_proved, out packet))
-        {
-            if (IsFirst(packet.Number))
-            {
-                return true;
-            }
-
-            packet.Return();
-            copies++;
-        }
-
-        return false;
-    }
-
     /// <summary>When to call <see cref="DropStale"/> next, as a timestamp of the clock.</summary>
     public long StaleAt => _held.StaleAt;
 
-    /// <summary>Drops the packets whose senders did not prove in time that they are there. Returns how many.</summary>
-    public int DropStale()
+    /// <summary>Drops the packets whose senders did not prove in time that they are there.</summary>
+    public void DropStale()
     {
-        var dropped = 0;
-
-        while (_held.TryTakeStale(out var packet))
+        while (_held.TryTakeStale(out _))
         {
-            packet.Return();
-            dropped++;
+            member.CountCopy();
         }
-
-        return dropped;
     }
 
     public void RenewSessions()
@@ -183,15 +139,7 @@ internal sealed partial class PacketGuard(
         _streams.Renew();
     }
 
-    public void Dispose()
-    {
-        _credentials.Dispose();
-
-        while (_held.TryTakeAny(out var packet))
-        {
-            packet.Return();
-        }
-    }
+    public void Dispose() => _credentials.Dispose();
 
     private SwimError OpenEncrypted(
         ReadOnlySpan<byte> envelope,
@@ -238,35 +186,37 @@ internal sealed partial class PacketGuard(
         switch (envelope[Envelope.TagSize])
         {
             case Envelope.HelloKind:
-                return HandleHello(content, number, window, cipher);
+                return HandleHello(content, number, window, connection, cipher);
             case Envelope.KeysKind:
                 return TakeKeys(content, number, window);
             default:
                 PacketFrame.Write(opened);
-                return Accept(opened, number, window, source, connection, cipher, out packet);
+                var error = Accept(opened, number, window, source, connection, cipher);
+                packet = error == SwimError.None && window is not null ? opened : default;
+                return error;
         }
     }
 
+    /// <summary>Accepts a packet of a session that is known. That of another one waits, and its sender is asked for a proof.</summary>
     private SwimError Accept(
         ReadOnlySpan<byte> opened,
         PacketNumber number,
         ReplayWindow? window,
         NodeIdentity source,
         StreamConnection? connection,
-        PacketCipher cipher,
-        out ReadOnlySpan<byte> packet
+        PacketCipher cipher
     )
     {
-        packet = default;
-
-        // The usual packet is read once, by the instance: its sender matters here only if it may need another key.
-        PacketHeader<NodeIdentity> header = default;
         var isAhead = _credentials.Keys is { IsUsed: false } keys && cipher.Key == keys.Ring.Keys[0].Number;
 
-        if (
-            (window is null || !_otherKeys.AreNone || isAhead)
-            && !SigningCodec.Unsigned.TryDecodeHeader(opened[PacketFrame.Size..], out header, out _)
-        )
+        // The usual packet is read once, by the instance: its sender matters here only if it may need another key.
+        if (window is not null && _otherKeys.AreNone && !isAhead)
+        {
+            window.Add(number.Number);
+            return SwimError.None;
+        }
+
+        if (SigningCodec.HeaderOf(opened) is not { } header)
         {
             return SwimError.Decode;
         }
@@ -281,14 +231,13 @@ internal sealed partial class PacketGuard(
         {
             _otherKeys.Heard(header.Source, cipher, _credentials);
             window.Add(number.Number);
-            packet = opened;
         }
         else if (!MayHideWrongAddress(header, connection) && _held.Add(number, opened, connection))
         {
             var session = SessionOf(connection is null ? PacketChannel.Datagram : PacketChannel.Stream);
             var age = (uint)Math.Min(session.Age.TotalMilliseconds, uint.MaxValue);
-            var hello = new Hello(number, true, age, identity(), default);
-            _answer.SayHello(hello, header.Source, session.Take(), cipher);
+            var hello = new Hello(number, true, age, member.Identity, default);
+            member.Send(header.Source, Encrypt(hello, session, cipher), connection);
             NoteAddress(header.Source, source);
         }
 
@@ -300,10 +249,11 @@ internal sealed partial class PacketGuard(
         ReadOnlySpan<byte> content,
         PacketNumber number,
         ReplayWindow? window,
+        StreamConnection? connection,
         PacketCipher cipher
     )
     {
-        if (!Hello.TryRead(content, out var hello))
+        if (Hello.Read(content) is not { } hello)
         {
             return SwimError.Decode;
         }
@@ -323,35 +273,48 @@ internal sealed partial class PacketGuard(
 
         window.Add(number.Number);
         _otherKeys.Heard(hello.Source, cipher, _credentials);
+        var ring = _credentials.Keys.Ring.Id;
 
         if (hello.Asks)
         {
             var oldest = session.FirstWithin(TimeSpan.FromMilliseconds(hello.Value));
-            var ring = _credentials.Keys.Ring.Id;
-            var answer = new Hello(number, false, oldest, identity(), ring);
-            _answer.SayHello(answer, hello.Source, session.Take(), cipher);
+            var answer = new Hello(number, false, oldest, member.Identity, ring);
+            member.Send(hello.Source, Encrypt(answer, session, cipher), connection);
+            return SwimError.None;
         }
-        else
+
+        // Of members without a ring each may be configured with other keys.
+        if (hello.Ring.CompareTo(ring) < 0 || ring == KeyRingId.Configured)
         {
-            window.Lower(hello.Value);
-            _proved = number.Session;
-
-            var ring = _credentials.Keys.Ring.Id;
-
-            // Of members without a ring each may be configured with other keys.
-            if (hello.Ring.CompareTo(ring) < 0 || ring == KeyRingId.Configured)
-            {
-                _otherKeys.Need(hello.Source, cipher, _credentials);
-            }
-
-            if (hello.Ring.CompareTo(ring) < 0)
-            {
-                var keys = _credentials.Keys.ToBytes();
-                _answer.Encrypt(hello.Source, Envelope.KeysKind, keys, session.Take(), cipher);
-            }
+            _otherKeys.Need(hello.Source, cipher, _credentials);
         }
 
+        if (hello.Ring.CompareTo(ring) < 0)
+        {
+            var keys = _credentials.Keys.ToBytes();
+            member.Send(hello.Source, Encrypt(Envelope.KeysKind, keys, session, cipher), connection);
+        }
+
+        window.Lower(hello.Value);
+        Release(number.Session, window);
         return SwimError.None;
+    }
+
+    /// <summary>Hands on the packets that waited for the proof of their session, each once.</summary>
+    private void Release(ulong session, ReplayWindow window)
+    {
+        while (_held.TryTake(session, out var held))
+        {
+            if (window.IsNew(held.Number.Number))
+            {
+                window.Add(held.Number.Number);
+                member.Handle(held.Data, held.Connection);
+            }
+            else
+            {
+                member.CountCopy();
+            }
+        }
     }
 
     /// <summary>R18.3: a member that let us in tells us later keys than ours.</summary>
@@ -364,20 +327,33 @@ internal sealed partial class PacketGuard(
         }
 
         window.Add(number.Number);
-        ReceivedKeys = KeyState.Read(content);
-        return ReceivedKeys is null ? SwimError.Decode : SwimError.None;
-    }
 
-    /// <summary>Whether a packet that was held did not arrive before; remembers it.</summary>
-    private bool IsFirst(PacketNumber number)
-    {
-        if (_known.Find(number.Session) is not { } window || !window.IsNew(number.Number))
+        if (KeyState.Read(content) is not { } keys)
         {
-            return false;
+            return SwimError.Decode;
         }
 
-        window.Add(number.Number);
-        return true;
+        member.TakeKeys(keys);
+        return SwimError.None;
+    }
+
+    /// <summary>Answers have the key of what they answer, which the other surely has.</summary>
+    private ReadOnlySpan<byte> Encrypt(Hello hello, SendingSession session, PacketCipher cipher)
+    {
+        Span<byte> content = stackalloc byte[Hello.MaxSize];
+        return Encrypt(Envelope.HelloKind, content[..hello.Write(content)], session, cipher);
+    }
+
+    private ReadOnlySpan<byte> Encrypt(
+        byte kind,
+        scoped ReadOnlySpan<byte> content,
+        SendingSession session,
+        PacketCipher cipher
+    )
+    {
+        var envelope = Envelope.Room(ref _outgoing, Envelope.Overhead + content.Length);
+        cipher.Encrypt(kind, session.Take(), content, envelope);
+        return envelope;
     }
 
     private SendingSession SessionOf(PacketChannel channel) =>

@@ -31,25 +31,17 @@ internal readonly record struct PacketNotice(SwimError Reason, uint Refused, uin
         BinaryPrimitives.WriteUInt32BigEndian(envelope[UsedOffset..], Used);
     }
 
-    public static bool TryRead(ReadOnlySpan<byte> envelope, out PacketNotice notice)
-    {
-        notice = default;
-
-        // Those of other clusters are refused by their tag.
-        if (
-            envelope.Length != Size
-            || (SwimError)envelope[ReasonOffset]
-                is not (SwimError.None or SwimError.UnknownKey or SwimError.NotEncrypted)
-        )
-        {
-            return false;
-        }
-
-        notice = new PacketNotice(
-            (SwimError)envelope[ReasonOffset],
-            BinaryPrimitives.ReadUInt32BigEndian(envelope[RefusedOffset..]),
-            BinaryPrimitives.ReadUInt32BigEndian(envelope[UsedOffset..])
-        );
-        return true;
-    }
+    /// <summary>Null if it is no notice. Those of other clusters are refused by their tag.</summary>
+    public static PacketNotice? Read(ReadOnlySpan<byte> envelope) =>
+        envelope.Length == Size
+        && (SwimError)envelope[ReasonOffset]
+            is SwimError.None
+                or SwimError.UnknownKey
+                or SwimError.NotEncrypted
+            ? new PacketNotice(
+                (SwimError)envelope[ReasonOffset],
+                BinaryPrimitives.ReadUInt32BigEndian(envelope[RefusedOffset..]),
+                BinaryPrimitives.ReadUInt32BigEndian(envelope[UsedOffset..])
+            )
+            : null;
 }

@@ -13,14 +13,11 @@ internal sealed class PlausibleIdentityCodec(TimeProvider clock, ICodec<NodeIden
     // In microseconds, as generations are: 71 years. No clock that is merely wrong is that far ahead.
     internal const ulong MostAhead = 1UL << 51;
 
-    /// <inheritdoc />
     public int GetHeaderSize(in PacketHeader<NodeIdentity> header) => codec.GetHeaderSize(header);
 
-    /// <inheritdoc />
     public void EncodeHeader(in PacketHeader<NodeIdentity> header, Span<byte> destination) =>
         codec.EncodeHeader(header, destination);
 
-    /// <inheritdoc />
     public bool TryDecodeHeader(
         ReadOnlySpan<byte> source,
         out PacketHeader<NodeIdentity> header,
@@ -31,14 +28,11 @@ internal sealed class PlausibleIdentityCodec(TimeProvider clock, ICodec<NodeIden
         && IsPlausible(header.Destination)
         && IsPlausible(header.Named);
 
-    /// <inheritdoc />
     public int GetMemberSize(in MemberRecord<NodeIdentity> member) => codec.GetMemberSize(member);
 
-    /// <inheritdoc />
     public void EncodeMember(in MemberRecord<NodeIdentity> member, Span<byte> destination) =>
         codec.EncodeMember(member, destination);
 
-    /// <inheritdoc />
     public bool TryDecodeMember(
         ReadOnlySpan<byte> source,
         out MemberRecord<NodeIdentity> member,

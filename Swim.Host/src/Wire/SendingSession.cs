@@ -4,15 +4,13 @@ using System.Security.Cryptography;
 namespace Swim.Host;
 
 /// <summary>Numbers the encrypted packets that this process sends by one channel, and knows when it sent the last ones.</summary>
-internal sealed class SendingSession
+internal sealed class SendingSession(TimeProvider clock)
 {
     /// <summary>For how long a packet counts as new.</summary>
     public static readonly TimeSpan Freshness = TimeSpan.FromSeconds(5);
 
     // With more packets in the time of freshness, it is shorter.
     private const int MaxTimes = 65_536;
-
-    private readonly TimeProvider _clock;
 
     // When the last packets were sent, by number. The length is a power of two.
     private long[] _times = new long[64];
@@ -21,16 +19,10 @@ internal sealed class SendingSession
     // as a member without keys sends none, and need not load the cryptography of the system.
     private ulong? _id;
     private uint _next;
-    private long _began;
-
-    public SendingSession(TimeProvider clock)
-    {
-        _clock = clock;
-        _began = clock.GetTimestamp();
-    }
+    private long _began = clock.GetTimestamp();
 
     /// <summary>How long ago the session began.</summary>
-    public TimeSpan Age => _clock.GetElapsedTime(_began);
+    public TimeSpan Age => clock.GetElapsedTime(_began);
 
     // The lowest number whose time is known.
     private uint First => _next > _times.Length ? _next - (uint)_times.Length : 0;
@@ -40,7 +32,7 @@ internal sealed class SendingSession
     {
         if (_next == uint.MaxValue)
         {
-            (_id, _next, _began) = (null, 0, _clock.GetTimestamp());
+            (_id, _next, _began) = (null, 0, clock.GetTimestamp());
         }
 
         var id = _id ??= BinaryPrimitives.ReadUInt64BigEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -57,7 +49,7 @@ internal sealed class SendingSession
             _times = longer;
         }
 
-        _times[_next % _times.Length] = _clock.GetTimestamp();
+        _times[_next % _times.Length] = clock.GetTimestamp();
         return new PacketNumber(id, _next++);
     }
 
@@ -87,5 +79,5 @@ internal sealed class SendingSession
     }
 
     private bool IsWithin(uint number, TimeSpan time) =>
-        _clock.GetElapsedTime(_times[number % _times.Length]) <= time;
+        clock.GetElapsedTime(_times[number % _times.Length]) <= time;
 }

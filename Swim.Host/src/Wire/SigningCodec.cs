@@ -27,15 +27,19 @@ internal sealed class SigningCodec(ISignatures? signatures) : ICodec<NodeIdentit
     /// <summary>The codec of a node that does not sign.</summary>
     public static SigningCodec Unsigned { get; } = new(null);
 
-    /// <inheritdoc />
+    /// <summary>The header of a packet, signed or not; null if it has none.</summary>
+    public static PacketHeader<NodeIdentity>? HeaderOf(ReadOnlySpan<byte> packet) =>
+        packet.Length > PacketFrame.Size
+        && Unsigned.TryDecodeHeader(packet[PacketFrame.Size..], out var header, out _)
+            ? header
+            : null;
+
     public int GetHeaderSize(in PacketHeader<NodeIdentity> header) =>
         Codec.GetHeaderSize(header) + (IsSigned(header.SourceIncarnation) ? Overhead : 0);
 
-    /// <inheritdoc />
     public void EncodeHeader(in PacketHeader<NodeIdentity> header, Span<byte> destination) =>
         Codec.EncodeHeader(header, Sign(header.Source, header.SourceIncarnation, destination));
 
-    /// <inheritdoc />
     public bool TryDecodeHeader(
         ReadOnlySpan<byte> source,
         out PacketHeader<NodeIdentity> header,
@@ -43,34 +47,24 @@ internal sealed class SigningCodec(ISignatures? signatures) : ICodec<NodeIdentit
     )
     {
         var signature = TakeSignature(ref source);
+        var isRead = Codec.TryDecodeHeader(source, out header, out bytesRead);
+        var said = header.SourceIncarnation;
 
-        if (
-            !Codec.TryDecodeHeader(source, out header, out bytesRead)
-            || !IsInPlace(signature, header.SourceIncarnation, ref bytesRead)
-        )
-        {
-            return false;
-        }
-
-        if (signatures is not null && header.SourceIncarnation > 0)
-        {
-            // With another incarnation the sender would be told that it is Down, and answer the same again, without end.
-            return signatures.Believed(header.Source, header.SourceIncarnation, signature, isSender: true)
-                == header.SourceIncarnation;
-        }
-
-        return true;
+        // With another incarnation the sender would be told that it is Down, and answer the same again, without end.
+        return isRead
+            && IsInPlace(signature, said, ref bytesRead)
+            && (
+                !IsSigned(said)
+                || signatures!.Believed(header.Source, said, signature, isSender: true) == said
+            );
     }
 
-    /// <inheritdoc />
     public int GetMemberSize(in MemberRecord<NodeIdentity> member) =>
         Codec.GetMemberSize(member) + (IsSigned(member.Incarnation) ? Overhead : 0);
 
-    /// <inheritdoc />
     public void EncodeMember(in MemberRecord<NodeIdentity> member, Span<byte> destination) =>
         Codec.EncodeMember(member, Sign(member.Identity, member.Incarnation, destination));
 
-    /// <inheritdoc />
     public bool TryDecodeMember(
         ReadOnlySpan<byte> source,
         out MemberRecord<NodeIdentity> member,
@@ -87,20 +81,15 @@ internal sealed class SigningCodec(ISignatures? signatures) : ICodec<NodeIdentit
             return false;
         }
 
-        if (signatures is not null && member.Incarnation > 0)
+        if (IsSigned(member.Incarnation))
         {
-            var incarnation = signatures.Believed(
+            var proved = signatures!.Believed(
                 member.Identity,
                 member.Incarnation,
                 signature,
                 isSender: false
             );
-            member = new MemberRecord<NodeIdentity>(
-                member.Identity,
-                incarnation,
-                member.Status,
-                member.Accuser
-            );
+            member = new MemberRecord<NodeIdentity>(member.Identity, proved, member.Status, member.Accuser);
         }
 
         return true;

@@ -3,7 +3,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Swim.Core;
 
 namespace Swim.Host.Tests.Security;
 
@@ -45,13 +44,12 @@ public sealed class EnvelopeVectorTests
 
         if (vector.Key is null)
         {
-            using var guard = new PacketGuard(
+            using var guard = new GuardedPeer(
                 new Credentials([vector.Cluster], KeyState.Configured([]), SwimEncryption.Required),
-                1200,
-                () => default,
+                default,
                 TimeProvider.System
             );
-            Assert.Equal(expected, guard.Wrap(default, content, PacketChannel.Datagram).ToArray());
+            Assert.Equal(expected, guard.Wrap(content));
             return;
         }
 

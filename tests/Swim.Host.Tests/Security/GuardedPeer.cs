@@ -3,9 +3,12 @@ using Swim.Core;
 namespace Swim.Host.Tests.Security;
 
 /// <summary>The guard of a member without the member: what it accepts, refuses and answers.</summary>
-internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeProvider clock) : IDisposable
+internal sealed class GuardedPeer : IGuardedMember, IDisposable
 {
-    private readonly PacketGuard _guard = new(ring, SwimConfig.Lan().MaxPacketSize, () => identity, clock);
+    private readonly PacketGuard _guard;
+
+    public GuardedPeer(Credentials ring, NodeIdentity identity, TimeProvider clock) =>
+        (_guard, Identity) = (new(ring, SwimConfig.Lan().MaxPacketSize, this, clock), identity);
 
     /// <summary>The packets that the member would handle.</summary>
     public List<byte[]> Accepted { get; } = [];
@@ -13,7 +16,7 @@ internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeP
     public List<SwimError> Refused { get; } = [];
 
     /// <summary>The keys that the envelope that came last told.</summary>
-    public KeyState? Told => _guard.ReceivedKeys;
+    public KeyState? Told { get; private set; }
 
     /// <summary>The answers to the envelope that came last.</summary>
     public List<byte[]> Sent { get; } = [];
@@ -21,10 +24,10 @@ internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeP
     /// <summary>A packet to another member, without the tag of a cluster.</summary>
     public byte[] Packet(GuardedPeer to) =>
         RawPacket.Encode(
-            new PacketHeader<NodeIdentity>(identity, 0, to.Identity, MessageKind.Announce, default, 0, 0)
+            new PacketHeader<NodeIdentity>(Identity, 0, to.Identity, MessageKind.Announce, default, 0, 0)
         )[RawPacket.Tag.Length..];
 
-    public NodeIdentity Identity => identity;
+    public NodeIdentity Identity { get; }
 
     public byte[] Wrap(byte[] packet, PacketChannel channel = PacketChannel.Datagram) =>
         Wrap(default, packet, channel);
@@ -35,6 +38,7 @@ internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeP
     public GuardedPeer Receives(byte[] envelope)
     {
         Sent.Clear();
+        Told = null;
         var error = _guard.Open(envelope, default, null, out var packet);
 
         if (error != SwimError.None)
@@ -46,26 +50,12 @@ internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeP
             Accepted.Add(packet.ToArray());
         }
 
-        if (_guard.TryTakeAnswer(out _, out var answer))
-        {
-            Sent.Add(answer.ToArray());
-        }
-
-        var copies = 0;
-
-        while (_guard.TryTakeProved(out var held, ref copies))
-        {
-            Accepted.Add(held.Data.ToArray());
-            held.Return();
-        }
-
-        Refused.AddRange(Enumerable.Repeat(SwimError.Replayed, copies));
         return this;
     }
 
     /// <summary>Whether a packet of another one is accepted at once. Copies nothing.</summary>
     public bool Accepts(GuardedPeer from, byte[] packet) =>
-        _guard.Open(from._guard.Wrap(identity, packet, PacketChannel.Datagram), default, null, out var opened)
+        _guard.Open(from._guard.Wrap(Identity, packet, PacketChannel.Datagram), default, null, out var opened)
             == SwimError.None
         && !opened.IsEmpty;
 
@@ -89,7 +79,22 @@ internal sealed class GuardedPeer(Credentials ring, NodeIdentity identity, TimeP
         return sent;
     }
 
-    public void DropStale() => Refused.AddRange(Enumerable.Repeat(SwimError.Replayed, _guard.DropStale()));
+    public void DropStale() => _guard.DropStale();
+
+    public void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection) =>
+        Sent.Add(envelope.ToArray());
+
+    public SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
+    {
+        Accepted.Add(packet.ToArray());
+        return SwimError.None;
+    }
+
+    public void CountCopy() => Refused.Add(SwimError.Replayed);
+
+    public void TakeKeys(KeyState keys) => Told = keys;
+
+    public void TakeNotice(PacketNotice notice, NodeIdentity source) { }
 
     public void Dispose() => _guard.Dispose();
 }

@@ -35,7 +35,7 @@ internal sealed class Diagnosis : Feature
     public EvidenceLog Evidence { get; }
     public JoinHints Joining { get; }
 
-    private NodeIdentity Self => _member.Instance.Identity;
+    private NodeIdentity Self => _member.Identity;
 
     public override void Noticed(Finding finding)
     {

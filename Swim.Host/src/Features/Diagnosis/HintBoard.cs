@@ -122,7 +122,7 @@ internal sealed class HintBoard(HostedMember member) : Feature
 
     private SwimHint Create(SwimHintKind kind, NodeIdentity address, string text, DateTimeOffset? since)
     {
-        var self = member.Instance.Identity;
+        var self = member.Identity;
         var endPoint = (address.Port == 0 ? self : address).EndPoint;
         return new SwimHint(kind, since ?? member.Clock.GetUtcNow(), self, endPoint, text);
     }

@@ -32,7 +32,7 @@ internal sealed class FormerKeys(IKeyHistory? history)
     public ReadOnlyMemory<byte> Encode()
     {
         var writer = new ContentWriter();
-        _ids.ToList().ForEach(writer.WriteUInt32);
+        _ids.ToList().ForEach(writer.WriteNumber);
         return writer.Written;
     }
 

@@ -28,7 +28,7 @@ internal sealed class ClusterEvents(HostedMember member, Action<ClusterEvent> pu
     {
         if (item is { Kind: SharedItemKind.Event, Key: not QueryFormat.EventName })
         {
-            if (item.Owner != member.Instance.Identity)
+            if (item.Owner != member.Identity)
             {
                 Heard();
             }
@@ -119,5 +119,5 @@ internal sealed class ClusterEvents(HostedMember member, Action<ClusterEvent> pu
         _heardAt = now;
     }
 
-    private void MarkGap() => published(new ClusterEvent("", default, member.Instance.Identity, 0));
+    private void MarkGap() => published(new ClusterEvent("", default, member.Identity, 0));
 }

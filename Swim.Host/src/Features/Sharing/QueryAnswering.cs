@@ -18,9 +18,8 @@ internal sealed class QueryAnswering(HostedMember member) : Feature
     public override void Delivered(SharedItem<NodeIdentity> item)
     {
         if (
-            item is not { Kind: SharedItemKind.Event, Key: QueryFormat.EventName }
-            || QueryFormat.Decode(item.Content) is not { } query
-            || !query.Filter.Matches(member.Snapshot.GetMetadata(member.Instance.Identity))
+            QueryFormat.Of(item) is not { } query
+            || !query.Filter.Matches(member.Snapshot.GetMetadata(member.Identity))
         )
         {
             return;
@@ -86,8 +85,7 @@ internal sealed class QueryAnswering(HostedMember member) : Feature
     }
 
     private QueryHandler? HandlerOf(QueryFormat query) =>
-        query.Name == BeliefsFormat.QueryName
-        && BeliefsFormat.IsAsked(query.Payload.Span, member.Instance.Identity)
+        query.Name == BeliefsFormat.QueryName && BeliefsFormat.IsAsked(query.Payload.Span, member.Identity)
             ? (_, _) => new(BeliefsFormat.Encode(SwimBeliefs.Of(member.Snapshot)))
             : member.Options.QueryHandlers.GetValueOrDefault(query.Name);
 }

@@ -9,13 +9,13 @@ internal sealed class QueryAsking(HostedMember member) : Feature
     private ulong _lastDelivered;
 
     /// <summary>Asks, and returns the number of the query.</summary>
-    /// <param name="query">The query.</param>
+    /// <param name="content">The query, as <see cref="QueryFormat.Encode"/> wrote it.</param>
     /// <param name="answered">Gets each answer, and null once all members have answered or the time is over.</param>
-    public ulong Ask(QueryFormat query, Action<QueryAnswer?> answered)
+    public ulong Ask(ReadOnlyMemory<byte> content, Action<QueryAnswer?> answered)
     {
         // It is delivered here before this call returns.
-        member.Instance.PublishEvent(QueryFormat.EventName, query.Encode(), member.Runtime);
-        var snapshot = member.Snapshot;
+        member.Instance.PublishEvent(QueryFormat.EventName, content, member.Runtime);
+        var (query, snapshot) = (QueryFormat.Decode(content)!, member.Snapshot);
         var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
         var awaited = all.Where(other => MayMatch(snapshot.GetMetadata(other))).ToHashSet();
         var endsAt = member.Clock.After(awaited.Count == 0 ? TimeSpan.Zero : query.Timeout);
@@ -52,7 +52,7 @@ internal sealed class QueryAsking(HostedMember member) : Feature
         if (
             item.Kind == SharedItemKind.Answer
             && _pending.TryGetValue(item.Version, out var query)
-            && (item.Owner == member.Instance.Identity || member.Snapshot.TryGetMember(item.Owner, out _))
+            && (item.Owner == member.Identity || member.Snapshot.TryGetMember(item.Owner, out _))
             && query.Answered.Add(item.Owner)
         )
         {

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using static Swim.Host.Bounds;
 
 namespace Swim.Host;
@@ -28,7 +27,7 @@ internal sealed record QueryFormat(
     {
         var writer = new ContentWriter();
         writer.Write([Version]);
-        writer.WriteUInt32((uint)Math.Ceiling(Timeout.TotalMilliseconds));
+        writer.WriteNumber((uint)Math.Ceiling(Timeout.TotalMilliseconds));
         writer.Write(Name);
         writer.Write(Filter.Names.Count);
 
@@ -51,45 +50,25 @@ internal sealed record QueryFormat(
     public static QueryFormat? Decode(ReadOnlyMemory<byte> content)
     {
         var reader = new ContentReader(content.Span);
-
-        if (
-            !reader.TryRead(1, out var version)
-            || version[0] != Version
-            || !reader.TryRead(sizeof(uint), out var milliseconds)
-            || !reader.TryRead(out string? name)
-            || !reader.TryRead(out int count)
-        )
-        {
-            return null;
-        }
-
-        var timeout = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32LittleEndian(milliseconds));
-
-        // No caller can ask for such a time, and no timer takes the longest ones.
-        if (!IsDuration(timeout))
-        {
-            return null;
-        }
-
+        var version = reader.ReadNumber<byte>();
+        var timeout = TimeSpan.FromMilliseconds(reader.ReadNumber<uint>());
+        var name = reader.ReadText();
         var names = new HashSet<string>(StringComparer.Ordinal);
 
-        for (var index = 0; index < count; index++)
+        for (var count = reader.ReadNumber<ushort>(); count > 0 && !reader.HasFailed; count--)
         {
-            if (!reader.TryRead(out string? wanted))
-            {
-                return null;
-            }
-
-            names.Add(wanted);
+            names.Add(reader.ReadText());
         }
 
-        return reader.TryRead(out Dictionary<string, string>? tags)
-            ? new QueryFormat(
-                name,
-                timeout,
-                new MemberFilter { Names = names, Tags = tags },
-                content[^reader.Rest.Length..]
-            )
+        var filter = new MemberFilter { Names = names, Tags = reader.ReadPairs() };
+
+        // No caller can ask for another time, and no timer takes the longest ones.
+        return !reader.HasFailed && version == Version && IsDuration(timeout)
+            ? new QueryFormat(name, timeout, filter, content[^reader.Rest.Length..])
             : null;
     }
+
+    /// <summary>The query that an item is; null if it is none.</summary>
+    public static QueryFormat? Of(SharedItem<NodeIdentity> item) =>
+        item is { Kind: SharedItemKind.Event, Key: EventName } ? Decode(item.Content) : null;
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Text;
 
 namespace Swim.Host;
@@ -18,19 +17,17 @@ internal static class RemovalsFormat
     public static List<SharedItem<NodeIdentity>> Fitting(List<SharedItem<NodeIdentity>> removals, int room) =>
         [.. removals.TakeWhile((removal, index) => (room -= SizeOf(removal.Key)) >= 0 || index == 0)];
 
-    public static QueryFormat Encode(string name, List<SharedItem<NodeIdentity>> removals)
+    public static ReadOnlyMemory<byte> Encode(string name, List<SharedItem<NodeIdentity>> removals)
     {
         var writer = new ContentWriter();
-        Span<byte> version = stackalloc byte[sizeof(ulong)];
 
         foreach (var removal in removals)
         {
             writer.Write(removal.Key);
-            BinaryPrimitives.WriteUInt64LittleEndian(version, removal.Version);
-            writer.Write(version);
+            writer.WriteNumber(removal.Version);
         }
 
-        return new QueryFormat(name, Timeout, MemberFilter.All, writer.Written);
+        return new QueryFormat(name, Timeout, MemberFilter.All, writer.Written).Encode();
     }
 
     /// <summary>The removals that a query of this version can name: of keys of users, and before it.</summary>
@@ -39,10 +36,8 @@ internal static class RemovalsFormat
         var reader = new ContentReader(payload);
         var removals = new List<(string, ulong)>();
 
-        while (reader.TryRead(out string? key) && reader.TryRead(sizeof(ulong), out var bytes))
+        while (reader.ReadText() is var key && reader.ReadNumber<ulong>() is var version && !reader.HasFailed)
         {
-            var version = BinaryPrimitives.ReadUInt64LittleEndian(bytes);
-
             if (version < asked && IsOfUser(key))
             {
                 removals.Add((key, version));

@@ -21,11 +21,9 @@ internal sealed class RemovedStates(HostedMember member, StateLifetimes lifetime
     /// <summary>Another member may miss one that this one never knew: it answers how many seconds it still waits.</summary>
     public void TakeWait(QueryAnswer answer)
     {
-        if (new ContentReader(answer.Payload.Span).TryRead(out int seconds))
-        {
-            var wait = TimeSpan.FromSeconds(Math.Min(seconds, Absence.TotalSeconds));
-            WaitsUntil = Math.Max(WaitsUntil, member.Clock.After(wait));
-        }
+        var seconds = new ContentReader(answer.Payload.Span).ReadNumber<ushort>();
+        var wait = TimeSpan.FromSeconds(Math.Min(seconds, Absence.TotalSeconds));
+        WaitsUntil = Math.Max(WaitsUntil, member.Clock.After(wait));
     }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
@@ -48,11 +46,7 @@ internal sealed class RemovedStates(HostedMember member, StateLifetimes lifetime
                 Kept.Add(item, member.Clock.Now);
             }
         }
-        else if (
-            item is { Kind: SharedItemKind.Event, Key: QueryFormat.EventName }
-            && QueryFormat.Decode(item.Content)
-                is { Name: RemovalsFormat.Confirm or RemovalsFormat.Forget } query
-        )
+        else if (QueryFormat.Of(item) is { Name: RemovalsFormat.Confirm or RemovalsFormat.Forget } query)
         {
             _asked.Enqueue((item, query));
             DueAt = 0;

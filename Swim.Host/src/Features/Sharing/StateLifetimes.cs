@@ -20,7 +20,7 @@ internal sealed class StateLifetimes(HostedMember member) : Feature
 
     public void Set(string key, ReadOnlyMemory<byte> value, TimeSpan lifetime)
     {
-        var writer = member.Snapshot.FingerprintOf(member.Instance.Identity) >> 16;
+        var writer = member.Snapshot.FingerprintOf(member.Identity) >> 16;
         var mark = new StateMark((uint)Math.Ceiling(lifetime.TotalMilliseconds), 0, writer);
         member.Instance.SetMarkedState(key, OwnerOf(mark), value, member.Runtime);
     }

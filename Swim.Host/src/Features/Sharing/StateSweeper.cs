@@ -105,7 +105,7 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
         if (_list.Count > 0)
         {
             var forget = RemovalsFormat.Encode(RemovalsFormat.Forget, _list);
-            member.Instance.PublishEvent(QueryFormat.EventName, forget.Encode(), member.Runtime);
+            member.Instance.PublishEvent(QueryFormat.EventName, forget, member.Runtime);
             _list = [];
         }
 
@@ -115,7 +115,7 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
 
     private bool IsOldest()
     {
-        var own = Age(member.Instance.Identity);
+        var own = Age(member.Identity);
         return member.Snapshot.Members.All(other => own.CompareTo(Age(other.Identity)) < 0);
 
         static (ulong, UInt128, int) Age(NodeIdentity one) => (one.Generation, one.AddressBits, one.Port);

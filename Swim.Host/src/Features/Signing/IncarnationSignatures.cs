@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using static Swim.Host.ISignatures;
 
@@ -9,26 +8,26 @@ namespace Swim.Host;
 /// signs each incarnation that it takes; the highest one stands for having left. The first key that is heard of an identity
 /// holds.
 /// </summary>
-internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
+/// <param name="signing">Whether a signature is required.</param>
+/// <param name="first">Any identity of this process.</param>
+/// <param name="clock">Bounds how much is checked in a second.</param>
+/// <param name="refused">Counts a record that claims more than its member signed.</param>
+internal sealed class IncarnationSignatures(
+    SwimSigning signing,
+    NodeIdentity first,
+    TimeProvider clock,
+    Action refused
+) : Feature, ISignatures, IDisposable
 {
     // A check takes about a tenth of a millisecond: forged records must not take more than a few hundredths of a processor.
     internal const int ChecksPerSecond = 250;
 
-    // The purpose, an IPv6 identity and the incarnation.
-    private const int MaxText = 16 + 27 + sizeof(ushort);
-
-    private static readonly byte[] Purpose = "Swim incarnation"u8.ToArray();
-
-    private readonly SwimSigning _signing;
-
-    private readonly TimeProvider _clock;
-    private readonly Action _refused;
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly Dictionary<NodeIdentity, Signer> _signers = [];
     private Signature _own;
 
     // A member that moves signs the farewell of its last address too.
-    private NodeIdentity _self;
+    private NodeIdentity _self = first;
     private NodeIdentity _former;
     private readonly Budget _ofSenders = new();
     private readonly Budget _ofOthers = new();
@@ -40,20 +39,6 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
     /// <param name="Incarnation">The incarnation that it reached.</param>
     /// <param name="Bytes">Its signature; null if it was heard before the key of the member.</param>
     private readonly record struct Signature(NodeIdentity Identity, ushort Incarnation, byte[]? Bytes);
-
-    /// <param name="signing">Whether a signature is required.</param>
-    /// <param name="self">Any identity of this process.</param>
-    /// <param name="clock">Bounds how much is checked in a second.</param>
-    /// <param name="refused">Counts a record that claims more than its member signed.</param>
-    public IncarnationSignatures(SwimSigning signing, NodeIdentity self, TimeProvider clock, Action refused)
-    {
-        _signing = signing;
-        _self = self;
-        _clock = clock;
-        _refused = refused;
-        var point = _key.ExportParameters(includePrivateParameters: false).Q;
-        PublicKey = (byte[])[.. point.X!, .. point.Y!];
-    }
 
     /// <summary>The name by which recordings call the protocol of nodes that sign.</summary>
     public const string RecordedName = "signed";
@@ -72,28 +57,25 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
     public Func<(NodeIdentity Identity, ushort Incarnation)> Self { private get; set; } = () => default;
 
     /// <summary>The public half of the key, for the metadata of this member.</summary>
-    public ReadOnlyMemory<byte> PublicKey { get; }
+    public ReadOnlyMemory<byte> PublicKey =>
+        _key.ExportParameters(includePrivateParameters: false).Q is { X: { } x, Y: { } y }
+            ? (byte[])[.. x, .. y]
+            : default;
 
     /// <summary>Learns the public keys of members, and forgets those of members that are forgotten.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        switch (occurred.Kind)
+        if (occurred.Kind == SwimEventKind.MetadataChanged)
         {
-            case SwimEventKind.MetadataChanged:
-                var publicKey = snapshot.GetMetadata(occurred.Identity).PublicKey;
-                Heard(occurred.Identity, publicKey, occurred.After.Incarnation);
-                break;
-            case SwimEventKind.MemberRenamed:
-                _signers.Remove(occurred.Before.Identity);
-                break;
-            default:
-                // Forgotten, or displaced by another one.
-                if (occurred.IsAboutMember && !occurred.HasAfter)
-                {
-                    _signers.Remove(occurred.Before.Identity);
-                }
-
-                break;
+            var publicKey = snapshot.GetMetadata(occurred.Identity).PublicKey;
+            Heard(occurred.Identity, publicKey, occurred.After.Incarnation);
+        }
+        // Renamed, forgotten, or displaced by another one.
+        else if (
+            occurred is { Kind: SwimEventKind.MemberRenamed } or { IsAboutMember: true, HasAfter: false }
+        )
+        {
+            _signers.Remove(occurred.Before.Identity);
         }
     }
 
@@ -159,15 +141,15 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
 
         var isUnsigned = signature.IndexOfAnyExcept((byte)0) < 0;
 
-        if (isUnsigned && _signing == SwimSigning.Optional)
+        if (isUnsigned && signing == SwimSigning.Optional)
         {
             return incarnation;
         }
 
         if (
             !isUnsigned
-            && (isSender ? _ofSenders : _ofOthers).TryTake(_clock)
-            && IsValid(member, incarnation, signature, signer.PublicKey.Span)
+            && (isSender ? _ofSenders : _ofOthers).TryTake(clock)
+            && IsValid(TextOf(member, incarnation), signature, signer.PublicKey.Span)
         )
         {
             _signers[member] = signer with { Last = new Signature(member, incarnation, signature.ToArray()) };
@@ -176,7 +158,7 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
 
         if (incarnation > signer.Last.Incarnation)
         {
-            _refused();
+            refused();
         }
 
         return signer.Last.Incarnation;
@@ -190,36 +172,26 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
     {
         if (_own.Identity != member || _own.Incarnation != incarnation)
         {
-            Span<byte> text = stackalloc byte[MaxText];
-            text = text[..WriteText(member, incarnation, text)];
+            var text = TextOf(member, incarnation);
             _own = new Signature(member, incarnation, _key.SignData(text, HashAlgorithmName.SHA256));
         }
 
         return _own;
     }
 
-    private bool IsValid(
-        NodeIdentity member,
-        ushort incarnation,
+    private static bool IsValid(
+        ReadOnlySpan<byte> text,
         ReadOnlySpan<byte> signature,
         ReadOnlySpan<byte> publicKey
     )
     {
-        Span<byte> text = stackalloc byte[MaxText];
-        text = text[..WriteText(member, incarnation, text)];
+        const int Half = SignatureSize / 2;
+        var point = new ECPoint { X = publicKey[..Half].ToArray(), Y = publicKey[Half..].ToArray() };
 
         try
         {
             using var key = ECDsa.Create(
-                new ECParameters
-                {
-                    Curve = ECCurve.NamedCurves.nistP256,
-                    Q = new ECPoint
-                    {
-                        X = publicKey[..(SignatureSize / 2)].ToArray(),
-                        Y = publicKey[(SignatureSize / 2)..].ToArray(),
-                    },
-                }
+                new ECParameters { Curve = ECCurve.NamedCurves.nistP256, Q = point }
             );
             return key.VerifyData(text, signature, HashAlgorithmName.SHA256);
         }
@@ -230,13 +202,12 @@ internal sealed class IncarnationSignatures : Feature, ISignatures, IDisposable
         }
     }
 
-    /// <summary>What is signed. Returns its length.</summary>
-    private static int WriteText(NodeIdentity member, ushort incarnation, Span<byte> text)
+    /// <summary>What is signed.</summary>
+    private static byte[] TextOf(NodeIdentity member, ushort incarnation)
     {
-        Purpose.CopyTo(text);
-        var at = Purpose.Length + NodeIdentityCodec.EncodeIdentity(member, text[Purpose.Length..]);
-        BinaryPrimitives.WriteUInt16BigEndian(text[at..], incarnation);
-        return at + sizeof(ushort);
+        var identity = new byte[NodeIdentityCodec.GetIdentitySize(member)];
+        NodeIdentityCodec.EncodeIdentity(member, identity);
+        return [.. "Swim incarnation"u8, .. identity, (byte)(incarnation >> 8), (byte)incarnation];
     }
 
     /// <summary>What members say of themselves has its own, so that forged records do not stop a refutation.</summary>

@@ -89,9 +89,8 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     )
     {
         List<QueryAnswer?> answers = [];
-        Do(() =>
-            Parts.Asking.Ask(new(name, TimeSpan.FromSeconds(seconds), filter ?? new(), payload), answers.Add)
-        );
+        var query = new QueryFormat(name, TimeSpan.FromSeconds(seconds), filter ?? new(), payload);
+        Do(() => Parts.Asking.Ask(query.Encode(), answers.Add));
         return answers;
     }
 

@@ -1,0 +1,22 @@
+namespace Swim.Host;
+
+/// <summary>The member behind a <see cref="PacketGuard"/>, which calls it while it opens an envelope.</summary>
+internal interface IGuardedMember
+{
+    NodeIdentity Identity { get; }
+
+    /// <summary>Sends what the guard answers by itself, the way that the envelope came.</summary>
+    void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection);
+
+    /// <summary>Handles a packet that waited until its sender proved that it is there.</summary>
+    SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection);
+
+    /// <summary>A packet that waited is a copy: it arrived twice, or no sender proved it in time.</summary>
+    void CountCopy();
+
+    /// <summary>A member told its keys, as ours are older (R18.3).</summary>
+    void TakeKeys(KeyState keys);
+
+    /// <summary>Another member said something of a packet of ours.</summary>
+    void TakeNotice(PacketNotice notice, NodeIdentity source);
+}
