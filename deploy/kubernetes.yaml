@@ -64,6 +64,11 @@ spec:
             # IPv4 or IPv6, with port 7946.
             - name: Swim__Bind
               value: $(POD_IP)
+            # A pod keeps its name at a new address, and with it the keys that it owns.
+            - name: Swim__Name
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: Swim__Seeds__0
               value: peers:7946
             - name: Swim__MinimumMembers

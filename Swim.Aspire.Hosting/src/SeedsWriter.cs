@@ -31,6 +31,8 @@ internal sealed partial class SeedsWriter(SwimClusterResource cluster, ILogger l
             cancellationToken
         );
 
+        // The first member would warn of a file that is missing.
+        await File.WriteAllTextAsync(cluster.SeedsFile, "", stop.Token).ConfigureAwait(false);
         var writer = new SeedsWriter(cluster, initialized.Logger);
         await writer.ShowAsync(initialized.Notifications).ConfigureAwait(false);
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
 
@@ -6,6 +7,9 @@ namespace Swim.ServiceDiscovery;
 /// <summary>Keeps a <see cref="ServiceTable"/> as the events of a member tell of it.</summary>
 internal sealed partial class ServiceFollower(ServiceTable table, ILogger logger)
 {
+    // The tags of each member that were reported.
+    private readonly Dictionary<IPEndPoint, KeyValuePair<string, string>[]> _unusable = [];
+
     public void Take(WatchedEvent watched)
     {
         if (watched.Event is { } occurred)
@@ -15,6 +19,10 @@ internal sealed partial class ServiceFollower(ServiceTable table, ILogger logger
             if (occurred.Kind == SwimEventKind.MetadataChanged)
             {
                 ReportUnusable(occurred.Identity, watched.Snapshot);
+            }
+            else if (occurred.Kind == SwimEventKind.MemberForgotten)
+            {
+                _unusable.Remove(occurred.Identity.EndPoint);
             }
         }
         else
@@ -92,15 +100,23 @@ internal sealed partial class ServiceFollower(ServiceTable table, ILogger logger
     /// <summary>Tells the developer why a member is not called, when it says something new.</summary>
     private void ReportUnusable(NodeIdentity identity, SwimSnapshot<NodeIdentity> snapshot)
     {
-        foreach (var (key, value) in snapshot.GetMetadata(identity).Tags)
-        {
-            if (
-                ServiceName.FromTag(key) is not null
-                && !ServiceAddress.TryParseAll(value, identity.EndPoint.Address, out _)
+        _unusable.Remove(identity.EndPoint, out var reported);
+        var unusable = snapshot
+            .GetMetadata(identity)
+            .Tags.Where(tag =>
+                ServiceName.FromTag(tag.Key) is not null
+                && !ServiceAddress.TryParseAll(tag.Value, identity.EndPoint.Address, out _)
             )
-            {
-                LogUnusable(logger, identity, key, value);
-            }
+            .ToArray();
+
+        foreach (var (key, value) in unusable.Except(reported ?? []))
+        {
+            LogUnusable(logger, identity, key, value);
+        }
+
+        if (unusable.Length > 0)
+        {
+            _unusable[identity.EndPoint] = unusable;
         }
     }
 

@@ -180,7 +180,7 @@ module Guide =
             About =
                 "Prints a new key. The members of a cluster encrypt their packets with it. Keep it\n\
                  in a file that only they can read."
-            Examples = [ "swim keygen > swim.keys" ]
+            Examples = [ "(umask 077 && swim keygen > swim.keys)" ]
             Usages = [ "--json", "--json" ]
         }
 

@@ -9,6 +9,18 @@ namespace Swim.Host;
 /// <param name="IsChosen">Whether the program named it, by <c>Bind</c>.</param>
 internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
 {
+    // Without these a member is open or alone.
+    private static readonly string[] OfKeys = ["Keys", "KeysFile", "Encryption"];
+    private static readonly string[] Grave =
+    [
+        .. OfKeys,
+        "Seeds",
+        "SeedsFile",
+        "Bind",
+        "Advertise",
+        "ClusterName",
+    ];
+
     /// <summary>The section <c>Swim</c>, or <c>Swim:NAME</c> for a member with a name.</summary>
     public static SettingsSource DefaultOf(string member) =>
         new(
@@ -17,8 +29,7 @@ internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
             false
         );
 
-    public bool IsWithin(IConfigurationSection section) =>
-        $"{Path}:".StartsWith($"{section.Path}:", StringComparison.OrdinalIgnoreCase);
+    public bool IsWithin(IConfigurationSection section) => IsBelow($"{Path}:", section.Path);
 
     /// <summary>Reads it, unless the program chose a section for this member, or this section for another.</summary>
     public void ReadUnlessChosen(IServiceProvider services, SwimOptions options)
@@ -31,31 +42,36 @@ internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
         }
     }
 
-    /// <summary>The path of a setting for encryption in the section <c>Swim</c> that no member reads; null if there is none.</summary>
-    public static string? UnreadEncryption(IServiceProvider services)
+    /// <summary>
+    /// What seems meant for a member, and none reads: <c>Swim_Keys</c>, <c>Swimm:Keys</c>, or <c>Swim:Keys</c> beside another section.
+    /// Only the name Swim itself makes sure that keys are ours: <c>Scim:Keys</c> may be those of another library.
+    /// </summary>
+    public static IEnumerable<(string Text, bool IsOurKeys)> Unread(
+        IServiceProvider services,
+        string member,
+        SwimOptions options
+    )
     {
         var all = services.GetServices<SettingsSource>().ToList();
-        var read = all.Where(source => source.IsChosen || !source.IsReplacedIn(all))
-            .Select(source => source.Path);
-        var usual = services.GetService<IConfiguration>()?.GetSection(SwimOptions.SectionName);
-        string[] names =
-        [
-            nameof(SwimOptions.Keys),
-            nameof(SwimOptions.KeysFile),
-            nameof(SwimOptions.Encryption),
-        ];
+        var read = all.FindAll(source => source.IsChosen || !source.IsReplacedIn(all));
+        var own = all.FindLast(source => source.Member == member)!.Path;
 
-        // A member that reads the section itself refuses what is unknown in it.
-        return usual is null || read.Contains(usual.Path, StringComparer.OrdinalIgnoreCase)
-            ? null
-            : usual
-                .GetChildren()
-                .Prepend(usual)
-                .Where(section => !read.Contains(section.Path, StringComparer.OrdinalIgnoreCase))
-                .SelectMany(section => names.Select(section.GetSection))
-                .FirstOrDefault(setting => setting.HasValue())
-                ?.Path;
+        return from entry in services.GetService<IConfiguration>()?.AsEnumerable() ?? []
+            where
+                !string.IsNullOrEmpty(entry.Value) && !read.Exists(source => IsBelow(entry.Key, source.Path))
+            let parts = entry.Key.AsSpan().TrimEnd("0123456789:._").ToString().Split([':', '.', '_', '-'], 2)
+            from name in Grave
+            where parts is [_, var rest] && Spelling.AreSame(rest.Split(':')[^1], name)
+            where Spelling.Nearest(parts[0], [SwimOptions.SectionName]) is not null
+            where !options.IgnoredSettings.Contains(entry.Key, StringComparer.OrdinalIgnoreCase)
+            select (
+                $"No member reads {entry.Key}. Did you mean {own}:{name}, in the environment {own.Replace(":", "__")}__{name}? If your own code reads it, list it in IgnoredSettings.",
+                OfKeys.Contains(name) && Spelling.AreSame(parts[0], SwimOptions.SectionName)
+            );
     }
+
+    private static bool IsBelow(string path, string section) =>
+        path.StartsWith($"{section}:", StringComparison.OrdinalIgnoreCase);
 
     private bool IsReplacedIn(List<SettingsSource> all) =>
         all.Exists(other =>

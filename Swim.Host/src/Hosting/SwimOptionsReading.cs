@@ -13,6 +13,11 @@ internal static class SwimOptionsReading
     public static SwimNodeOptions ToNodeOptions(this SwimOptions options)
     {
         RequireOwnBounds(options);
+        Require(
+            !AddressText.IsInterfaceOrNetwork(options.Bind ?? ""),
+            nameof(options.Bind),
+            $"must be ADDRESS:PORT, for example 10.0.0.1:7946, but is '{options.Bind}'. For an interface or a network, set Bind to :7946 and Advertise to {options.Bind}"
+        );
         var within =
             options.Advertise?.Trim() is { } text && AddressText.IsInterfaceOrNetwork(text) ? text : null;
 
@@ -54,6 +59,7 @@ internal static class SwimOptionsReading
         node = node.HasKeys && options.WantsEncryption ? node with { Encryption = options.Encryption } : node;
         node = options.ConfigureNode?.Invoke(node) ?? node;
         node.Validate();
+        RequireOwnFiles(options, node);
         Require(
             !(options.DrainTime > TimeSpan.Zero) || node.WireProtocol?.HasSharedItems != false,
             nameof(options.DrainTime),
@@ -87,6 +93,31 @@ internal static class SwimOptionsReading
             nameof(options.DrainTime),
             "must be from zero to one day, or null"
         );
+    }
+
+    /// <summary>The member would write over its keys or its seeds.</summary>
+    private static void RequireOwnFiles(SwimOptions options, SwimNodeOptions node)
+    {
+        Require(
+            options.KeysFile is null || node.Keys.Count == 0,
+            nameof(options.KeysFile),
+            "and Keys are both set. Set one of them"
+        );
+        (string Name, string? Path)[] files =
+        [
+            (nameof(options.MembersFile), node.MembersPath),
+            (nameof(options.KeysFile), options.KeysFile),
+            (nameof(options.SeedsFile), options.SeedsFile),
+        ];
+
+        foreach (
+            var same in files
+                .Where(file => file.Path is not null)
+                .GroupBy(file => Path.GetFullPath(file.Path!), file => file.Name)
+        )
+        {
+            Require(same.Count() == 1, string.Join(" and ", same), "name one file. Give each its own");
+        }
     }
 
     private static SwimConfig Config(SwimOptions options) =>

@@ -71,12 +71,15 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
             $"is {options.Encryption}, but there are no keys. Set KeysFile or Keys ('swim keygen' makes one), or leave Encryption out to send plain packets"
         );
 
-        if (SettingsSource.UnreadEncryption(services) is { } unread)
+        if (
+            SettingsSource
+                .Unread(services, cluster, options)
+                .FirstOrDefault(unread => unread.IsOurKeys)
+                .Text is
+            { } text
+        )
         {
-            var own = services.GetServices<SettingsSource>().Last(source => source.Member == cluster);
-            throw new ArgumentException(
-                $"No member reads {unread}, and this one has no keys. Its settings belong in {own.Path}."
-            );
+            throw new ArgumentException($"This member has no keys. {text}");
         }
     }
 

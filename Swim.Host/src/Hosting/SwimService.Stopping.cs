@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swim.Host;
 
@@ -12,7 +10,7 @@ internal sealed partial class SwimService
     public bool IsDraining { get; private set; }
 
     /// <summary>Ends what another member takes over, such as jobs. The host may stop its services in any order, or all at once.</summary>
-    public ConcurrentBag<Func<Task>> BeforeLeaving { get; } = [];
+    public ConcurrentBag<Func<CancellationToken, Task>> BeforeLeaving { get; } = [];
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
@@ -23,9 +21,8 @@ internal sealed partial class SwimService
 
         try
         {
-            await Task.WhenAll(BeforeLeaving.Select(end => end()))
-                .WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
+            await Task.WhenAll(BeforeLeaving.Select(end => end(cancellationToken)))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             // Work in progress may need the other members, so the member does not leave at once.
             if (Settings.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)
@@ -46,8 +43,7 @@ internal sealed partial class SwimService
 
     private async Task DrainAsync(SwimNode node, TimeSpan time, CancellationToken cancellationToken)
     {
-        var logger = services.GetService<ILoggerFactory>()?.CreateLogger<SwimNode>();
-        Log.Draining(logger ?? NullLogger<SwimNode>.Instance, node.Identity, time);
+        Log.Draining(Logger, node.Identity, time);
         IsDraining = true;
 
         try
@@ -61,6 +57,15 @@ internal sealed partial class SwimService
         }
 
         var clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        await Task.Delay(time, clock, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(time, clock, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (cancellationToken.IsCancellationRequested)
+        {
+            Log.DoubtfulSetting(
+                Logger,
+                $"DrainTime ({time}) took all the time that the host has to stop, so requests in progress are cut off. Shorten it, or raise HostOptions.ShutdownTimeout."
+            );
+        }
     }
 }

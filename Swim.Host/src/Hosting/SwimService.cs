@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -53,6 +54,9 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public IReadOnlyList<SwimEvidence> Evidence => Node.Evidence;
 
     public IReadOnlyList<SwimHint> Hints => Node.Hints;
+
+    private ILogger Logger =>
+        (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>();
 
     // Its properties stay readable after the end.
     private SwimNode Node =>
@@ -112,6 +116,11 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     {
         var options = Settings = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
         var starter = services.GetKeyedService<NodeStarter>(name) ?? SwimNode.Start;
+
+        foreach (var unread in SettingsSource.Unread(services, name, options))
+        {
+            Log.DoubtfulSetting(Logger, unread.Text);
+        }
 
         try
         {

@@ -39,7 +39,7 @@ public enum SwimHintKind
     /// <summary>This member has no seeds, and no other has joined it yet. That is right for the first one of a cluster.</summary>
     NoSeeds,
 
-    /// <summary>The file of seeds has a line that cannot be read.</summary>
+    /// <summary>The file of seeds is missing, or has a line that cannot be read.</summary>
     BadSeeds,
 
     /// <summary>A job runs nowhere, as too few members may run it.</summary>
@@ -59,4 +59,7 @@ public enum SwimHintKind
 
     /// <summary>The shared state takes most of its room (R17.2).</summary>
     StateFills,
+
+    /// <summary>The keys cannot be read from their file or provider.</summary>
+    BadKeys,
 }

@@ -10,12 +10,19 @@ internal static class AddressText
     /// <summary>The port of a member that is given none.</summary>
     public const int DefaultPort = 7946;
 
-    /// <summary>The entries of a list in one text, between commas, semicolons or blanks, or as an array of JSON.</summary>
+    /// <summary>
+    /// The entries of a list in one text, between commas, semicolons or blanks, or as an array of JSON. A comment may follow them, as
+    /// <c>swim keygen</c> prints one.
+    /// </summary>
     public static string[] Entries(string text) =>
-        (text.Trim() is ['[', .. var inner, ']'] && inner.Contains('"') ? inner : text).Split(
-            [',', ';', '"', '\'', ' ', '\t', '\r', '\n'],
-            StringSplitOptions.RemoveEmptyEntries
-        );
+        [
+            .. (text.Trim() is ['[', .. var inner, ']'] && inner.Contains('"') ? inner : text)
+                .Split('\n')
+                .Select(line => line.Trim().Split(" #")[0])
+                .SelectMany(line =>
+                    line.Split([',', ';', '"', '\'', ' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries)
+                ),
+        ];
 
     /// <summary>The host, with IPv6 in brackets, and the port; none if what follows the host is no port.</summary>
     public static (string Host, int? Port) Split(string text, int defaultPort)

@@ -49,10 +49,6 @@ internal static class Bounds
             $"must have at most {SharedItem.MaxLength} bytes, and not {content.Length}"
         );
 
-    /// <summary>Whether the folder of the file exists; the file itself need not.</summary>
-    public static bool IsInFolder(string path) =>
-        Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path)));
-
     /// <summary>Checks what a member says of itself, which must leave room for so many bytes about its keys.</summary>
     public static void RequireMetadata(
         string? name,

@@ -8,6 +8,8 @@ internal static class Errands
     // Room for many times the lines that are written. A longer file is not one of ours.
     private const int MaxMembersFileBytes = 1 << 16;
 
+    // A provider is not asked again before it has answered, so one lost request would cost its seeds for good.
+    private static readonly TimeSpan ProviderPatience = TimeSpan.FromMinutes(1);
     private static readonly SemaphoreSlim Lookups = new(32);
 
     public static async Task<object?> RunAsync(Errand errand, SwimNodeOptions options, CancellationToken stop)
@@ -30,8 +32,12 @@ internal static class Errands
                 return null;
             case ListAddresses list:
                 return (options.ListAddresses ?? MachineAddresses.List)(list.Seeds);
+            case ReadSeeds { Provider: FileSeedProvider file }:
+                return file.Read();
             case ReadSeeds read:
-                return await ReadAsync(read.Provider, stop).ConfigureAwait(false);
+                var seeds = await WithinAsync(ProviderPatience, read.Provider.GetSeedsAsync)
+                    .ConfigureAwait(false);
+                return new ProvidedSeeds([.. seeds], null);
             case LookUp { Seed: { Port: 0 } seed }:
                 return await SrvRecords
                     .ResolveAsync(seed.Host, options.NameServer, stop)
@@ -42,8 +48,17 @@ internal static class Errands
                     .Select(address => new IPEndPoint(address, seed.Port))
                     .ToList();
             default:
-                return await AnswerAsync((AnswerQuery)errand, options.TimeProvider, stop)
+                var ask = (AnswerQuery)errand;
+                return await WithinAsync(ask.Timeout, token => ask.Handler(ask.Query, token))
                     .ConfigureAwait(false);
+        }
+
+        // Code of the user may ignore its token.
+        async Task<T> WithinAsync<T>(TimeSpan time, Func<CancellationToken, ValueTask<T>> call)
+        {
+            using var limit = new CancellationTokenSource(time, options.TimeProvider);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
+            return await call(either.Token).AsTask().WaitAsync(either.Token).ConfigureAwait(false);
         }
     }
 
@@ -56,35 +71,11 @@ internal static class Errands
                 ? MembersFile.Parse(TextFile.ReadLines(options.MembersPath, "members", MaxMembersFileBytes))
                 : null;
         }
-        catch (Exception fault) when (fault is FormatException or IOException or UnauthorizedAccessException)
+        catch (Exception fault) when (fault is FormatException || TextFile.IsFault(fault))
         {
             Log.MembersUnreadable(options.CreateLogger(), options.MembersPath!, fault.Message);
             return null;
         }
-    }
-
-    private static async Task<ProvidedSeeds> ReadAsync(ISeedProvider provider, CancellationToken stop)
-    {
-        try
-        {
-            var seeds = await provider.GetSeedsAsync(stop).ConfigureAwait(false);
-            return new ProvidedSeeds([.. seeds], (provider as FileSeedProvider)?.Fault);
-        }
-        catch (Exception exception)
-            when (provider is FileSeedProvider
-                && (exception is FormatException || TextFile.IsFault(exception))
-            )
-        {
-            return new ProvidedSeeds(null, exception.Message);
-        }
-    }
-
-    private static async Task<object> AnswerAsync(AnswerQuery ask, TimeProvider clock, CancellationToken stop)
-    {
-        using var limit = new CancellationTokenSource(ask.Timeout, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
-        var answer = ask.Handler(ask.Query, either.Token).AsTask();
-        return await answer.WaitAsync(either.Token).ConfigureAwait(false);
     }
 
     /// <summary>On Unix a lookup blocks its thread until the name server answers, so it takes none from the pool of the application.</summary>

@@ -24,7 +24,11 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
         _path = Path.GetFullPath(path);
-        Bounds.Require(Bounds.IsInFolder(path), nameof(path), "must be a file in a folder that exists");
+        Bounds.Require(
+            Directory.Exists(Path.GetDirectoryName(_path)),
+            nameof(path),
+            "must be a file in a folder that exists"
+        );
         _watched = new WatchedFile(_path, NotifyChanged);
     }
 

@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>
 /// Provides the seeds in a file, one <c>HOST:PORT</c> per line. Empty lines and comments after <c>#</c> are
 /// ignored, and so is an invalid line, which the node names in a hint.
-/// The provider watches the file: the node asks its seeds as soon as it changes. The file need not exist.
+/// The provider watches the file: the node asks its seeds as soon as it changes. A file that does not exist yet is a hint too.
 /// </summary>
 public sealed class FileSeedProvider : ISeedProvider, IDisposable
 {
@@ -22,6 +22,7 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
         "ip",
         "host:port",
         "endpoint",
+        "sep=",
     ];
 
     private readonly string _path;
@@ -41,7 +42,7 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     /// <inheritdoc/>
     public event EventHandler? SeedsChanged;
 
-    /// <summary>What was wrong with the first invalid line when the file was read last; null if it had none.</summary>
+    /// <summary>The first fault of the file when it was read last; null if it had none.</summary>
     internal string? Fault { get; private set; }
 
     /// <summary>The seeds in the file; none if it does not exist.</summary>
@@ -50,47 +51,43 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     /// The file has invalid lines only, or more than 1,000 seeds; the message says which.
     /// </exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public async ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken)
-    {
-        if (!File.Exists(_path))
-        {
-            Fault = Bounds.IsInFolder(_path)
-                ? null
-                : $"The folder of {_path} does not exist. Make it, or correct the path of the file of seeds.";
-            return [];
-        }
-
-        var lines = await Task.Run(() => TextFile.ReadLines(_path, "seeds", MaxBytes), cancellationToken)
-            .ConfigureAwait(false);
-        var seeds = Parse(lines);
-
-        if (seeds.Count == 0 && Fault is { } fault)
-        {
-            throw new FormatException(fault);
-        }
-
-        return seeds.Count <= MaxSeeds
-            ? seeds
-            : throw new FormatException(
-                $"A file of seeds can have at most {MaxSeeds} seeds, but {_path} has {seeds.Count}."
-            );
-    }
+    public async ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken) =>
+        await Task.Run(Parse, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Stops watching the file.</summary>
     public void Dispose() => _watched.Dispose();
 
-    private List<SeedAddress> Parse(string[] lines)
+    /// <summary>The seeds for a node, to which each fault of the file is a hint.</summary>
+    internal ProvidedSeeds Read()
     {
-        var seeds = new List<SeedAddress>();
-        var faults = new List<string>();
+        try
+        {
+            return new(Parse(), Fault);
+        }
+        catch (Exception exception) when (exception is FormatException || TextFile.IsFault(exception))
+        {
+            return new(null, exception.Message);
+        }
+    }
+
+    private List<SeedAddress> Parse()
+    {
+        // Docker makes a folder where it is told to mount a file that is missing.
+        if (!File.Exists(_path))
+        {
+            Fault =
+                $"{_path} does not exist, or is no file. Make it, or correct the path of the file of seeds.";
+            return [];
+        }
+
+        var lines = TextFile.ReadLines(_path, "seeds", MaxBytes);
+        var (seeds, faults) = (new List<SeedAddress>(), new List<string>());
 
         for (var number = 1; number <= lines.Length && faults.Count < MaxSeeds; number++)
         {
-            var entries = Entries(lines[number - 1]);
-
             try
             {
-                seeds.AddRange(Array.ConvertAll(entries, SeedAddress.Parse));
+                seeds.AddRange(Array.ConvertAll(Entries(lines[number - 1]), SeedAddress.Parse));
             }
             catch (FormatException exception)
             {
@@ -99,7 +96,14 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
         }
 
         Fault = faults.FirstOrDefault();
-        return seeds;
+        return seeds.Count switch
+        {
+            0 when Fault is { } fault => throw new FormatException(fault),
+            > MaxSeeds => throw new FormatException(
+                $"A file of seeds can have at most {MaxSeeds} seeds, but {_path} has {seeds.Count}."
+            ),
+            _ => seeds,
+        };
     }
 
     /// <summary>Not split at blanks: each word of a heading would be the name of a host.</summary>

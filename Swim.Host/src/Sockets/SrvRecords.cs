@@ -71,7 +71,10 @@ internal static class SrvRecords
         catch (Exception exception) when (exception is not SocketException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw Failure(SocketError.TryAgain, $"the name servers cannot be asked: {exception.Message}");
+
+            // The message of the library has the id of the query, which would make each repetition news to the log.
+            var reason = (exception as DnsResponseException)?.DnsError ?? exception.Message;
+            throw Failure(SocketError.TryAgain, $"the name servers cannot be asked: {reason}");
         }
     }
 

@@ -230,6 +230,9 @@ internal static partial class Log
     [LoggerMessage(83, LogLevel.Information, "The recording of an earlier process is now {Path}")]
     public static partial void RecordingKept(ILogger logger, string path);
 
+    [LoggerMessage(84, LogLevel.Warning, "{Text}")]
+    public static partial void DoubtfulSetting(ILogger logger, string text);
+
     /// <summary>Logs an event under the number of its kind.</summary>
     public static void Occurred(ILogger logger, in SwimEvent<NodeIdentity> occurred)
     {

@@ -17,8 +17,8 @@ internal sealed record NodeGauges(
 );
 
 /// <summary>
-/// The meter <c>Swim</c> with its instruments, by the conventions of OpenTelemetry: units in UCUM, and no
-/// identities of members as attributes. All nodes that report to one meter share its instruments: collectors treat
+/// The meter <c>Swim</c> with its instruments, with units in UCUM, and no identities of members as attributes. Some
+/// released names differ from the conventions of OpenTelemetry, and stay. All nodes that report to one meter share its instruments: collectors treat
 /// instruments of one name as one, and would end all of them with the first node that stops.
 /// <c>docs/telemetry.md</c> describes them; a test compares the two.
 /// </summary>

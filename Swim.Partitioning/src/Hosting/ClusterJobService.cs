@@ -4,12 +4,16 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// Runs a job while the host does. It ends before the member leaves, so that the next member begins after it.
+/// Runs a job while the host does. It ends before the member leaves, so that the next member begins after it. A job
+/// that does not end is waited for as long as the host waits for its services.
 /// </summary>
 internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
     : IHostedLifecycleService,
         IAsyncDisposable
 {
+    // For a host that is disposed without being stopped: what it waits by default.
+    private static readonly TimeSpan ShutdownTime = TimeSpan.FromSeconds(30);
+
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -18,7 +22,7 @@ internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _running = runner.RunAsync(cluster, _stop.Token);
-        (cluster as SwimService)?.BeforeLeaving.Add(() => DisposeAsync().AsTask());
+        (cluster as SwimService)?.BeforeLeaving.Add(stopping => StoppingAsync(stopping));
         return Task.CompletedTask;
     }
 
@@ -27,7 +31,15 @@ internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        await _running.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        try
+        {
+            await _running.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            _running = Task.CompletedTask;
+        }
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -37,6 +49,6 @@ internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _running.WaitAsync(ShutdownTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

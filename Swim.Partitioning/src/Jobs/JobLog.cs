@@ -51,4 +51,11 @@ internal static partial class JobLog
 
     [LoggerMessage(10, LogLevel.Warning, "The job {Job} runs without its LastRunFile {Path}. {Reason}")]
     public static partial void FileFailed(ILogger logger, string job, string path, string reason);
+
+    [LoggerMessage(
+        11,
+        LogLevel.Warning,
+        "The job {Job} still runs {Seconds} s after it was cancelled, so it may run at two members. Pass its CancellationToken on, or raise SettleTime"
+    )]
+    public static partial void DoesNotEnd(ILogger logger, string job, double seconds);
 }

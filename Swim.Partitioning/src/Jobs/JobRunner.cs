@@ -100,6 +100,7 @@ internal sealed class JobRunner(
         var work = Task.Run(() => job(cancellation.Token));
         _run = (work, cancellation);
         _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
+        cancellation.Token.Register(() => _ = ExpectEndAsync(work));
     }
 
     public void Cancel() => _ = _run?.Cancellation?.CancelAsync();
@@ -120,6 +121,18 @@ internal sealed class JobRunner(
         catch (Exception exception)
         {
             return exception;
+        }
+    }
+
+    /// <summary>After the settle time the next member begins.</summary>
+    private async Task ExpectEndAsync(Task work)
+    {
+        await work.WaitAsync(options.SettleTime, clock)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (!work.IsCompleted)
+        {
+            JobLog.DoesNotEnd(logger, name, options.SettleTime.TotalSeconds);
         }
     }
 

@@ -1,9 +1,12 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using Cronos;
 
 namespace Swim.Partitioning;
 
 /// <summary>When a job is due: a period, or a cron expression. A text and a <see cref="TimeSpan"/> convert to it.</summary>
+[TypeConverter(typeof(FromText))]
 public sealed class JobSchedule
 {
     private readonly CronExpression? _cron;
@@ -91,4 +94,17 @@ public sealed class JobSchedule
 
     /// <summary>The cron expression, or the period.</summary>
     public override string ToString() => _cron?.ToString() ?? $"every {_period}";
+
+    /// <summary>Without it the binder of .NET passes over a schedule, and the job runs at once.</summary>
+    private sealed class FromText : TypeConverter
+    {
+        public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) =>
+            sourceType == typeof(string);
+
+        public override object ConvertFrom(
+            ITypeDescriptorContext? context,
+            CultureInfo? culture,
+            object value
+        ) => Parse((string)value);
+    }
 }

@@ -66,7 +66,11 @@ public sealed class DeploymentTests
             .Select(variable =>
                 (
                     Key: variable.Name["Swim__".Length..].Replace("__", ":", StringComparison.Ordinal),
-                    Value: variable.Value.Replace("$(POD_IP)", pod, StringComparison.Ordinal)
+                    Value: (variable.Value ?? "peer-list-0").Replace(
+                        "$(POD_IP)",
+                        pod,
+                        StringComparison.Ordinal
+                    )
                 )
             )
             .ToArray();
@@ -83,6 +87,6 @@ public sealed class DeploymentTests
                 .Bind(TestHost.Configuration(settings))
         );
         host.Services.GetRequiredService<IStartupValidator>().Validate();
-        Assert.Equal(bound, node!.BindEndPoint.ToString());
+        Assert.Equal((bound, "peer-list-0"), (node!.BindEndPoint.ToString(), node.Name));
     }
 }

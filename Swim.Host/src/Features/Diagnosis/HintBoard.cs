@@ -141,6 +141,7 @@ internal sealed class HintBoard(HostedMember member) : Feature
                 or SwimHintKind.LostLink
                 or SwimHintKind.JobWaits
                 or SwimHintKind.NotSaved
+                or SwimHintKind.BadKeys
             )
         )
         {

@@ -14,7 +14,7 @@ internal sealed record SaveKeys(ISwimKeyProvider Provider, IReadOnlyList<SwimKey
 /// </summary>
 internal sealed class ClusterKeys(HostedMember member) : Feature
 {
-    private static readonly TimeSpan SaveRetryPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(30);
 
     private readonly ISwimKeyProvider? _provider = member.Options.KeyProvider;
     private readonly FormerKeys _former = new(member.Options.KeyProvider as IKeyHistory);
@@ -26,6 +26,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     private IReadOnlyList<SwimKey> _provided = member.Guard.Credentials.Keys.Accepted;
     private long? _readAt;
     private long _readBy;
+    private long? _readAgainAt;
     private long? _saveAgainAt;
     private bool _isProviderBusy;
     private Action? _whenSaved;
@@ -119,7 +120,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
 
     public override void Tick()
     {
-        if (member.Clock.Now >= _readAt && Rotation.State.IsDone && !_isProviderBusy)
+        if (member.Clock.Now >= (_readAt ?? _readAgainAt) && Rotation.State.IsDone && !_isProviderBusy)
         {
             Read();
         }
@@ -131,7 +132,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
             Follow();
         }
 
-        if (!Rotation.State.IsDone || _readAt is not null || _saveAgainAt is not null)
+        if (!Rotation.State.IsDone || (_readAt ?? _readAgainAt ?? _saveAgainAt) is not null)
         {
             DueAt = member.Clock.After(member.Options.Config.ProbePeriod);
         }
@@ -203,12 +204,19 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     /// <summary>If the provider has other keys than before, the cluster is to have them.</summary>
     private void Read()
     {
-        var state = Rotation.State;
+        var (state, isRepeated) = (Rotation.State, _readAt is null);
         (_readAt, _isProviderBusy) = (null, true);
         member.Begin(new ReadKeys(_provider!), Ended);
 
         void Ended(IReadOnlyList<SwimKey>? keys, Exception? fault)
         {
+            // Nothing tells when a vault is back, or a file has the right owner.
+            _readAgainAt = fault is null ? null : member.Clock.After(RetryPeriod);
+            var text =
+                $"The keys cannot be read, so this member keeps those that it has, and a restart may fail. {fault?.Message}";
+            member.Notice(new Finding.Problem(SwimHintKind.BadKeys, "", fault is null ? null : text));
+            fault = isRepeated ? null : fault;
+
             try
             {
                 if (state != Rotation.State || member.IsDefunct || member.IsStopped)
@@ -259,7 +267,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
 
     private void NoteSaving(Exception? fault)
     {
-        _saveAgainAt = fault is null ? null : member.Clock.After(SaveRetryPeriod);
+        _saveAgainAt = fault is null ? null : member.Clock.After(RetryPeriod);
         var text =
             $"The keys cannot be saved, so a restart may lock this member out. Make their file writable, or write a new key into the files of all members. {fault?.Message}";
         member.Notice(new Finding.Problem(SwimHintKind.NotSaved, "keys", fault is null ? null : text));
