@@ -89,7 +89,7 @@ public sealed class RoomTests
         ["Members"] = [],
         ["Ownership"] = ["Members", "Placement"],
         ["Jobs"] = ["Members"],
-        ["Hosting"] = ["Jobs", "Members.OptionChecks", "Ownership"],
+        ["Hosting"] = ["Jobs", "Ownership"],
     };
 
     private static readonly Dictionary<string, string[]> Simulation = new()

@@ -9,24 +9,15 @@ internal delegate IReadOnlyDictionary<string, string> TagSource(IServiceProvider
 /// The tags that the member of a service keeps when the service replaces its tags: those of
 /// <see cref="SwimBuilderExtensions.AddTags"/>, and that it drains.
 /// </summary>
-internal sealed class LastingTags(IReadOnlyDictionary<string, string> lasting)
+internal sealed class LastingTags(IEnumerable<KeyValuePair<string, string>> lasting)
 {
     // Requests are queued inside the lock: one that does not know yet that the member drains comes before the one that says so.
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, string> _lasting = new(lasting, StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _lasting = LastOfEach(lasting);
 
     /// <summary>The given tags, and those that last and are not among them.</summary>
-    public Dictionary<string, string> With(IReadOnlyDictionary<string, string> tags)
-    {
-        var all = new Dictionary<string, string>(_lasting, StringComparer.Ordinal);
-
-        foreach (var (key, value) in tags)
-        {
-            all[key] = value;
-        }
-
-        return all;
-    }
+    public Dictionary<string, string> With(IReadOnlyDictionary<string, string> tags) =>
+        LastOfEach(_lasting.Concat(tags));
 
     /// <summary>Replaces the tags of the member, but for those that last.</summary>
     public Task ReplaceAsync(
@@ -54,4 +45,7 @@ internal sealed class LastingTags(IReadOnlyDictionary<string, string> lasting)
             return node.UpdateTagsAsync(tags, cancellationToken);
         }
     }
+
+    private static Dictionary<string, string> LastOfEach(IEnumerable<KeyValuePair<string, string>> tags) =>
+        tags.GroupBy(tag => tag.Key, tag => tag.Value).ToDictionary(same => same.Key, same => same.Last());
 }

@@ -71,11 +71,9 @@ internal static class SettingsBinder
                 // Only the configuration knows which source comes last, and to it these are two settings.
                 if (!spellings.TryAdd(known, setting.Path))
                 {
+                    var both = $"{spellings[known]} and {setting.Path}";
                     options.Faults.Add(
-                        (
-                            setting.Key,
-                            $"{spellings[known]} and {setting.Path} are one setting. Write {known} in both places."
-                        )
+                        (setting.Key, $"{both} are one setting. Write {known} in both places.")
                     );
                 }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Swim.Host;
@@ -63,20 +62,13 @@ internal sealed class SwimHealthCheck(SwimService service) : IHealthCheck
         {
             ConnectionState.Defunct when snapshot.HasLeft => new(failure, "left the cluster", null, data),
             ConnectionState.Defunct => new(failure, "declared down by the cluster", null, data),
-            _ when count < minimumMembers => HealthCheckResult.Degraded(
-                Text($"{count} of at least {minimumMembers} members{hint}"),
-                data: data
+            _ when count < minimumMembers => Degraded($"{count} of at least {minimumMembers} members{hint}"),
+            _ when node.IsUnanswered || node.IsJoining => Degraded(
+                $"no seed has let this member in yet{hint}"
             ),
-            _ when node.IsUnanswered || node.IsJoining => HealthCheckResult.Degraded(
-                $"no seed has let this member in yet{hint}",
-                data: data
-            ),
-            _ => HealthCheckResult.Healthy(
-                Text($"{count} {(count == 1 ? "member" : "members")}{hint}"),
-                data
-            ),
+            _ => HealthCheckResult.Healthy($"{count} {(count == 1 ? "member" : "members")}{hint}", data),
         };
-    }
 
-    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+        HealthCheckResult Degraded(string text) => HealthCheckResult.Degraded(text, data: data);
+    }
 }

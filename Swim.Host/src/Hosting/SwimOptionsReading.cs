@@ -13,11 +13,6 @@ internal static class SwimOptionsReading
     public static SwimNodeOptions ToNodeOptions(this SwimOptions options)
     {
         RequireOwnBounds(options);
-        Require(
-            !AddressText.IsInterfaceOrNetwork(options.Bind ?? ""),
-            nameof(options.Bind),
-            $"must be ADDRESS:PORT, for example 10.0.0.1:7946, but is '{options.Bind}'. For an interface or a network, set Bind to :7946 and Advertise to {options.Bind}"
-        );
         var within =
             options.Advertise?.Trim() is { } text && AddressText.IsInterfaceOrNetwork(text) ? text : null;
 
@@ -45,7 +40,9 @@ internal static class SwimOptionsReading
             Seeds = [.. options.Seeds.SelectMany(AddressText.Entries).Select(Seed)],
             MembersPath = options.MembersFile,
             Config = Config(options),
-            JoinRetryMin = Shorter(TimeSpan.FromMilliseconds(500), options.JoinRetryMax),
+            JoinRetryMin = TimeSpan.FromTicks(
+                Math.Min(TimeSpan.TicksPerSecond / 2, options.JoinRetryMax.Ticks)
+            ),
             JoinRetryMax = options.JoinRetryMax,
             AloneAfter = options.AloneAfter,
             SeedRefreshPeriod = options.SeedRefreshPeriod,
@@ -76,23 +73,14 @@ internal static class SwimOptionsReading
             nameof(options.JoinTimeout),
             $"must be more than zero and at most {MaxTimerDays} days, as in 00:00:30, or null not to wait"
         );
-        Require(
-            options.SeedsFile is null || !string.IsNullOrWhiteSpace(options.SeedsFile),
-            nameof(options.SeedsFile),
-            "must be the path of a file, or null for none"
-        );
+        RequirePath(options.SeedsFile, nameof(options.SeedsFile), "for none");
         Require(
             options.KeysFile is null || File.Exists(options.KeysFile),
             nameof(options.KeysFile),
             $"must be a file that exists, or null for none, but there is none at that path, from {Environment.CurrentDirectory}; 'swim keygen' makes its content"
         );
         Require(Enum.IsDefined(options.Preset), nameof(options.Preset), "must be Lan, Wan or Local");
-        Require(
-            options.DrainTime is null
-                || (options.DrainTime >= TimeSpan.Zero && options.DrainTime <= TimeSpan.FromDays(1)),
-            nameof(options.DrainTime),
-            "must be from zero to one day, or null"
-        );
+        RequireDurationOrZero(options.DrainTime ?? TimeSpan.Zero, nameof(options.DrainTime));
     }
 
     /// <summary>The member would write over its keys or its seeds.</summary>
@@ -130,47 +118,20 @@ internal static class SwimOptionsReading
 
     private static IPEndPoint EndPoint(string? text, int defaultPort, string field)
     {
-        var endPoint = AddressText.Own(text ?? "", defaultPort);
-        Require(
-            endPoint is not null,
-            field,
-            $"must be ADDRESS:PORT, for example 10.0.0.1:7946, but is '{text}'"
-        );
-        return endPoint!;
-    }
-
-    private static SwimKey Key(string text, int index)
-    {
-        try
-        {
-            return SwimKey.Parse(text);
-        }
-        catch (FormatException exception)
-        {
-            // Without the entry: it may be a key with a typing error.
-            throw new ArgumentException(
-                $"Entry {index + 1} of Keys is invalid. {exception.Message}",
-                nameof(text),
-                exception
+        var advice = AddressText.IsInterfaceOrNetwork(text ??= "")
+            ? $" For an interface or a network, set Bind to :7946 and Advertise to {text}."
+            : "";
+        return AddressText.Own(text, defaultPort)
+            ?? throw new ArgumentException(
+                $"{field} must be ADDRESS:PORT, for example 10.0.0.1:7946, but is '{text}'.{advice}",
+                field
             );
-        }
     }
 
-    private static SeedAddress Seed(string text)
-    {
-        try
-        {
-            return SeedAddress.Parse(text);
-        }
-        catch (FormatException exception)
-        {
-            throw new ArgumentException(
-                $"Seeds has an invalid entry. {exception.Message}",
-                nameof(text),
-                exception
-            );
-        }
-    }
+    // Without the entry: it may be a key with a typing error.
+    private static SwimKey Key(string text, int index) =>
+        Parsed(SwimKey.Parse, text, $"Entry {index + 1} of Keys is invalid.");
 
-    private static TimeSpan Shorter(TimeSpan left, TimeSpan right) => left < right ? left : right;
+    private static SeedAddress Seed(string text) =>
+        Parsed(SeedAddress.Parse, text, "Seeds has an invalid entry.");
 }

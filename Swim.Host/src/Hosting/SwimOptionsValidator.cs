@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -17,17 +18,14 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
             return ValidateOptionsResult.Skip;
         }
 
-        var faults = options
-            .Faults.Where(fault =>
-                !options.IgnoredSettings.Contains(fault.Name, StringComparer.OrdinalIgnoreCase)
-            )
-            .Select(fault => fault.Message)
-            .Distinct()
-            .ToList();
+        var ignored = options.IgnoredSettings.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var faults = options.Faults.FindAll(fault => !ignored.Contains(fault.Name));
 
         if (faults.Count > 0)
         {
-            return ValidateOptionsResult.Fail(string.Join(Environment.NewLine, faults));
+            return ValidateOptionsResult.Fail(
+                string.Join(Environment.NewLine, faults.Select(fault => fault.Message).Distinct())
+            );
         }
 
         try
@@ -36,12 +34,7 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
             RequireKeysIfWanted(options, node);
 
             // Providers are made at the start. Here it only matters that there will be seeds.
-            var hasProvider =
-                options.SeedsFile is not null
-                || services
-                    .GetService<IServiceProviderIsKeyedService>()
-                    ?.IsKeyedService(typeof(ISeedProvider), cluster) == true;
-            MachineAddresses.Choose(node, hasProvider);
+            MachineAddresses.Choose(node, options.SeedsFile is not null || Has<ISeedProvider>() == true);
             _hasPassed = true;
             return ValidateOptionsResult.Success;
         }
@@ -54,13 +47,7 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
 
     private void RequireKeysIfWanted(SwimOptions options, SwimNodeOptions node)
     {
-        var keyed = services.GetService<IServiceProviderIsKeyedService>();
-
-        if (
-            options.KeysFile is not null
-            || node.HasKeys
-            || keyed?.IsKeyedService(typeof(ISwimKeyProvider), cluster) != false
-        )
+        if (options.KeysFile is not null || node.HasKeys || Has<ISwimKeyProvider>() != false)
         {
             return;
         }
@@ -83,24 +70,16 @@ internal sealed class SwimOptionsValidator(string cluster, IServiceProvider serv
         }
     }
 
+    /// <summary>Whether the member has such a service; null if the container cannot tell.</summary>
+    private bool? Has<T>() =>
+        services.GetService<IServiceProviderIsKeyedService>()?.IsKeyedService(typeof(T), cluster);
+
     // The node has other names for some options. A reader would set those, without any effect.
     private static string InTheseOptions(string message) =>
-        message
-            .Split(" (Parameter '")[0]
-            .Replace(
-                nameof(SwimNodeOptions.AdvertiseEndPoint),
-                nameof(SwimOptions.Advertise),
-                StringComparison.Ordinal
-            )
-            .Replace(
-                nameof(SwimNodeOptions.AdvertiseWithin),
-                nameof(SwimOptions.Advertise),
-                StringComparison.Ordinal
-            )
-            .Replace(nameof(SwimNodeOptions.BindEndPoint), nameof(SwimOptions.Bind), StringComparison.Ordinal)
-            .Replace(
-                nameof(SwimNodeOptions.MembersPath),
-                nameof(SwimOptions.MembersFile),
-                StringComparison.Ordinal
-            );
+        new StringBuilder(message.Split(" (Parameter '")[0])
+            .Replace(nameof(SwimNodeOptions.AdvertiseEndPoint), nameof(SwimOptions.Advertise))
+            .Replace(nameof(SwimNodeOptions.AdvertiseWithin), nameof(SwimOptions.Advertise))
+            .Replace(nameof(SwimNodeOptions.BindEndPoint), nameof(SwimOptions.Bind))
+            .Replace(nameof(SwimNodeOptions.MembersPath), nameof(SwimOptions.MembersFile))
+            .ToString();
 }

@@ -9,24 +9,16 @@ internal sealed partial class SwimService
 
     public MemberMetadata GetMetadata(NodeIdentity member) => Node.GetMetadata(member);
 
-    public async Task UpdateTagsAsync(
+    public Task UpdateTagsAsync(
         IReadOnlyDictionary<string, string> tags,
         CancellationToken cancellationToken = default
-    )
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await _tags.ReplaceAsync(node, tags, cancellationToken).ConfigureAwait(false);
-    }
+    ) => WhenStartedAsync(node => _tags.ReplaceAsync(node, tags, cancellationToken), cancellationToken);
 
-    public async Task PublishAsync(
+    public Task PublishAsync(
         string name,
         ReadOnlyMemory<byte> payload = default,
         CancellationToken cancellationToken = default
-    )
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await node.PublishAsync(name, payload, cancellationToken).ConfigureAwait(false);
-    }
+    ) => WhenStartedAsync(node => node.PublishAsync(name, payload, cancellationToken), cancellationToken);
 
     public IAsyncEnumerable<ClusterEvent> SubscribeAsync(
         string? name = null,
@@ -39,32 +31,25 @@ internal sealed partial class SwimService
     ) =>
         AfterStartAsync(node => node.SubscribeWithGapsAsync(name, CancellationToken.None), cancellationToken);
 
-    public async Task SetStateAsync(
+    public Task SetStateAsync(
         string key,
         ReadOnlyMemory<byte> value,
         CancellationToken cancellationToken = default
-    )
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await node.SetStateAsync(key, value, cancellationToken).ConfigureAwait(false);
-    }
+    ) => WhenStartedAsync(node => node.SetStateAsync(key, value, cancellationToken), cancellationToken);
 
-    public async Task SetStateAsync(
+    public Task SetStateAsync(
         string key,
         ReadOnlyMemory<byte> value,
         TimeSpan lifetime,
         CancellationToken cancellationToken = default
-    )
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await node.SetStateAsync(key, value, lifetime, cancellationToken).ConfigureAwait(false);
-    }
+    ) =>
+        WhenStartedAsync(
+            node => node.SetStateAsync(key, value, lifetime, cancellationToken),
+            cancellationToken
+        );
 
-    public async Task RemoveStateAsync(string key, CancellationToken cancellationToken = default)
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await node.RemoveStateAsync(key, cancellationToken).ConfigureAwait(false);
-    }
+    public Task RemoveStateAsync(string key, CancellationToken cancellationToken = default) =>
+        WhenStartedAsync(node => node.RemoveStateAsync(key, cancellationToken), cancellationToken);
 
     public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => Node.TryGetState(key, out value);
 
@@ -80,16 +65,17 @@ internal sealed partial class SwimService
             cancellationToken
         );
 
+    private async Task WhenStartedAsync(Func<SwimNode, Task> call, CancellationToken cancellationToken) =>
+        await call(await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false))
+            .ConfigureAwait(false);
+
     /// <summary>A sequence of the node. If the node runs, it begins with this call and not with the first read.</summary>
     private IAsyncEnumerable<T> AfterStartAsync<T>(
         Func<SwimNode, IAsyncEnumerable<T>> begin,
         CancellationToken cancellationToken
     )
     {
-        var begun = _started.Task.IsCompletedSuccessfully
-            ? Task.FromResult(begin(_started.Task.Result))
-            : BeginAsync();
-
+        var begun = _started.Task.IsCompletedSuccessfully ? Task.FromResult(begin(Node)) : BeginAsync();
         return ReadAsync(begun, cancellationToken);
 
         async Task<IAsyncEnumerable<T>> BeginAsync() => begin(await _started.Task.ConfigureAwait(false));

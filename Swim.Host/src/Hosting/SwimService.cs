@@ -27,7 +27,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     private FileSeedProvider? _seedsFile;
     private FileKeyProvider? _keysFile;
-    private LastingTags _tags = new(MemberMetadata.None.Tags);
+    private LastingTags _tags = new([]);
 
     /// <summary>The node, from its start to its end; null before and after.</summary>
     public SwimNode? Running { get; private set; }
@@ -69,17 +69,11 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         Running?.SetHint(kind, subject, text);
 
-    public async Task WaitUntilActiveAsync(CancellationToken cancellationToken = default)
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await node.WaitUntilActiveAsync(cancellationToken).ConfigureAwait(false);
-    }
+    public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) =>
+        WhenStartedAsync(node => node.WaitUntilActiveAsync(cancellationToken), cancellationToken);
 
-    public async Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default)
-    {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await node.WaitWhileJoiningAsync(cancellationToken).ConfigureAwait(false);
-    }
+    public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
+        WhenStartedAsync(node => node.WaitWhileJoiningAsync(cancellationToken), cancellationToken);
 
     public async IAsyncEnumerable<WatchedEvent> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default
@@ -134,9 +128,21 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
         _started.TrySetResult(Running);
 
-        if (options.JoinTimeout is { } limit)
+        try
         {
-            await JoinWithinAsync(Running, limit, cancellationToken).ConfigureAwait(false);
+            if (options.JoinTimeout is { } limit)
+            {
+                await WaitUntilActiveAsync(cancellationToken)
+                    .WaitAsync(limit, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+        catch (TimeoutException exception)
+        {
+            throw new SwimStartException(
+                $"{Identity} did not join a cluster within JoinTimeout ({options.JoinTimeout}). Check that a seed runs and can be reached over UDP.",
+                exception
+            );
         }
     }
 
@@ -160,82 +166,32 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         _ = _started.Task.Exception;
     }
 
-    private static async Task JoinWithinAsync(
-        SwimNode node,
-        TimeSpan limit,
-        CancellationToken cancellationToken
-    )
+    private SwimNodeOptions Prepare(SwimOptions options)
     {
-        try
-        {
-            await node.WaitUntilActiveAsync(cancellationToken)
-                .WaitAsync(limit, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (TimeoutException exception)
-        {
-            throw new SwimStartException(
-                $"{node.Identity} did not join a cluster within JoinTimeout ({limit}). Check that a seed runs and can be reached over UDP.",
-                exception
-            );
-        }
-    }
-
-    private Dictionary<string, QueryHandler> Handlers(SwimNodeOptions node)
-    {
-        var handlers = new Dictionary<string, QueryHandler>(node.QueryHandlers, StringComparer.Ordinal);
+        var node = options.ToNodeOptions();
+        _seedsFile = options.SeedsFile is null ? null : new FileSeedProvider(options.SeedsFile);
+        _keysFile = options.KeysFile is null ? null : new FileKeyProvider(options.KeysFile);
+        _tags = new LastingTags(
+            services.GetKeyedServices<TagSource>(name).SelectMany(source => source(services))
+        );
+        var seeds = node.SeedProviders.Concat(services.GetKeyedServices<ISeedProvider>(name));
+        var handlers = node.QueryHandlers.ToDictionary();
 
         foreach (var named in services.GetKeyedServices<NamedQueryHandler>(name))
         {
             handlers[named.Name] = named.Handler;
         }
 
-        return handlers;
-    }
-
-    private Dictionary<string, string> AddedTags()
-    {
-        var tags = new Dictionary<string, string>(StringComparer.Ordinal);
-
-        foreach (var source in services.GetKeyedServices<TagSource>(name))
-        {
-            foreach (var (key, value) in source(services))
-            {
-                tags[key] = value;
-            }
-        }
-
-        return tags;
-    }
-
-    private SwimNodeOptions Prepare(SwimOptions options)
-    {
-        var node = options.ToNodeOptions();
-        var seeds = services.GetKeyedServices<ISeedProvider>(name);
-
-        if (options.SeedsFile is { } path)
-        {
-            _seedsFile = new FileSeedProvider(path);
-            seeds = seeds.Append(_seedsFile);
-        }
-
-        if (options.KeysFile is { } keys)
-        {
-            _keysFile = new FileKeyProvider(keys);
-            node = node with { KeyProvider = _keysFile, Encryption = options.Encryption };
-        }
-        else if (services.GetKeyedService<ISwimKeyProvider>(name) is { } provider)
+        if ((_keysFile ?? services.GetKeyedService<ISwimKeyProvider>(name)) is { } provider)
         {
             node = node with { KeyProvider = provider, Encryption = options.Encryption };
         }
 
-        _tags = new LastingTags(AddedTags());
-
         return node with
         {
             Tags = _tags.With(node.Tags),
-            SeedProviders = [.. node.SeedProviders, .. seeds],
-            QueryHandlers = Handlers(node),
+            SeedProviders = _seedsFile is null ? [.. seeds] : [.. seeds, _seedsFile],
+            QueryHandlers = handlers,
             LoggerFactory = services.GetService<ILoggerFactory>() ?? node.LoggerFactory,
             MeterFactory = node.MeterFactory ?? services.GetService<IMeterFactory>(),
             TimeProvider = services.GetService<TimeProvider>() ?? node.TimeProvider,

@@ -80,46 +80,36 @@ public static class SwimServiceCollectionExtensions
 
         // A second call with the same name configures the same member.
         if (
-            !services.Any(service =>
+            services.Any(service =>
                 service.ServiceType == typeof(SwimService) && name.Equals(service.ServiceKey)
             )
         )
         {
-            AddDefaultSettings(services, name);
-            services.AddOptions<SwimOptions>(name).ValidateOnStart();
-            services.AddSingleton<IValidateOptions<SwimOptions>>(provider => new SwimOptionsValidator(
-                name,
-                provider
-            ));
-            services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, name));
-            services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider, name));
-            services.AddSingleton<IHostedService>(provider => Service(provider, name));
+            return new SwimBuilder(services, name);
+        }
 
-            if (name == Options.DefaultName)
-            {
-                services.AddSingleton<ISwimCluster>(provider => Service(provider, name));
-            }
+        // Before all else that sets the options, so that code has the last word.
+        var source = SettingsSource.DefaultOf(name);
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SwimOptions>>(Settings));
+        services.AddSingleton(source);
+        services.AddOptions<SwimOptions>(name).ValidateOnStart();
+        services.AddSingleton<IValidateOptions<SwimOptions>>(Validator);
+        services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, name));
+        services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider));
+        services.AddSingleton<IHostedService>(Service);
+
+        if (name == Options.DefaultName)
+        {
+            services.AddSingleton<ISwimCluster>(Service);
         }
 
         return new SwimBuilder(services, name);
-    }
 
-    /// <summary>Before all else that sets the options, so that code has the last word.</summary>
-    private static void AddDefaultSettings(IServiceCollection services, string name)
-    {
-        var source = SettingsSource.DefaultOf(name);
-        services.AddSingleton(source);
-        services.Insert(
-            0,
-            ServiceDescriptor.Singleton<IConfigureOptions<SwimOptions>>(
-                provider => new ConfigureNamedOptions<SwimOptions>(
-                    name,
-                    options => source.ReadUnlessChosen(provider, options)
-                )
-            )
-        );
-    }
+        ConfigureNamedOptions<SwimOptions> Settings(IServiceProvider provider) =>
+            new(name, options => source.ReadUnlessChosen(provider, options));
 
-    private static SwimService Service(IServiceProvider services, string name) =>
-        services.GetRequiredKeyedService<SwimService>(name);
+        SwimOptionsValidator Validator(IServiceProvider provider) => new(name, provider);
+
+        SwimService Service(IServiceProvider provider) => provider.GetRequiredKeyedService<SwimService>(name);
+    }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 
 namespace Swim.Host;
@@ -12,12 +11,8 @@ public sealed record SeedAddress
     // The longest name in the DNS.
     private const int LongestName = 253;
 
-    private SeedAddress(string host, int port, IPEndPoint? literal)
-    {
-        Host = host;
-        Port = port;
-        Literal = literal;
-    }
+    private SeedAddress(string host, int port, IPEndPoint? literal) =>
+        (Host, Port, Literal) = (host, port, literal);
 
     /// <summary>The name or IP address.</summary>
     public string Host { get; }
@@ -79,19 +74,15 @@ public sealed record SeedAddress
             return new SeedAddress(host, port, new IPEndPoint(address, port));
         }
 
-        if (!IsHostName(host))
-        {
-            throw new FormatException(
+        return IsHostName(host)
+            ? new SeedAddress(host, port, literal: null)
+            : throw new FormatException(
                 $"The host '{host}' of the seed '{text}' must be an IP address or a host name."
             );
-        }
-
-        return new SeedAddress(host, port, literal: null);
     }
 
     /// <summary>The seed in the form that <see cref="Parse"/> reads.</summary>
-    public override string ToString() =>
-        Port == 0 ? Host : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+    public override string ToString() => Port == 0 ? Host : $"{Host}:{Port}";
 
     private static SeedAddress ParseService(string text)
     {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Swim.Host;
 
@@ -71,11 +72,5 @@ public sealed class SwimKey : IEquatable<SwimKey>
 
     /// <summary>Derives bytes for one purpose; those of another purpose say nothing about them.</summary>
     internal void Derive(string purpose, Span<byte> output) =>
-        HKDF.DeriveKey(
-            HashAlgorithmName.SHA256,
-            _secret,
-            output,
-            [],
-            System.Text.Encoding.UTF8.GetBytes(purpose)
-        );
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, output, [], Encoding.UTF8.GetBytes(purpose));
 }

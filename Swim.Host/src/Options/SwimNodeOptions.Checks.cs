@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using static Swim.Host.Bounds;
 
 namespace Swim.Host;
@@ -11,38 +10,21 @@ public sealed partial record SwimNodeOptions
     public void Validate()
     {
         Require(BindEndPoint is not null, nameof(BindEndPoint), "must be set");
-        Require(
-            BindEndPoint!.AddressFamily is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6,
-            nameof(BindEndPoint),
-            "must be an IPv4 or IPv6 endpoint"
-        );
         RequireAdvertised();
-        Require(
-            AloneAfter == TimeSpan.Zero || IsDuration(AloneAfter),
-            nameof(AloneAfter),
-            "must be from zero to one day"
-        );
+        RequireDurationOrZero(AloneAfter, nameof(AloneAfter));
         RequireCredentials();
         RequireMetadata(Name, Tags, keyBytes: 0, nameof(Tags));
         RequireHandlers();
         RequireWireProtocol();
-        Require(Seeds is not null && !Seeds.Contains(null!), nameof(Seeds), "must not be or contain null");
-        Require(
-            SeedProviders is not null && !SeedProviders.Contains(null!),
-            nameof(SeedProviders),
-            "must not be or contain null"
-        );
+        RequireNoNull(Seeds, nameof(Seeds));
+        RequireNoNull(SeedProviders, nameof(SeedProviders));
 
         if (SeedRefreshPeriod is { } refresh)
         {
             RequireDuration(refresh, nameof(SeedRefreshPeriod));
         }
 
-        Require(
-            MembersPath is null || !string.IsNullOrWhiteSpace(MembersPath),
-            nameof(MembersPath),
-            "must be the path of a file, or null to remember nothing"
-        );
+        RequirePath(MembersPath, nameof(MembersPath), "to remember nothing");
         Config.Validate();
         RequireDuration(JoinRetryMax, nameof(JoinRetryMax));
         RequireDuration(JoinRetryMin, nameof(JoinRetryMin));
@@ -50,11 +32,7 @@ public sealed partial record SwimNodeOptions
         RequireDuration(LeaveTimeout, nameof(LeaveTimeout));
         RequireCapacity(ReceiveQueueCapacity, nameof(ReceiveQueueCapacity));
         RequireCapacity(EventQueueCapacity, nameof(EventQueueCapacity));
-        Require(
-            RecordingPath is null || !string.IsNullOrWhiteSpace(RecordingPath),
-            nameof(RecordingPath),
-            "must be the path of a file, or null to record nothing"
-        );
+        RequirePath(RecordingPath, nameof(RecordingPath), "to record nothing");
         Require(
             RecordingMaxBytes is null or >= MinRecordingBytes,
             nameof(RecordingMaxBytes),
@@ -143,11 +121,7 @@ public sealed partial record SwimNodeOptions
 
     private void RequireHandlers()
     {
-        Require(
-            QueryHandlers is not null && !QueryHandlers.Values.Contains(null!),
-            nameof(QueryHandlers),
-            "must not be or contain null"
-        );
+        RequireNoNull(QueryHandlers?.Values, nameof(QueryHandlers));
         Require(
             !QueryHandlers!.ContainsKey(PingQuery),
             nameof(QueryHandlers),

@@ -59,13 +59,7 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
 
             if (line.StartsWith(RetiredMark, StringComparison.Ordinal))
             {
-                Remember(
-                    line.Split(' ')
-                        .Select(word =>
-                            uint.TryParse(word, NumberStyles.HexNumber, null, out var id) ? id : 0
-                        )
-                        .Where(id => id != 0)
-                );
+                Remember(line.Split(' ').Select(IdOf).Where(id => id != 0));
             }
             else if (text.ToUpperInvariant() is not ("" or "KEY" or "KEYS"))
             {
@@ -113,6 +107,9 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
 
     /// <summary>Has the node read the file again.</summary>
     internal void NotifyChanged() => KeysChanged?.Invoke(this, EventArgs.Empty);
+
+    private static uint IdOf(string word) =>
+        uint.TryParse(word, NumberStyles.HexNumber, null, out var id) ? id : 0;
 
     private void Remember(IEnumerable<uint> ids) =>
         _former = [.. _former.Union(ids).TakeLast(IKeyHistory.MaxIds)];

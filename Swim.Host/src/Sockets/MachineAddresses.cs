@@ -110,7 +110,7 @@ internal static class MachineAddresses
             return NetworkInterface.GetAllNetworkInterfaces();
         }
         catch (Exception exception)
-            when (exception is NetworkInformationException or IOException or UnauthorizedAccessException)
+            when (exception is NetworkInformationException || TextFile.IsFault(exception))
         {
             return [];
         }

@@ -25,12 +25,8 @@ internal static class NodeSockets
 
             try
             {
-                return (
-                    packets,
-                    options.Streams && options.WireProtocol?.IsFoca != true
-                        ? bindStreams(packets.LocalEndPoint)
-                        : null
-                );
+                var hasStreams = options.Streams && options.WireProtocol?.IsFoca != true;
+                return (packets, hasStreams ? bindStreams(packets.LocalEndPoint) : null);
             }
             catch (SwimStartException) when (options.BindEndPoint.Port == 0 && attempt < MaxAttempts)
             {

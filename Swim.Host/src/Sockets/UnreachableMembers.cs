@@ -6,45 +6,26 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class UnreachableMembers(StreamSettings settings)
 {
-    private readonly HashSet<NodeIdentity> _members = [];
-
     // In the order in which they are forgotten.
-    private readonly Queue<(NodeIdentity Member, long Since)> _order = [];
+    private readonly OrderedDictionary<NodeIdentity, long> _since = [];
 
     /// <summary>False if the member is one of them already.</summary>
-    public bool Add(NodeIdentity member)
-    {
-        Forget();
-
-        if (!_members.Add(member))
-        {
-            return false;
-        }
-
-        _order.Enqueue((member, settings.Clock.GetTimestamp()));
-
-        if (_order.Count > settings.MaxUnreachable)
-        {
-            _members.Remove(_order.Dequeue().Member);
-        }
-
-        return true;
-    }
+    public bool Add(NodeIdentity member) =>
+        !Contains(member) && _since.TryAdd(member, settings.Clock.GetTimestamp());
 
     public bool Contains(NodeIdentity member)
     {
-        Forget();
-        return _members.Contains(member);
-    }
-
-    private void Forget()
-    {
         while (
-            _order.TryPeek(out var earliest)
-            && settings.Clock.GetElapsedTime(earliest.Since) >= settings.UnreachableTime
+            _since.Count > settings.MaxUnreachable
+            || (
+                _since.Count > 0
+                && settings.Clock.GetElapsedTime(_since.GetAt(0).Value) >= settings.UnreachableTime
+            )
         )
         {
-            _members.Remove(_order.Dequeue().Member);
+            _since.RemoveAt(0);
         }
+
+        return _since.ContainsKey(member);
     }
 }

@@ -10,23 +10,23 @@ internal sealed class WatchedFile : IDisposable
     private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
+    private readonly string _path;
     private readonly Action _changed;
     private readonly FileSystemWatcher? _watcher;
     private readonly Timer _poll;
     private (string Target, DateTime WrittenAt, long Length) _stamp;
 
-    /// <param name="path">The file, which need not exist.</param>
+    /// <param name="path">The full path of the file, which need not exist.</param>
     /// <param name="changed">Called on any thread.</param>
     public WatchedFile(string path, Action changed)
     {
-        FullPath = Path.GetFullPath(path);
-        _changed = changed;
+        (_path, _changed) = (path, changed);
         _stamp = ReadStamp();
         _poll = new Timer(_ => Look(), null, PollPeriod, PollPeriod);
 
         try
         {
-            _watcher = new FileSystemWatcher(Path.GetDirectoryName(FullPath)!);
+            _watcher = new FileSystemWatcher(Path.GetDirectoryName(_path)!);
             _watcher.Created += OnChanged;
             _watcher.Changed += OnChanged;
             _watcher.Renamed += OnChanged;
@@ -38,8 +38,6 @@ internal sealed class WatchedFile : IDisposable
             _watcher?.Dispose();
         }
     }
-
-    public string FullPath { get; }
 
     public void Dispose()
     {
@@ -70,10 +68,10 @@ internal sealed class WatchedFile : IDisposable
     {
         try
         {
-            var target = new FileInfo(TextFile.Target(FullPath));
+            var target = new FileInfo(TextFile.Target(_path));
             return target.Exists ? (target.FullName, target.LastWriteTimeUtc, target.Length) : default;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (TextFile.IsFault(exception))
         {
             // It is being replaced. Another change follows.
             return default;

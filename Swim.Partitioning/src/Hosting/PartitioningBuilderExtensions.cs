@@ -119,7 +119,7 @@ public static class PartitioningBuilderExtensions
     private static void Claim(ISwimBuilder builder, string option, string? value)
     {
         var key = (builder.Name, option, value);
-        OptionChecks.Require(
+        Bounds.Require(
             value is null || !builder.Services.Any(service => key.Equals(service.ServiceKey)),
             option,
             $"is '{value}' for two jobs with a Schedule, which would take each other's runs for their own. Give each its own"

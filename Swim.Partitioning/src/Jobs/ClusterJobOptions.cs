@@ -1,5 +1,5 @@
 using Swim.Host;
-using static Swim.Partitioning.OptionChecks;
+using static Swim.Host.Bounds;
 
 namespace Swim.Partitioning;
 
@@ -49,11 +49,7 @@ public sealed class ClusterJobOptions
     internal ClusterJobOptions Checked()
     {
         Require(Filter is not null, nameof(Filter), "must be set");
-        Require(
-            SettleTime > TimeSpan.Zero && SettleTime <= TimeSpan.FromDays(1),
-            nameof(SettleTime),
-            "must be more than zero and at most one day"
-        );
+        RequireDuration(SettleTime, nameof(SettleTime));
         Require(MinimumMembers >= 1, nameof(MinimumMembers), "must be at least 1");
         Require(TimeZone is not null, nameof(TimeZone), "must be set");
         Require(

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Cronos;
+using Swim.Host;
 
 namespace Swim.Partitioning;
 
@@ -28,7 +29,7 @@ public sealed class JobSchedule
     /// <exception cref="ArgumentException">The period is out of bounds.</exception>
     public static JobSchedule Every(TimeSpan period)
     {
-        OptionChecks.Require(
+        Bounds.Require(
             period >= TimeSpan.FromSeconds(1) && period <= TimeSpan.FromDays(1000),
             nameof(ClusterJobOptions.Schedule),
             $"must be a period from a second to 1,000 days, but is {period}"

@@ -1,5 +1,5 @@
 using Swim.Host;
-using static Swim.Partitioning.OptionChecks;
+using static Swim.Host.Bounds;
 
 namespace Swim.Partitioning;
 

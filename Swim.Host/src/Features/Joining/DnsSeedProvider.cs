@@ -19,23 +19,12 @@ public sealed class DnsSeedProvider : ISeedProvider
         ArgumentException.ThrowIfNullOrWhiteSpace(host);
         ArgumentOutOfRangeException.ThrowIfLessThan(port, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(port, IPEndPoint.MaxPort);
-
-        try
-        {
-            _name = SeedAddress.Parse($"{host}:{port}");
-        }
-        catch (FormatException exception)
-        {
-            throw new ArgumentException(exception.Message, nameof(host), exception);
-        }
-
-        if (_name.Literal is not null)
-        {
-            throw new ArgumentException(
-                $"The host must be a DNS name, but {host} is an address. Give it as a static seed.",
-                nameof(host)
-            );
-        }
+        _name = Bounds.Parsed(SeedAddress.Parse, $"{host}:{port}", "The host is invalid.", nameof(host));
+        Bounds.Require(
+            _name.Literal is null,
+            nameof(host),
+            $"must be a DNS name, but {host} is an address. Give it as a static seed"
+        );
     }
 
     /// <summary>Never raised, as DNS does not notify of changes.</summary>

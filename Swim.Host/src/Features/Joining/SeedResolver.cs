@@ -68,11 +68,11 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
 
     private void Read(ISeedProvider provider)
     {
-        var (errand, changes) = (new ReadSeeds(provider), _changes);
+        var changes = _changes;
 
         if (_reading.Add(provider))
         {
-            member.Begin(errand, Ended);
+            member.Begin(new ReadSeeds(provider), Ended);
         }
 
         void Ended(ProvidedSeeds? read, Exception? fault)
