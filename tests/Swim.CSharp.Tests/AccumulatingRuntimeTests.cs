@@ -9,16 +9,16 @@ public sealed class AccumulatingRuntimeTests
     public void Packets_come_out_in_order_and_are_copies()
     {
         byte[] buffer = [1, 2, 3];
-        _runtime.SendTo(Nodes.At(1), buffer);
+        _runtime.SendTo(At(1), buffer);
         buffer[0] = 9;
-        _runtime.SendTo(Nodes.At(2), buffer.AsSpan(0, 2));
+        _runtime.SendTo(At(2), buffer.AsSpan(0, 2));
         Assert.Equal(2, _runtime.Backlog);
 
         Assert.True(_runtime.TryTakePacket(out var packet));
-        Assert.Equal(Nodes.At(1), packet.Destination);
+        Assert.Equal(At(1), packet.Destination);
         Assert.Equal([1, 2, 3], packet.Data.ToArray());
         Assert.True(_runtime.TryTakePacket(out packet));
-        Assert.Equal(Nodes.At(2), packet.Destination);
+        Assert.Equal(At(2), packet.Destination);
         Assert.Equal([9, 2], packet.Data.ToArray());
         Assert.False(_runtime.TryTakePacket(out _));
     }
@@ -28,19 +28,19 @@ public sealed class AccumulatingRuntimeTests
     {
         // Two members become known: two events, then the one of being active.
         var driver = new Driver();
-        var members = Nodes.Crowd(first: 2, count: 2);
+        var members = Crowd(first: 2, count: 2);
         driver.Instance.ApplyMany(members, disseminate: true, _runtime);
         Assert.Equal(3 + 1, _runtime.Backlog);
 
         foreach (var member in members)
         {
             Assert.True(_runtime.TryTakeEvent(out var up));
-            Assert.Equal(Occurred.Up(member, ChangeCause.Gossip), up);
+            Assert.Equal(new(SwimEventKind.MemberUp, ChangeCause.Gossip, false, true, default, member), up);
         }
 
         Assert.True(_runtime.TryTakeEvent(out var active));
-        var self = Nodes.Alive(Driver.Self);
-        Assert.Equal(Occurred.Of(SwimEventKind.Active, self, self, ChangeCause.Gossip), active);
+        var self = Alive(Self);
+        Assert.Equal(new(SwimEventKind.Active, ChangeCause.Gossip, true, true, self, self), active);
         Assert.False(_runtime.TryTakeEvent(out _));
 
         Assert.True(_runtime.TryTakeTimer(out var timer));

@@ -28,7 +28,7 @@ public sealed class AddBroadcastTests
     public void The_largest_item_fills_a_packet_to_the_last_byte()
     {
         var driver = new Driver(_handler, SwimConfig.Simple() with { MaxPacketSize = 300 });
-        driver.Knowing(Nodes.Alive(Nodes.At(2)));
+        driver.Knowing(Alive(At(2)));
         var item = ScriptedHandler.Item(1, 1, driver.Instance.MaxBroadcastSize);
         Assert.True(driver.Instance.AddBroadcast(item));
 
@@ -36,7 +36,7 @@ public sealed class AddBroadcastTests
 
         Assert.True(driver.Runtime.TryTakePacket(out var packet));
         Assert.Equal(300, packet.Data.Length);
-        Assert.Equal(item, Wire.Decode(NodeIdentityCodec.Instance, packet.Data.Span).Broadcasts[0]);
+        Assert.Equal(item, Wire.Decode(packet).Broadcasts[0].ToArray());
     }
 
     [Fact]
@@ -45,8 +45,8 @@ public sealed class AddBroadcastTests
         var instance = new Driver(_handler, SwimConfig.Simple() with { MaxPacketSize = 300 }).Instance;
         var item = ScriptedHandler.Item(1, 1, instance.MaxBroadcastSize + 1);
         var message = AssertRefused(SwimError.DataTooBig, instance, item);
-        Assert.Contains($"{item.Length} bytes", message, StringComparison.Ordinal);
-        Assert.Contains($"room for {instance.MaxBroadcastSize}", message, StringComparison.Ordinal);
+        Assert.Contains($"{item.Length} bytes", message);
+        Assert.Contains($"room for {instance.MaxBroadcastSize}", message);
         Assert.Empty(_handler.Offered);
     }
 
@@ -54,7 +54,7 @@ public sealed class AddBroadcastTests
     public void Without_a_handler_everything_is_rejected()
     {
         var message = AssertRefused(SwimError.CustomBroadcast, new Driver().Instance, [1]);
-        Assert.Contains("WithCustomBroadcast", message, StringComparison.Ordinal);
+        Assert.Contains("WithCustomBroadcast", message);
     }
 
     [Fact]
@@ -86,18 +86,18 @@ public sealed class AddBroadcastTests
     [Fact]
     public void The_data_is_copied()
     {
-        var driver = new Driver(_handler).Knowing(Nodes.Alive(Nodes.At(2)));
+        var driver = new Driver(_handler).Knowing(Alive(At(2)));
         byte[] data = [1, 1, 7];
         driver.Instance.AddBroadcast(data);
         data[2] = 0;
         driver.Instance.Broadcast(driver.Runtime);
-        Assert.Equal([1, 1, 7], Assert.Single(Assert.Single(driver.Packets()).Broadcasts));
+        Assert.Equal([1, 1, 7], Assert.Single(Assert.Single(driver.Packets()).Broadcasts).ToArray());
     }
 
     [Fact]
     public void A_newer_item_drops_those_that_its_key_invalidates_and_no_others()
     {
-        var driver = new Driver(_handler).Knowing(Nodes.Alive(Nodes.At(2)));
+        var driver = new Driver(_handler).Knowing(Alive(At(2)));
         driver.Instance.AddBroadcast([1, 1]);
         driver.Instance.AddBroadcast([2, 1]);
         driver.Instance.AddBroadcast([1, 2]);
@@ -105,13 +105,9 @@ public sealed class AddBroadcastTests
         Assert.Equal(2, driver.Instance.CustomBroadcastBacklog);
 
         driver.Instance.Broadcast(driver.Runtime);
-        var items = Assert.Single(driver.Packets()).Broadcasts.OrderBy(item => item[0]);
         Assert.Equal(
-            [
-                [1, 3],
-                [2, 1],
-            ],
-            items
+            ["0103", "0201"],
+            Assert.Single(driver.Packets()).Broadcasts.Select(item => Convert.ToHexString(item.Span)).Order()
         );
     }
 

@@ -16,9 +16,9 @@ public sealed class BrokenCodecTests
     public BrokenCodecTests()
     {
         _instance = new SwimInstance<NamedIdentity>(Self, SwimConfig.Simple(), _codec, 1);
-        var known = new MemberRecord<NamedIdentity>(Peer, 0, MemberStatus.Alive, null);
-        _instance.ApplyMany([known], disseminate: true, _runtime);
-        Timer = TakeTimer();
+        _instance.ApplyMany([Alive(Peer)], disseminate: true, _runtime);
+        Assert.True(_runtime.TryTakeTimer(out var first));
+        Timer = first.Timer;
         Forget();
     }
 
@@ -50,37 +50,20 @@ public sealed class BrokenCodecTests
         AssertGoesOn();
     }
 
-    [Theory]
-    [MemberData(nameof(Encoding))]
-    public void What_a_caller_asks_for_and_it_cannot_write_is_refused(string fault)
-    {
-        _codec.Fault = Enum.Parse<CodecFault>(fault);
-        var exception = Assert.Throws<SwimException>(() => _instance.Gossip(_runtime));
-        Assert.Equal(SwimError.Encode, exception.Error);
-        Assert.Equal(0, _runtime.Backlog);
-        AssertGoesOn();
-    }
-
-    [Theory]
-    [MemberData(nameof(Encoding))]
-    public void Data_from_the_network_never_throws_because_of_the_answer(string fault)
-    {
-        _codec.Fault = Enum.Parse<CodecFault>(fault);
-        var error = _instance.HandleData(Packet(MessageKind.Ping), _runtime);
-        Assert.Equal(SwimError.Encode, error);
-        Assert.False(_runtime.TryTakePacket(out _));
-        AssertGoesOn();
-    }
-
     /// <summary>Else one packet that cannot be written would end all probing.</summary>
     [Theory]
     [MemberData(nameof(Encoding))]
-    public void A_timer_sets_the_timers_that_follow_it_all_the_same(string fault)
+    public void What_it_cannot_write_throws_at_a_caller_alone_and_a_timer_still_sets_those_that_follow(
+        string fault
+    )
     {
         _codec.Fault = Enum.Parse<CodecFault>(fault);
+        Assert.Equal(SwimError.Encode, Assert.Throws<SwimException>(() => _instance.Gossip(_runtime)).Error);
+        Assert.Equal(0, _runtime.Backlog);
         Assert.Equal(SwimError.Encode, _instance.HandleTimer(Timer, _runtime));
-        Assert.False(_runtime.TryTakePacket(out _));
         Assert.Equal(2, _runtime.Backlog);
+        Assert.Equal(SwimError.Encode, _instance.HandleData(Packet(MessageKind.Ping), _runtime));
+        Assert.False(_runtime.TryTakePacket(out _));
         AssertGoesOn();
     }
 
@@ -90,23 +73,16 @@ public sealed class BrokenCodecTests
         Forget();
         Assert.Equal(SwimError.None, _instance.HandleData(Packet(MessageKind.Ping), _runtime));
         Assert.True(_runtime.TryTakePacket(out var answer));
-        var decoded = Wire.Decode(NamedCodec.Instance, answer.Data.Span);
-        Assert.Equal(MessageKind.Ack, decoded.Kind);
-        Assert.Equal(Peer, decoded.Destination);
+        var decoded = Wire.Decode(NamedCodec.Instance, answer.Data);
+        Assert.Equal(MessageKind.Ack, decoded.Header.Kind);
+        Assert.Equal(Peer, decoded.Header.Destination);
     }
 
-    private static byte[] Packet(MessageKind kind)
-    {
-        var header = new PacketHeader<NamedIdentity>(Peer, 0, Self, kind, null!, 7, 0);
-        var update = new MemberRecord<NamedIdentity>(new("third", 3), 0, MemberStatus.Alive, null);
-        return Wire.Encode(NamedCodec.Instance, new WirePacket<NamedIdentity>(header, [update], []));
-    }
-
-    private SwimTimer<NamedIdentity> TakeTimer()
-    {
-        Assert.True(_runtime.TryTakeTimer(out var timer));
-        return timer.Timer;
-    }
+    private static byte[] Packet(MessageKind kind) =>
+        Wire.Encode(
+            NamedCodec.Instance,
+            Wire.Of(Header(kind, Peer, Self, 7), [Alive(new NamedIdentity("third", 3))])
+        );
 
     private void Forget()
     {

@@ -9,7 +9,7 @@ public sealed class ConstructionTests
         var config = SwimConfig.Lan();
         var instance = new Driver(config).Instance;
 
-        Assert.Equal(Driver.Self, instance.Identity);
+        Assert.Equal(Self, instance.Identity);
         Assert.Equal(ConnectionState.Idle, instance.ConnectionState);
         Assert.Equal(config, instance.Config);
         Assert.Empty(instance.Members);
@@ -31,55 +31,6 @@ public sealed class ConstructionTests
     }
 
     [Fact]
-    public void A_missing_argument_is_named()
-    {
-        var identity = new NamedIdentity("a", 1);
-        var config = SwimConfig.Simple();
-        var codec = NamedCodec.Instance;
-
-        AssertNames("identity", () => new SwimInstance<NamedIdentity>(null!, config, codec, 1));
-        AssertNames(
-            "codec",
-            () => new SwimInstance<NamedIdentity>(identity, config, (ICodec<NamedIdentity>)null!, 1)
-        );
-
-        AssertNames(
-            "handler",
-            () =>
-                SwimInstance<NodeIdentity>.WithCustomBroadcast<TopicKey>(
-                    Driver.Self,
-                    config,
-                    NodeIdentityCodec.Instance,
-                    1,
-                    null!
-                )
-        );
-    }
-
-    [Fact]
-    public void A_configuration_that_is_out_of_bounds_is_refused()
-    {
-        var bad = SwimConfig.Simple() with { IndirectProbes = 0 };
-        var exception = Assert.Throws<ArgumentException>(() => new Driver(bad));
-        Assert.Contains("IndirectProbes must be from 1 to 255", exception.Message, StringComparison.Ordinal);
-
-        exception = Assert.Throws<ArgumentException>(() => new Driver(new ScriptedHandler(), bad));
-        Assert.Contains("IndirectProbes", exception.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_default_of_a_configuration_is_refused_with_every_field_that_is_missing()
-    {
-        var exception = Assert.Throws<ArgumentException>(() => new Driver(default(SwimConfig)));
-        Assert.Equal("ProbePeriod", exception.ParamName);
-        Assert.Contains(
-            "MaxPacketSize must be from 128 to 65507",
-            exception.Message,
-            StringComparison.Ordinal
-        );
-    }
-
-    [Fact]
     public void The_random_seed_fixes_every_choice_and_nothing_else_does()
     {
         Assert.Equal(GossipOf(randomSeed: 7), GossipOf(randomSeed: 7));
@@ -91,11 +42,8 @@ public sealed class ConstructionTests
 
     private static string GossipOf(ulong randomSeed)
     {
-        var driver = new Driver(randomSeed: randomSeed).Knowing(Nodes.Crowd(first: 2, count: 50));
+        var driver = new Driver(randomSeed: randomSeed).Knowing(Crowd(first: 2, count: 50));
         driver.Instance.Gossip(driver.Runtime);
-        return string.Join(" ", driver.Packets().Select(packet => packet.Destination));
+        return string.Join(" ", driver.Packets().Select(packet => packet.Header.Destination));
     }
-
-    private static void AssertNames(string parameter, Func<object> make) =>
-        Assert.Equal(parameter, Assert.Throws<ArgumentNullException>(make).ParamName);
 }

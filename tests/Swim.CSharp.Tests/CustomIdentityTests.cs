@@ -5,41 +5,48 @@ public sealed class CustomIdentityTests
 {
     private static readonly SwimConfig Config = SwimConfig.Lan() with { MaxPacketSize = 256 };
 
-    private readonly VirtualCluster<NamedIdentity> _cluster = new(NamedCodec.Instance);
-
-    [Fact]
-    public void A_cluster_of_names_forms_detects_a_crash_and_readmits_the_member()
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void A_cluster_of_names_forms_detects_a_pause_readmits_the_member_and_replays(
+        bool downIsFinal,
+        int life
+    )
     {
-        string[] names = ["a", "the second", "Größe", new string('z', 60)];
-
-        foreach (var name in names)
-        {
-            var node = _cluster.Add(new NamedIdentity(name, 1), Config);
-
-            if (node != _cluster.Nodes[0])
+        var (recorded, config) = (
+            new RecordedCluster<NamedIdentity>(NamedCodec.Instance),
+            Config with
             {
-                var first = new NamedIdentity(names[0], 0);
-                _cluster.Do(node, (instance, runtime) => instance.Announce(first, runtime));
+                DownIsFinal = downIsFinal,
             }
-        }
-
-        _cluster.RunUntil(() => AllSee(3), "everyone knows everyone", TimeSpan.FromSeconds(10));
-
-        var last = _cluster.Nodes[3];
-        VirtualCluster<NamedIdentity>.Freeze(last);
-        _cluster.RunUntil(
-            () => _cluster.Nodes.Take(3).All(node => node.Sees(new(names[3], 1), MemberStatus.Down)),
-            "the crash is noticed",
-            TimeSpan.FromSeconds(20)
         );
-
-        _cluster.Thaw(last);
-        _cluster.RunUntil(
-            () => _cluster.Nodes.Take(3).All(node => node.Sees(new(names[3], 1), MemberStatus.Alive)),
-            "it refuted that and is back",
-            TimeSpan.FromSeconds(10)
+        string[] names = ["a", "the second", "Größe", new string('z', 60)];
+        var nodes = Array.ConvertAll(
+            names,
+            name => recorded.Add(new(new(name, 1), config, NamedCodec.Instance, 7), 7)
         );
-        Assert.Equal(new NamedIdentity(names[3], 1), last.Instance.Identity);
+        recorded.Cluster.Run(10);
+        Assert.All(nodes, node => Assert.Equal(3, node.Instance.MemberCount));
+
+        nodes[3].Freeze(20);
+        recorded.Cluster.Run(20);
+        Assert.All(
+            nodes[..3],
+            node => Assert.Contains(Down(new NamedIdentity(names[3], 1)), node.Instance.MembershipState)
+        );
+        nodes[0].Instance.SetConfig(config with { MaxTransmissions = 2, PeriodicGossip = null });
+        recorded.Cluster.Run(10);
+        var back = new NamedIdentity(names[3], life);
+        Assert.Equal(back, nodes[3].Instance.Identity);
+        Assert.All(
+            nodes[..3],
+            node =>
+                Assert.Contains(
+                    node.Instance.Members,
+                    one => one.Identity == back && one.Status == MemberStatus.Alive
+                )
+        );
+        recorded.AssertReplays();
     }
 
     [Fact]
@@ -49,8 +56,7 @@ public sealed class CustomIdentityTests
         var config = Config with { DownIsFinal = true };
         var instance = new SwimInstance<NamedIdentity>(self, config, NamedCodec.Instance, 1);
         var runtime = new AccumulatingRuntime<NamedIdentity>();
-        var peer = new MemberRecord<NamedIdentity>(new("peer", 1), 0, MemberStatus.Alive, null);
-        instance.ApplyMany([peer], disseminate: false, runtime);
+        instance.ApplyMany([Alive(new NamedIdentity("peer", 1))], disseminate: false, runtime);
         instance.ApplyMany([new(self, 0, MemberStatus.Down, null)], disseminate: false, runtime);
         Assert.Equal(ConnectionState.Defunct, instance.ConnectionState);
 
@@ -58,6 +64,4 @@ public sealed class CustomIdentityTests
         Assert.Equal(self, instance.Identity);
         Assert.Equal(ConnectionState.Active, instance.ConnectionState);
     }
-
-    private bool AllSee(int count) => _cluster.Nodes.All(node => node.Instance.MemberCount == count);
 }

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.CSharp.Tests;
 
 /// <summary>
@@ -19,7 +17,7 @@ public sealed class DigestVectorTests
     public void The_numbers_of_a_record_are_those_of_the_vector(string name)
     {
         var vector = DigestVector.All[name];
-        var identity = Nodes.Parse(name);
+        var identity = Parse(name);
         var fingerprint = Identities.Fingerprint(identity);
         Assert.Equal(vector.Fingerprint, $"{fingerprint:x16}");
         Assert.Equal(vector.Adds, $"{DigestModule.ofRecord(fingerprint, vector.Incarnation):x16}");
@@ -32,8 +30,8 @@ public sealed class DigestVectorTests
     public void The_place_of_an_address_is_that_of_the_vector(string name)
     {
         var place = (uint)VectorFile.Number(DigestVector.All[name].Place);
-        Assert.Contains(Nodes.Parse(name), ToldBehind(name, place - 1));
-        Assert.DoesNotContain(Nodes.Parse(name), ToldBehind(name, place));
+        Assert.Contains(Parse(name), ToldBehind(name, place - 1));
+        Assert.DoesNotContain(Parse(name), ToldBehind(name, place));
     }
 
     [Theory]
@@ -71,21 +69,20 @@ public sealed class DigestVectorTests
     {
         var known = DigestVector
             .All.Values.Take(3)
-            .Select(vector => Nodes.Alive(Nodes.Parse(vector.Identity), vector.Incarnation))
+            .Select(vector => Alive(Parse(vector.Identity), vector.Incarnation))
             .ToList();
         var self = known[0].Identity;
         var peer = known[1].Identity;
         var instance = new SwimInstance<NodeIdentity>(self, SwimConfig.Lan(), NodeIdentityCodec.Instance, 1);
-        var runtime = new StreamingRuntime();
+        var runtime = new ScriptedRuntime();
 
         // It refutes the suspicion by the next incarnation, and then begins a sync, as it has just joined.
-        var suspicion = Nodes.Suspect(self, (ushort)(known[0].Incarnation - 1));
+        var suspicion = Suspect(self, (ushort)(known[0].Incarnation - 1));
 
-        PacketHeader<NodeIdentity> Header(MessageKind kind, uint probeNumber) =>
-            new(peer, 0, self, kind, default, probeNumber, 0);
-
-        var packet = new WirePacket<NodeIdentity>(Header(MessageKind.Gossip, 0), [known[2], suspicion], []);
-        instance.HandleData(Wire.Encode(NodeIdentityCodec.Instance, packet), runtime);
+        instance.HandleData(
+            Wire.Encode(Wire.Of(Header(MessageKind.Gossip, peer, self), [known[2], suspicion])),
+            runtime
+        );
         var digest = Assert.Single(runtime.Streamed).Data;
         Assert.Equal(
             PacketVector.All["sync-digest-of-256-ranges"].Hex,
@@ -94,49 +91,37 @@ public sealed class DigestVectorTests
 
         runtime.Datagrams();
         var golden = PacketVector.All["ack"].ToPacket();
-        packet = new WirePacket<NodeIdentity>(
-            Header(MessageKind.Ping, golden.Header.ProbeNumber),
-            [Nodes.Alive(peer)],
-            []
-        );
-        instance.HandleData(Wire.Encode(NodeIdentityCodec.Instance, packet), runtime);
-        var ack = Wire.Decode(NodeIdentityCodec.Instance, Assert.Single(runtime.Datagrams()).Data.Span);
-        Assert.Equal((golden.Kind, golden.Digest), (ack.Kind, ack.Digest));
+        var ping = Wire.Of(Header(MessageKind.Ping, peer, self, golden.Header.ProbeNumber), [Alive(peer)]);
+        instance.HandleData(Wire.Encode(ping), runtime);
+        var ack = Wire.Decode(Assert.Single(runtime.Datagrams()));
+        Assert.Equal((golden.Header.Kind, golden.Digest), (ack.Header.Kind, ack.Digest));
     }
 
     /// <summary>The members that are told to one that says that it has all records up to a place.</summary>
     private static IEnumerable<NodeIdentity> ToldBehind(string name, uint last)
     {
-        var driver = new Driver(SwimConfig.Lan(), Nodes.At(100));
-        driver.Knowing(Nodes.Alive(Nodes.Parse(name)), Nodes.Alive(Nodes.At(101)));
+        var driver = new Driver(SwimConfig.Lan(), At(100));
+        driver.Knowing(Alive(Parse(name)), Alive(At(101)));
         return AnswerBehind(driver, last).Updates.Select(record => record.Identity);
     }
 
     private static IReadOnlyList<SharedItem<NodeIdentity>> ItemsToldBehind(ItemDigestVector vector, uint last)
     {
-        var driver = new Driver(SwimConfig.Lan(), Nodes.At(100));
-        driver.Knowing(Nodes.Alive(Nodes.At(101)));
+        var driver = new Driver(SwimConfig.Lan(), At(100));
+        driver.Knowing(Alive(At(101)));
         var item = new ItemVector(vector.Kind, vector.Owner, vector.Version, 0, vector.Key).ToItem();
-        driver.Receive(new WirePacket<NodeIdentity>(Header(MessageKind.Items), [], []) { Items = [item] });
+        driver.Receive(Wire.Of(Header(MessageKind.Items, At(101), At(100))).With(items: [item]));
         return AnswerBehind(driver, last).Items;
     }
 
-    private static WirePacket<NodeIdentity> AnswerBehind(Driver driver, uint last)
+    private static Packet<NodeIdentity> AnswerBehind(Driver driver, uint last)
     {
-        driver.Receive(
-            // With enough records that there is room for the answer (R18.4).
-            new WirePacket<NodeIdentity>(
-                Header(MessageKind.SyncReply),
-                [.. Enumerable.Repeat(Nodes.Alive(Nodes.At(101)), 8)],
-                []
-            )
-            {
-                Sync = SyncPart.OfRanges([true], 0, last),
-            }
+        // With enough records that there is room for the answer (R18.4).
+        var reply = Wire.Of(
+            Header(MessageKind.SyncReply, At(101), At(100)),
+            [.. Enumerable.Repeat(Alive(At(101)), 8)]
         );
+        driver.Receive(reply.With(sync: SyncPart.OfRanges([true], 0, last)));
         return Assert.Single(driver.Packets());
     }
-
-    private static PacketHeader<NodeIdentity> Header(MessageKind kind) =>
-        new(Nodes.At(101), 0, Nodes.At(100), kind, default, 0, 0);
 }

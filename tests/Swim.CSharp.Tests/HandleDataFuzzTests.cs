@@ -20,9 +20,8 @@ public sealed class HandleDataFuzzTests
             var packet = new AnyEvents(random).Packet(Core.State.create(driver.Instance.Identity, 1));
             Assert.True(codec.TryEncode(packet, buffer, out var length));
             buffer[random.Next(2 * length)] ^= (byte)(1 << random.Next(8));
-            errors.Add(
-                driver.Instance.HandleData(Frame.Seal(buffer.AsSpan(Frame.Size..length)), driver.Runtime)
-            );
+            PacketFrame.Write(buffer.AsSpan(0, length));
+            errors.Add(driver.Instance.HandleData(buffer.AsSpan(0, length), driver.Runtime));
             driver.Packets();
             driver.Timers().ForEach(due => driver.Instance.HandleTimer(due.Timer, driver.Runtime));
         }

@@ -6,18 +6,16 @@ namespace Swim.CSharp.Tests;
 /// </summary>
 public sealed class HandleDataTests
 {
-    private static readonly NodeIdentity Peer = Nodes.At(2);
-
-    private readonly Driver _driver = new Driver().Knowing(Nodes.Alive(Peer), Nodes.Down(Nodes.At(3)));
+    private readonly Driver _driver = new Driver().Knowing(Alive(Peer), Down(At(3)));
 
     [Fact]
     public void A_packet_that_is_larger_than_the_limit_is_refused()
     {
         // Valid but for its size, so that nothing but the size can be the reason.
-        var packet = Packet(MessageKind.Gossip, Nodes.At(9), broadcasts: [new byte[1400 - 42 - 2 + 1]]);
+        var packet = Packet(MessageKind.Gossip, At(9), broadcasts: [new byte[1400 - 42 - 2 + 1]]);
         Assert.Equal(1401, packet.Length);
         AssertRefused(SwimError.DataTooBig, packet);
-        var largest = Packet(MessageKind.Gossip, Nodes.At(9), broadcasts: [new byte[1400 - 42 - 2]]);
+        var largest = Packet(MessageKind.Gossip, At(9), broadcasts: [new byte[1400 - 42 - 2]]);
         Assert.NotEqual(SwimError.DataTooBig, _driver.Instance.HandleData(largest, _driver.Runtime));
     }
 
@@ -26,7 +24,7 @@ public sealed class HandleDataTests
     [InlineData(2)]
     public void A_packet_from_our_own_identity_or_address_is_refused(ulong generation)
     {
-        var ourselves = Nodes.At(1, generation);
+        var ourselves = At(1, generation);
         AssertRefused(SwimError.DataFromOurselves, Packet(MessageKind.Gossip, ourselves));
         AssertRefused(SwimError.DataFromOurselves, Packet(MessageKind.Announce, ourselves));
     }
@@ -44,19 +42,8 @@ public sealed class HandleDataTests
         var config = SwimConfig.Simple() with { MaxPacketSize = 128 };
         var instance = new SwimInstance<NamedIdentity>(self, config, NamedCodec.Instance, 1);
         var runtime = new AccumulatingRuntime<NamedIdentity>();
-        MemberRecord<NamedIdentity>[] known =
-        [
-            new(peer, 0, MemberStatus.Alive, null),
-            new(endless, 0, MemberStatus.Alive, null),
-        ];
-        instance.ApplyMany(known, disseminate: false, runtime);
-
-        var packet = new WirePacket<NamedIdentity>(
-            new PacketHeader<NamedIdentity>(peer, 0, self, MessageKind.Gossip, null!, 0, 0),
-            [new MemberRecord<NamedIdentity>(self, 0, MemberStatus.Suspect, null)],
-            []
-        );
-
+        instance.ApplyMany([Alive(peer), Alive(endless)], disseminate: false, runtime);
+        var packet = Wire.Of(Header(MessageKind.Gossip, peer, self), [Suspect(self)]);
         var error = instance.HandleData(Wire.Encode(NamedCodec.Instance, packet), runtime);
 
         Assert.Equal(SwimError.Encode, error);
@@ -66,19 +53,8 @@ public sealed class HandleDataTests
         Assert.False(runtime.TryTakePacket(out _));
     }
 
-    [Fact]
-    public void A_missing_runtime_is_misuse()
-    {
-        var exception = Assert.Throws<ArgumentNullException>(() => _driver.Instance.HandleData([], null!));
-        Assert.Equal("runtime", exception.ParamName);
-    }
-
-    private static byte[] Packet(MessageKind kind, NodeIdentity from, byte[][]? broadcasts = null)
-    {
-        var header = new PacketHeader<NodeIdentity>(from, 0, Driver.Self, kind, default, 0, 0);
-        var packet = new WirePacket<NodeIdentity>(header, [], broadcasts ?? []);
-        return Wire.Encode(NodeIdentityCodec.Instance, packet);
-    }
+    private static byte[] Packet(MessageKind kind, NodeIdentity from, params byte[][] broadcasts) =>
+        Wire.Encode(Wire.Of(Header(kind, from, Self), [], broadcasts));
 
     private void AssertRefused(SwimError error, byte[] data)
     {

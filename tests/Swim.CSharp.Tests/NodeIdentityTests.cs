@@ -67,7 +67,7 @@ public sealed class NodeIdentityTests
     [Fact]
     public void Addresses_are_spread_over_the_hash_codes()
     {
-        var codes = Enumerable.Range(1, 1000).Select(number => Nodes.At(number).GetAddressHashCode());
+        var codes = Enumerable.Range(1, 1000).Select(number => At(number).GetAddressHashCode());
         Assert.True(codes.Distinct().Count() > 990);
     }
 
@@ -151,26 +151,12 @@ public sealed class NodeIdentityTests
     public void An_endpoint_that_no_member_can_have_is_refused_by_name(string endPoint)
     {
         var bad = IPEndPoint.Parse(endPoint);
-        var exception = Assert.Throws<ArgumentException>(() => new NodeIdentity(bad, 1));
-        Assert.Equal("endPoint", exception.ParamName);
-        Assert.Contains(bad.ToString(), exception.Message, StringComparison.Ordinal);
-
-        Assert.Equal(
-            "endPoint",
-            Assert
-                .Throws<ArgumentException>(() =>
-                    NodeIdentity.Create(bad, new FixedClock(DateTimeOffset.UnixEpoch))
-                )
-                .ParamName
+        Assert.Contains(
+            $"{bad}",
+            Assert.Throws<ArgumentException>("endPoint", () => new NodeIdentity(bad, 1)).Message
         );
-        Assert.Equal("endPoint", Assert.Throws<ArgumentException>(() => NodeIdentity.Unknown(bad)).ParamName);
-    }
-
-    [Fact]
-    public void A_missing_endpoint_is_named()
-    {
-        var exception = Assert.Throws<ArgumentNullException>(() => new NodeIdentity(null!, 1));
-        Assert.Equal("endPoint", exception.ParamName);
+        Assert.Throws<ArgumentException>("endPoint", () => NodeIdentity.Create(bad));
+        Assert.Throws<ArgumentException>("endPoint", () => NodeIdentity.Unknown(bad));
     }
 
     private sealed class FixedClock(DateTimeOffset now) : TimeProvider

@@ -3,26 +3,19 @@ namespace Swim.CSharp.Tests;
 /// <summary>Custom broadcasts from the network and what their handler makes of them (R9.5, R9.6).</summary>
 public sealed class ReceivedBroadcastTests
 {
-    private static readonly NodeIdentity Peer = Nodes.At(2);
-
     private readonly ScriptedHandler _handler = new();
     private readonly Driver _driver;
 
-    public ReceivedBroadcastTests() => _driver = new Driver(_handler).Knowing(Nodes.Alive(Peer));
+    public ReceivedBroadcastTests() => _driver = new Driver(_handler).Knowing(Alive(Peer));
 
     [Fact]
     public void The_handler_is_told_which_member_sent_an_item()
     {
         Assert.Equal(SwimError.None, Receive([1, 1, 9], [2, 1]));
         Assert.Equal(
-            [
-                [1, 1, 9],
-                [2, 1],
-            ],
-            _handler.Offered.Select(offer => offer.Data)
+            [("010109", false, Peer), ("0201", false, Peer)],
+            _handler.Offered.Select(offer => (Convert.ToHexString(offer.Data), offer.IsLocal, offer.Sender))
         );
-        Assert.All(_handler.Offered, offer => Assert.False(offer.IsLocal));
-        Assert.All(_handler.Offered, offer => Assert.Equal(Peer, offer.Sender));
     }
 
     [Fact]
@@ -59,19 +52,11 @@ public sealed class ReceivedBroadcastTests
     [Fact]
     public void What_was_accepted_does_not_live_in_the_receive_buffer()
     {
-        var header = new PacketHeader<NodeIdentity>(Peer, 0, Driver.Self, MessageKind.Gossip, default, 0, 0);
-        var packet = new WirePacket<NodeIdentity>(
-            header,
-            [],
-            [
-                [1, 1, 9],
-            ]
-        );
-        var buffer = Wire.Encode(NodeIdentityCodec.Instance, packet);
+        var buffer = Wire.Encode(Wire.Of(Header(MessageKind.Gossip, Peer, Self), [], [1, 1, 9]));
         Assert.Equal(SwimError.None, _driver.Instance.HandleData(buffer, _driver.Runtime));
         Array.Fill(buffer, (byte)0xEE);
         _driver.Instance.Broadcast(_driver.Runtime);
-        Assert.Equal([1, 1, 9], Assert.Single(Assert.Single(_driver.Packets()).Broadcasts));
+        Assert.Equal([1, 1, 9], Assert.Single(Assert.Single(_driver.Packets()).Broadcasts).ToArray());
     }
 
     private SwimError Receive(params byte[][] items) =>

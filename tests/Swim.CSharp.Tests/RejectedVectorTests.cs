@@ -13,7 +13,7 @@ public sealed class RejectedVectorTests
     {
         var vector = RejectedVector.All[name];
         var driver = new Driver(SwimConfig.Simple() with { MaxPacketSize = vector.MaxPacketSize });
-        driver.Knowing(Nodes.Alive(Nodes.At(3)));
+        driver.Knowing(Alive(At(3)));
         var before = driver.Instance.MembershipState.ToList();
         var error = driver.Instance.HandleData(Convert.FromHexString(vector.Hex), driver.Runtime);
         Assert.Equal(vector.Error, error);

@@ -6,24 +6,24 @@ namespace Swim.CSharp.Tests;
 /// </summary>
 public sealed class SharedTypeTests
 {
-    private static readonly MemberRecord<NodeIdentity> Suspect = Nodes.Suspect(Nodes.At(2), 3);
-    private static readonly MemberRecord<NodeIdentity> Down = Nodes.Down(Nodes.At(2));
+    private static readonly MemberRecord<NodeIdentity> Suspected = Suspect(At(2), 3);
+    private static readonly MemberRecord<NodeIdentity> Gone = Down(At(2));
 
     [Fact]
     public void A_record_is_equal_to_one_with_the_same_fields_only()
     {
-        AssertEquality(Suspect, Nodes.Suspect(Nodes.At(2), 3), (left, right) => left == right);
-        Assert.True(Suspect != Nodes.Suspect(Nodes.At(2, generation: 2), 3));
-        Assert.True(Suspect != Nodes.Suspect(Nodes.At(2), 4));
-        Assert.True(Suspect != Nodes.Alive(Nodes.At(2), 3));
+        AssertEquality(Suspected, Suspect(At(2), 3), (left, right) => left == right);
+        Assert.True(Suspected != Suspect(At(2, generation: 2), 3));
+        Assert.True(Suspected != Suspect(At(2), 4));
+        Assert.True(Suspected != Alive(At(2), 3));
     }
 
     [Fact]
     public void A_header_is_equal_to_one_with_the_same_fields_only()
     {
-        AssertEquality(Header(), Header(), (left, right) => left == right);
-        Assert.True(Header() != Header(probeNumber: 8));
-        Assert.True(Header() != Header(kind: MessageKind.IndirectPing));
+        AssertEquality(Asking(), Asking(), (left, right) => left == right);
+        Assert.True(Asking() != Asking(probeNumber: 8));
+        Assert.True(Asking() != Asking(kind: MessageKind.IndirectPing));
     }
 
     [Fact]
@@ -59,28 +59,35 @@ public sealed class SharedTypeTests
     [Fact]
     public void An_event_tells_its_subject_whether_it_is_known_before_or_after()
     {
-        var forgotten = Occurred.Of(SwimEventKind.MemberForgotten, Down, null, ChangeCause.Timer);
-        Assert.Equal(Down.Identity, forgotten.Identity);
+        var forgotten = new SwimEvent<NodeIdentity>(
+            SwimEventKind.MemberForgotten,
+            default,
+            true,
+            false,
+            Gone,
+            default
+        );
+        Assert.Equal(Gone.Identity, forgotten.Identity);
         Assert.True(forgotten.IsAboutMember);
-        var renewed = Nodes.Alive(Nodes.At(2, generation: 2));
-        var up = Occurred.Of(SwimEventKind.MemberUp, Down, renewed, ChangeCause.IdentityChange);
+        var renewed = Alive(At(2, generation: 2));
+        var up = Changed(SwimEventKind.MemberUp, Gone, renewed, ChangeCause.IdentityChange);
         Assert.Equal(renewed.Identity, up.Identity);
-        var idle = Occurred.Of(SwimEventKind.Idle, Suspect, Suspect, ChangeCause.Gossip);
+        var idle = Changed(SwimEventKind.Idle, Suspected, Suspected, ChangeCause.Gossip);
         Assert.False(idle.IsAboutMember);
     }
 
     [Fact]
     public void Each_type_has_a_text_for_logs()
     {
-        Assert.Equal("10.0.0.2:7946#1 Suspect at 3", Suspect.ToString());
+        Assert.Equal("10.0.0.2:7946#1 Suspect at 3", Suspected.ToString());
         Assert.Equal("MemberDown 10.0.0.2:7946#1", WentDown().ToString());
         Assert.Equal(
             "PingReq from 10.0.0.1:7946#1 to 10.0.0.2:7946#1 about 10.0.0.3:7946#1 number 7",
-            Header().ToString()
+            Asking().ToString()
         );
         Assert.Equal(
             "Announce from 10.0.0.1:7946#1 to 10.0.0.2:7946#1",
-            Header(MessageKind.Announce).ToString()
+            Asking(MessageKind.Announce).ToString()
         );
         Assert.Equal(
             "ProbePeriod 00:00:01, ProbeRtt 00:00:00.5000000, IndirectProbes 3, MaxTransmissions 4, "
@@ -112,11 +119,18 @@ public sealed class SharedTypeTests
         Assert.Equal(left.GetHashCode(), right.GetHashCode());
     }
 
-    private static PacketHeader<NodeIdentity> Header(
+    private static PacketHeader<NodeIdentity> Asking(
         MessageKind kind = MessageKind.PingReq,
         uint probeNumber = 7
-    ) => new(Nodes.At(1), 0, Nodes.At(2), kind, Nodes.At(3), probeNumber, 0);
+    ) => new(At(1), 0, At(2), kind, At(3), probeNumber, 0);
 
     private static SwimEvent<NodeIdentity> WentDown(ChangeCause cause = ChangeCause.Timer) =>
-        Occurred.Of(SwimEventKind.MemberDown, Suspect, Down, cause);
+        Changed(SwimEventKind.MemberDown, Suspected, Gone, cause);
+
+    private static SwimEvent<NodeIdentity> Changed(
+        SwimEventKind kind,
+        MemberRecord<NodeIdentity> before,
+        MemberRecord<NodeIdentity> after,
+        ChangeCause cause
+    ) => new(kind, cause, true, true, before, after);
 }

@@ -3,18 +3,15 @@ namespace Swim.CSharp.Tests;
 /// <summary>What members say to all others: metadata, states, events and answers (R17).</summary>
 public sealed class SharingTests
 {
-    private static readonly NodeIdentity Self = Nodes.At(1);
-    private static readonly NodeIdentity Peer = Nodes.At(2);
-
-    private readonly StreamingRuntime _runtime = new();
-    private readonly StreamingRuntime _peerRuntime = new();
+    private readonly ScriptedRuntime _runtime = new();
+    private readonly ScriptedRuntime _peerRuntime = new();
     private readonly SwimInstance<NodeIdentity> _instance = Start(Self);
     private readonly SwimInstance<NodeIdentity> _peer = Start(Peer);
 
     public SharingTests()
     {
-        _instance.ApplyMany([Nodes.Alive(Peer)], disseminate: false, _runtime);
-        _peer.ApplyMany([Nodes.Alive(Self)], disseminate: false, _peerRuntime);
+        _instance.ApplyMany([Alive(Peer)], disseminate: false, _runtime);
+        _peer.ApplyMany([Alive(Self)], disseminate: false, _peerRuntime);
     }
 
     [Fact]
@@ -30,8 +27,8 @@ public sealed class SharingTests
             Assert.Equal("zone=b"u8, metadata.Span);
             Assert.False(snapshot.TryGetMetadata(Peer, out metadata));
             Assert.True(metadata.IsEmpty);
-            Assert.False(snapshot.TryGetMetadata(Nodes.At(1, generation: 2), out _));
-            Assert.False(snapshot.TryGetMetadata(Nodes.At(3), out _));
+            Assert.False(snapshot.TryGetMetadata(At(1, generation: 2), out _));
+            Assert.False(snapshot.TryGetMetadata(At(3), out _));
         }
     }
 
@@ -185,10 +182,9 @@ public sealed class SharingTests
     [Fact]
     public void A_runtime_that_throws_at_an_item_still_sends_it()
     {
-        var failing = new FailingRuntime();
+        var failing = new ScriptedRuntime { OnDeliver = () => throw new IOException("no room") };
         Assert.Throws<IOException>(() => _instance.PublishEvent("name", default, failing));
-        Assert.Equal(1, failing.Sends);
-        Assert.Equal(1, failing.Timers);
+        Assert.Equal((1, 1), (failing.Datagrams().Count, failing.Scheduled.Count));
         _instance.PublishEvent("name", default, _runtime);
         Assert.Single(_runtime.Delivered);
     }
@@ -214,33 +210,6 @@ public sealed class SharingTests
     /// <summary>Brings each member what the other sent, until both are silent.</summary>
     private void Carry()
     {
-        while (Carry(_runtime, _peer, _peerRuntime) + Carry(_peerRuntime, _instance, _runtime) > 0) { }
-    }
-
-    private static int Carry(StreamingRuntime from, SwimInstance<NodeIdentity> to, StreamingRuntime runtime)
-    {
-        var datagrams = from.Datagrams();
-        var streamed = from.Streamed.ToList();
-        from.Streamed.Clear();
-        datagrams.ForEach(packet => Assert.Equal(SwimError.None, to.HandleData(packet.Data.Span, runtime)));
-        streamed.ForEach(packet =>
-            Assert.Equal(SwimError.None, to.HandleStreamData(packet.Data.Span, runtime))
-        );
-        return datagrams.Count + streamed.Count;
-    }
-
-    private sealed class FailingRuntime : ISwimRuntime<NodeIdentity>
-    {
-        public int Sends { get; private set; }
-
-        public int Timers { get; private set; }
-
-        public void Deliver(SharedItem<NodeIdentity> item) => throw new IOException("no room");
-
-        public void SendTo(NodeIdentity destination, ReadOnlySpan<byte> data) => Sends++;
-
-        public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) => Timers++;
-
-        public void Notify(in SwimEvent<NodeIdentity> occurred) { }
+        while (_runtime.CarryTo(_peer, _peerRuntime) + _peerRuntime.CarryTo(_instance, _runtime) > 0) { }
     }
 }

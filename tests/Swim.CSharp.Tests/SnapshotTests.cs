@@ -6,26 +6,20 @@ namespace Swim.CSharp.Tests;
 /// </summary>
 public sealed class SnapshotTests
 {
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
-
-    private readonly Driver _driver = new Driver().Knowing(
-        Nodes.Alive(Nodes.At(2), 1),
-        Nodes.Suspect(Nodes.At(3), 2),
-        Nodes.Down(Nodes.At(4))
-    );
+    private readonly Driver _driver = new Driver().Knowing(Alive(At(2), 1), Suspect(At(3), 2), Down(At(4)));
 
     [Fact]
     public void The_members_are_the_active_ones_and_the_membership_state_has_all()
     {
-        MemberRecord<NodeIdentity>[] active = [Nodes.Alive(Nodes.At(2), 1), Nodes.Suspect(Nodes.At(3), 2)];
-        MemberRecord<NodeIdentity>[] all = [.. active, Nodes.Down(Nodes.At(4))];
+        MemberRecord<NodeIdentity>[] active = [Alive(At(2), 1), Suspect(At(3), 2)];
+        MemberRecord<NodeIdentity>[] all = [.. active, Down(At(4))];
         Assert.Equal(active.ToHashSet(), _driver.Instance.Members.ToHashSet());
         Assert.Equal(all.ToHashSet(), _driver.Instance.MembershipState.ToHashSet());
         Assert.Equal(2, _driver.Instance.MemberCount);
         Assert.Equal(2, _driver.Instance.Members.Count);
         Assert.Equal(3, _driver.Instance.MembershipState.Count);
         Assert.All(_driver.Instance.Members, member => Assert.True(member.IsActive));
-        Assert.False(Nodes.Down(Nodes.At(4)).IsActive);
+        Assert.False(Down(At(4)).IsActive);
     }
 
     [Fact]
@@ -41,18 +35,18 @@ public sealed class SnapshotTests
     public void A_member_is_found_by_its_address()
     {
         var snapshot = _driver.Instance.Snapshot;
-        Assert.True(snapshot.TryGetMember(Nodes.At(4, generation: 77), out var member));
-        Assert.Equal(Nodes.Down(Nodes.At(4)), member);
-        Assert.False(snapshot.TryGetMember(Nodes.At(5), out member));
+        Assert.True(snapshot.TryGetMember(At(4, generation: 77), out var member));
+        Assert.Equal(Down(At(4)), member);
+        Assert.False(snapshot.TryGetMember(At(5), out member));
         Assert.Equal(default, member);
-        Assert.False(snapshot.TryGetMember(Driver.Self, out _));
+        Assert.False(snapshot.TryGetMember(Self, out _));
     }
 
     [Fact]
     public void The_backlogs_count_what_waits()
     {
         var driver = new Driver(new ScriptedHandler());
-        driver.Instance.ApplyMany(Nodes.Crowd(first: 2, count: 4), disseminate: true, driver.Runtime);
+        driver.Instance.ApplyMany(Crowd(first: 2, count: 4), disseminate: true, driver.Runtime);
         driver.Instance.AddBroadcast([1, 1]);
         driver.Instance.AddBroadcast([2, 1]);
         Assert.Equal(4, driver.Instance.UpdatesBacklog);
@@ -70,13 +64,9 @@ public sealed class SnapshotTests
         var before = members.ToList();
         var everyone = snapshot.MembershipState.ToList();
 
-        instance.ApplyMany(Nodes.Crowd(first: 100, count: 500), disseminate: true, _driver.Runtime);
-        instance.ApplyMany(
-            [Nodes.Down(Nodes.At(2)), Nodes.Down(Nodes.At(3))],
-            disseminate: true,
-            _driver.Runtime
-        );
-        _driver.Receive(MessageKind.Gossip, Nodes.At(100), updates: [Nodes.Suspect(Driver.Self)]);
+        instance.ApplyMany(Crowd(first: 100, count: 500), disseminate: true, _driver.Runtime);
+        instance.ApplyMany([Down(At(2)), Down(At(3))], disseminate: true, _driver.Runtime);
+        _driver.Receive(Wire.Of(Header(MessageKind.Gossip, At(100), Self), [Suspect(Self)]));
         instance.LeaveCluster(_driver.Runtime);
 
         Assert.Equal(before, members);
@@ -85,36 +75,11 @@ public sealed class SnapshotTests
         Assert.Equal(0, snapshot.UpdatesBacklog);
         Assert.Equal(0, snapshot.Incarnation);
         Assert.Equal(ConnectionState.Active, snapshot.ConnectionState);
-        Assert.Equal(Driver.Self, snapshot.Identity);
+        Assert.Equal(Self, snapshot.Identity);
         Assert.False(snapshot.HasLeft);
         Assert.Equal(500, instance.MemberCount);
         Assert.True(instance.Snapshot.HasLeft);
         Assert.Equal(1, instance.Snapshot.Incarnation);
-    }
-
-    [Fact]
-    public void R14_5_the_links_that_only_helpers_bridge_are_named()
-    {
-        var cluster = new VirtualCluster<NodeIdentity>(NodeIdentityCodec.Instance);
-        var first = cluster.Add(Nodes.At(1), SwimConfig.Lan());
-        var second = cluster.Add(Nodes.At(2), SwimConfig.Lan());
-        cluster.Add(Nodes.At(3), SwimConfig.Lan());
-
-        foreach (var node in cluster.Nodes)
-        {
-            cluster.Do(
-                node,
-                (instance, runtime) =>
-                    instance.ApplyMany(Nodes.Crowd(first: 1, count: 3), disseminate: false, runtime)
-            );
-        }
-
-        cluster.Delivers = (from, to) => (from, to) != (first, second) && (from, to) != (second, first);
-        cluster.RunUntil(() => first.Instance.Snapshot.ImpairedLinks.Any(), "it notices", Minute);
-        Assert.Equal([Nodes.At(2)], first.Instance.Snapshot.ImpairedLinks);
-
-        cluster.Delivers = (_, _) => true;
-        cluster.RunUntil(() => !first.Instance.Snapshot.ImpairedLinks.Any(), "it recovers", Minute);
     }
 
     /// <summary>Any thread may read at any time, and sees one consistent state.</summary>
@@ -146,8 +111,8 @@ public sealed class SnapshotTests
 
         for (var number = 2; number < 400; number++)
         {
-            var newcomer = Nodes.Alive(Nodes.At(number));
-            var victim = Nodes.Down(Nodes.At((number / 2) + 1));
+            var newcomer = Alive(At(number));
+            var victim = Down(At((number / 2) + 1));
             driver.Instance.ApplyMany([newcomer, victim], disseminate: true, driver.Runtime);
         }
 

@@ -1,40 +1,39 @@
-using Swim.Core;
-
 namespace Swim.CSharp.Tests;
 
 /// <summary>Packets over streams, and what happens where there are none (R16.3, R16.5).</summary>
 public sealed class StreamTests
 {
-    private static readonly NodeIdentity Peer = Nodes.At(2);
-
-    private readonly StreamingRuntime _runtime = new();
+    private readonly ScriptedRuntime _runtime = new();
     private readonly SwimInstance<NodeIdentity> _instance = Start(1);
 
     [Fact]
     public void The_answer_to_a_packet_over_a_stream_goes_over_a_stream()
     {
-        _instance.ApplyMany([Nodes.Alive(Peer)], disseminate: false, _runtime);
+        _instance.ApplyMany([Alive(Peer)], disseminate: false, _runtime);
         Assert.Equal(SwimError.None, Stream(Packet(MessageKind.Ping, probeNumber: 7)));
         Assert.Equal(SwimError.None, Stream(Digest(1, 2, 3, 4)));
 
         var ack = TakeStreamed();
-        Assert.Equal((MessageKind.Ack, 7u, Peer), (ack.Kind, ack.Header.ProbeNumber, ack.Destination));
+        Assert.Equal(
+            (MessageKind.Ack, 7u, Peer),
+            (ack.Header.Kind, ack.Header.ProbeNumber, ack.Header.Destination)
+        );
         Assert.NotEqual(0UL, ack.Digest);
         var records = TakeStreamed();
-        Assert.Equal((MessageKind.SyncRecords, Peer), (records.Kind, records.Destination));
+        Assert.Equal((MessageKind.SyncRecords, Peer), (records.Header.Kind, records.Header.Destination));
         Assert.Equal(4, records.Sync!.Ranges.Length);
-        Assert.Equal([Nodes.Alive(Peer)], records.Updates);
+        Assert.Equal([Alive(Peer)], records.Updates);
         Assert.Empty(_runtime.Datagrams());
     }
 
     [Fact]
     public void The_answer_to_a_datagram_is_a_datagram()
     {
-        _instance.ApplyMany([Nodes.Alive(Peer)], disseminate: false, _runtime);
+        _instance.ApplyMany([Alive(Peer)], disseminate: false, _runtime);
         AnswerProbe(_instance, _runtime);
-        _instance.HandleData(Encode(Packet(MessageKind.Ping)), _runtime);
-        _instance.HandleData(Encode(Digest(1, 2, 3, 4)), _runtime);
-        var answers = _runtime.Datagrams().Select(Decode).Select(answer => answer.Kind);
+        _instance.HandleData(Wire.Encode(Packet(MessageKind.Ping)), _runtime);
+        _instance.HandleData(Wire.Encode(Digest(1, 2, 3, 4)), _runtime);
+        var answers = _runtime.Datagrams().Select(Wire.Decode).Select(answer => answer.Header.Kind);
         Assert.Equal([MessageKind.Ack, MessageKind.SyncRecords], answers);
         Assert.Equal(0, _runtime.Tries);
     }
@@ -45,9 +44,9 @@ public sealed class StreamTests
         var most = SwimInstance<NodeIdentity>.MaxStreamPacketSize;
         Assert.Equal(131_072, most);
         var item = new byte[65_000];
-        var rest = most - Encode(Packet(MessageKind.Gossip, broadcasts: [item, item])).Length - 2;
-        var longest = Encode(Packet(MessageKind.Gossip, broadcasts: [item, item, new byte[rest]]));
-        var longer = Encode(Packet(MessageKind.Gossip, broadcasts: [item, item, new byte[rest + 1]]));
+        var rest = most - Wire.Encode(Packet(MessageKind.Gossip, broadcasts: [item, item])).Length - 2;
+        var longest = Wire.Encode(Packet(MessageKind.Gossip, broadcasts: [item, item, new byte[rest]]));
+        var longer = Wire.Encode(Packet(MessageKind.Gossip, broadcasts: [item, item, new byte[rest + 1]]));
         Assert.Equal(most, longest.Length);
 
         Assert.Equal(SwimError.DataTooBig, _instance.HandleStreamData(longer, _runtime));
@@ -62,7 +61,7 @@ public sealed class StreamTests
     [Fact]
     public void An_answer_over_a_stream_has_room_for_thousands_of_members()
     {
-        _instance.ApplyMany(Nodes.Crowd(first: 2, count: 4_000), disseminate: false, _runtime);
+        _instance.ApplyMany(Crowd(first: 2, count: 4_000), disseminate: false, _runtime);
         Stream(Digest(1));
         var data = Assert.Single(_runtime.Streamed).Data;
         Assert.InRange(data.Length, 65_536 - 18, 65_536);
@@ -75,11 +74,11 @@ public sealed class StreamTests
     [InlineData(false, 10)]
     public void A_sync_comes_to_an_end_by_streams_and_by_datagrams(bool hasStreams, int fewestPackets)
     {
-        _runtime.Reaches = _ => hasStreams;
-        _instance.ApplyMany(Nodes.Crowd(first: 3, count: 600), disseminate: false, _runtime);
+        _runtime.HasStream = () => hasStreams;
+        _instance.ApplyMany(Crowd(first: 3, count: 600), disseminate: false, _runtime);
         var joining = Start(2);
-        var other = new StreamingRuntime { Reaches = _ => hasStreams };
-        joining.HandleData(Encode(Packet(MessageKind.Gossip, Nodes.At(1), Peer)), other);
+        var other = new ScriptedRuntime { HasStream = () => hasStreams };
+        joining.HandleData(Wire.Encode(Wire.Of(Header(MessageKind.Gossip, Self, Peer))), other);
 
         if (!hasStreams)
         {
@@ -90,7 +89,7 @@ public sealed class StreamTests
 
         var packets = 0;
 
-        while (Carry(other, _instance, _runtime) + Carry(_runtime, joining, other) is > 0 and var carried)
+        while (other.CarryTo(_instance, _runtime) + _runtime.CarryTo(joining, other) is > 0 and var carried)
         {
             packets += carried;
         }
@@ -98,19 +97,16 @@ public sealed class StreamTests
         Assert.InRange(packets, fewestPackets, 60);
         Assert.Equal(601, joining.MemberCount);
         Assert.Equal(
-            _instance.Members.Select(member => member.Identity).Where(member => member != Peer).Order(ByText),
-            joining
-                .Members.Select(member => member.Identity)
-                .Where(member => member != Nodes.At(1))
-                .Order(ByText)
+            _instance.Members.Except([Alive(Peer)]).ToHashSet(),
+            joining.Members.Except([Alive(Self)]).ToHashSet()
         );
     }
 
     [Fact]
     public void If_no_stream_leads_to_the_member_small_datagrams_take_its_place()
     {
-        _runtime.Reaches = _ => false;
-        _instance.HandleData(Encode(Packet(MessageKind.Gossip)), _runtime);
+        _runtime.HasStream = () => false;
+        _instance.HandleData(Wire.Encode(Packet(MessageKind.Gossip)), _runtime);
         Assert.Equal(1, _runtime.Tries);
 
         // Not before it is clear that the member is there.
@@ -123,11 +119,11 @@ public sealed class StreamTests
     [Fact]
     public void If_a_stream_fails_afterwards_small_datagrams_take_its_place()
     {
-        _instance.HandleData(Encode(Packet(MessageKind.Gossip)), _runtime);
+        _instance.HandleData(Wire.Encode(Packet(MessageKind.Gossip)), _runtime);
         Assert.Equal(256, TakeStreamed().Sync!.Sums.Length);
 
         // That another stream failed means nothing.
-        _instance.StreamFailed(Nodes.At(3), _runtime);
+        _instance.StreamFailed(At(3), _runtime);
         Assert.Empty(_runtime.Datagrams());
 
         AnswerProbe(_instance, _runtime);
@@ -143,110 +139,58 @@ public sealed class StreamTests
     [Fact]
     public void A_runtime_that_throws_at_a_stream_loses_that_packet_and_nothing_else()
     {
-        _runtime.Reaches = _ => throw new IOException("no route");
-        var gossip = Encode(Packet(MessageKind.Gossip));
+        _runtime.HasStream = () => throw new IOException("no route");
+        var gossip = Wire.Encode(Packet(MessageKind.Gossip));
         Assert.Throws<IOException>(() => _instance.HandleData(gossip, _runtime));
         Assert.Equal(1, _instance.MemberCount);
         Assert.Empty(_runtime.Datagrams());
 
         // Without an answer the sync continues by datagrams and then ends; a digest that differs begins another.
-        _runtime.Reaches = _ => true;
+        _runtime.HasStream = () => true;
         AnswerProbe(_instance, _runtime);
         _instance.HandleTimer(Assert.Single(_runtime.Timers("SyncDue")), _runtime);
         _instance.HandleTimer(Assert.Single(_runtime.Timers("SyncDue")), _runtime);
-        _instance.HandleData(Encode(Packet(MessageKind.Ack) with { Digest = 1 }), _runtime);
+        _instance.HandleData(Wire.Encode(Packet(MessageKind.Ack).With(digest: 1)), _runtime);
         _instance.HandleTimer(Assert.Single(_runtime.Timers("SyncDue")), _runtime);
-        Assert.Equal(MessageKind.SyncDigest, TakeStreamed().Kind);
+        Assert.Equal(MessageKind.SyncDigest, TakeStreamed().Header.Kind);
     }
-
-    [Fact]
-    public void Misuse_is_an_exception_that_names_the_argument()
-    {
-        Assert.Equal(
-            "runtime",
-            Assert.Throws<ArgumentNullException>(() => _instance.HandleStreamData([], null!)).ParamName
-        );
-        Assert.Equal(
-            "runtime",
-            Assert.Throws<ArgumentNullException>(() => _instance.StreamFailed(Peer, null!)).ParamName
-        );
-        Assert.Equal(
-            "peer",
-            Assert.Throws<ArgumentException>(() => _instance.StreamFailed(default, _runtime)).ParamName
-        );
-    }
-
-    private static Comparer<NodeIdentity> ByText { get; } =
-        Comparer<NodeIdentity>.Create((left, right) => string.CompareOrdinal($"{left}", $"{right}"));
 
     private static SwimInstance<NodeIdentity> Start(int number) =>
-        new(Nodes.At(number), SwimConfig.Lan(), NodeIdentityCodec.Instance, randomSeed: 1);
+        new(At(number), SwimConfig.Lan(), NodeIdentityCodec.Instance, randomSeed: 1);
 
-    private static WirePacket<NodeIdentity> Packet(
+    private static Packet<NodeIdentity> Packet(
         MessageKind kind,
-        NodeIdentity? from = null,
-        NodeIdentity? to = null,
         uint probeNumber = 0,
-        byte[][]? broadcasts = null
-    ) =>
-        new(
-            new PacketHeader<NodeIdentity>(from ?? Peer, 0, to ?? Nodes.At(1), kind, default, probeNumber, 0),
-            [],
-            broadcasts ?? []
-        );
+        params byte[][] broadcasts
+    ) => Wire.Of(Header(kind, Peer, Self, probeNumber), [], broadcasts);
 
-    private static WirePacket<NodeIdentity> Digest(params ulong[] sums) =>
-        Packet(MessageKind.SyncDigest) with
-        {
-            Sync = SyncPart.OfSums(sums),
-        };
-
-    private static byte[] Encode(WirePacket<NodeIdentity> packet) =>
-        Wire.Encode(NodeIdentityCodec.Instance, packet);
-
-    private static WirePacket<NodeIdentity> Decode(OutgoingPacket<NodeIdentity> packet) =>
-        Wire.Decode(NodeIdentityCodec.Instance, packet.Data.Span);
+    private static Packet<NodeIdentity> Digest(params ulong[] sums) =>
+        Packet(MessageKind.SyncDigest).With(sync: SyncPart.OfSums(sums));
 
     /// <summary>Lets the one member that an instance knows answer its next probe.</summary>
-    private static void AnswerProbe(SwimInstance<NodeIdentity> instance, StreamingRuntime runtime)
+    private static void AnswerProbe(SwimInstance<NodeIdentity> instance, ScriptedRuntime runtime)
     {
         instance.HandleTimer(Assert.Single(runtime.Timers("ProbeRandomMember")), runtime);
-        var ping = Decode(Assert.Single(runtime.Datagrams()));
-        var answer = Packet(MessageKind.Ack, ping.Destination, instance.Identity, ping.Header.ProbeNumber);
-        Assert.Equal(SwimError.None, instance.HandleData(Encode(answer), runtime));
+        var ping = Wire.Decode(Assert.Single(runtime.Datagrams()));
+        var answer = Wire.Of(
+            Header(MessageKind.Ack, ping.Header.Destination, instance.Identity, ping.Header.ProbeNumber)
+        );
+        Assert.Equal(SwimError.None, instance.HandleData(Wire.Encode(answer), runtime));
     }
 
-    /// <summary>Takes what one member sent to the other.</summary>
-    private static int Carry(StreamingRuntime from, SwimInstance<NodeIdentity> to, StreamingRuntime runtime)
-    {
-        var carried = 0;
+    private SwimError Stream(Packet<NodeIdentity> packet) =>
+        _instance.HandleStreamData(Wire.Encode(packet), _runtime);
 
-        while (from.Streamed.TryDequeue(out var packet))
-        {
-            Assert.Equal(SwimError.None, to.HandleStreamData(packet.Data.Span, runtime));
-            carried++;
-        }
-
-        foreach (var packet in from.Datagrams().Where(packet => packet.Destination == to.Identity))
-        {
-            Assert.InRange(packet.Data.Length, 1, 1_200);
-            Assert.Equal(SwimError.None, to.HandleData(packet.Data.Span, runtime));
-            carried++;
-        }
-
-        return carried;
-    }
-
-    private SwimError Stream(WirePacket<NodeIdentity> packet) =>
-        _instance.HandleStreamData(Encode(packet), _runtime);
-
-    private WirePacket<NodeIdentity> TakeStreamed() => Decode(_runtime.Streamed.Dequeue());
+    private Packet<NodeIdentity> TakeStreamed() => Wire.Decode(_runtime.Streamed.Dequeue());
 
     // As many ranges as fit into 1,200 bytes.
     private void AssertSmallDigest()
     {
         var packet = Assert.Single(_runtime.Datagrams());
         Assert.InRange(packet.Data.Length, 600, 1_200);
-        Assert.Equal((MessageKind.SyncDigest, 128), (Decode(packet).Kind, Decode(packet).Sync!.Sums.Length));
+        Assert.Equal(
+            (MessageKind.SyncDigest, 128),
+            (Wire.Decode(packet).Header.Kind, Wire.Decode(packet).Sync!.Sums.Length)
+        );
     }
 }

@@ -80,24 +80,15 @@ public sealed class SwimTimerTests
     private static List<ScheduledTimer<NodeIdentity>> OneOfEachKind()
     {
         var driver = new Driver(SwimConfig.Lan());
-        MemberRecord<NodeIdentity>[] members =
-        [
-            Nodes.Alive(Nodes.At(2)),
-            Nodes.Suspect(Nodes.At(3)),
-            Nodes.Down(Nodes.At(4)),
-        ];
+        MemberRecord<NodeIdentity>[] members = [Alive(At(2)), Suspect(At(3)), Down(At(4))];
         driver.Instance.ApplyMany(members, disseminate: false, driver.Runtime);
         var timers = driver.Timers();
 
         driver.Instance.HandleTimer(Of("ProbeRandomMember"), driver.Runtime);
         driver.Instance.HandleTimer(Of("RemoveDown"), driver.Runtime);
-        driver.Receive(MessageKind.PingReq, from: Nodes.At(2), named: Nodes.At(3));
-        driver.Receive(MessageKind.Ping, from: Nodes.At(2), to: Nodes.At(1, generation: 0x1000));
-        driver.Receive(
-            MessageKind.Gossip,
-            from: Nodes.At(2),
-            updates: [Nodes.Alive(Nodes.At(1, generation: 9))]
-        );
+        driver.Receive(Wire.Of(Header(MessageKind.PingReq, Peer, Self, named: At(3))));
+        driver.Receive(Wire.Of(Header(MessageKind.Ping, Peer, At(1, generation: 0x1000))));
+        driver.Receive(Wire.Of(Header(MessageKind.Gossip, Peer, Self), [Alive(At(1, generation: 9))]));
         timers.AddRange(driver.Timers());
 
         // Some set themselves again; one of each kind is enough.

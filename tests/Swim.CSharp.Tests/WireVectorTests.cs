@@ -9,26 +9,21 @@ public sealed class WireVectorTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_fields_encode_to_the_bytes(string name)
+    public void The_fields_and_the_bytes_give_each_other_in_exactly_the_room_that_the_core_computes(
+        string name
+    )
     {
-        var vector = PacketVector.All[name];
-        var encoded = Wire.Encode(NodeIdentityCodec.Instance, vector.ToPacket());
-        Assert.Equal(vector.Hex, Convert.ToHexStringLower(encoded));
-    }
-
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void The_bytes_decode_to_the_fields(string name)
-    {
-        var vector = PacketVector.All[name];
-        var decoded = Wire.Decode(NodeIdentityCodec.Instance, Convert.FromHexString(vector.Hex));
-        var expected = vector.ToPacket();
-        Assert.Equal(expected.Header, decoded.Header);
-        Assert.Equal(expected.Updates, decoded.Updates);
-        Assert.Equal(expected.Broadcasts, decoded.Broadcasts);
-        Assert.Equal(expected.Digest, decoded.Digest);
-        Assert.Equal(expected.Sync, decoded.Sync);
-        Assert.Equal(expected.Items, decoded.Items);
+        var (vector, codec) = (
+            PacketVector.All[name],
+            new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance)
+        );
+        var (packet, bytes) = (vector.ToPacket(), Convert.FromHexString(vector.Hex));
+        var written = new byte[bytes.Length];
+        Assert.False(codec.TryEncode(packet, written.AsSpan(1), out _));
+        Assert.True(codec.TryEncode(packet, written, out var length));
+        Assert.Equal(vector.Hex, Convert.ToHexStringLower(written[..length]));
+        Assert.Equal(length, Packet.size(Tape.RulesOf(SwimConfig.Lan()), packet));
+        Same.Packets(packet, Wire.Decode(NodeIdentityCodec.Instance, bytes));
     }
 
     [Fact]
@@ -38,19 +33,19 @@ public sealed class WireVectorTests
         var records = packets.SelectMany(packet => packet.Updates).ToList();
 
         var identities = packets
-            .SelectMany(packet => new[] { packet.Header.Source, packet.Destination })
+            .SelectMany(packet => new[] { packet.Header.Source, packet.Header.Destination })
             .ToList();
 
         foreach (var kind in Enum.GetValues<MessageKind>())
         {
-            Assert.Contains(packets, packet => packet.Kind == kind && packet.Header.Source.IsIPv4);
-            Assert.Contains(packets, packet => packet.Kind == kind && !packet.Header.Source.IsIPv4);
+            Assert.Contains(packets, packet => packet.Header.Kind == kind && packet.Header.Source.IsIPv4);
+            Assert.Contains(packets, packet => packet.Header.Kind == kind && !packet.Header.Source.IsIPv4);
         }
 
         Assert.Equal(3, records.Select(record => record.Status).Distinct().Count());
         Assert.Contains(records, record => record.Accuser is { Identity.IsIPv4: true });
         Assert.Contains(records, record => record.Accuser is { Identity.IsIPv4: false });
-        Assert.Contains(packets, packet => packet.Kind == MessageKind.Ack && packet.Header.Health > 0);
+        Assert.Contains(packets, packet => packet.Header.Kind == MessageKind.Ack && packet.Header.Health > 0);
         Assert.Contains(packets, packet => packet.Header.Health == 7);
         Assert.Contains(packets, packet => packet.Header.SourceIncarnation == ushort.MaxValue);
         Assert.Contains(packets, packet => packet.Header.ProbeNumber == uint.MaxValue);

@@ -1,6 +1,3 @@
-using Swim.Core;
-using Swim.Recording;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>
@@ -10,50 +7,34 @@ namespace Swim.CSharp.Tests.Recording;
 public sealed class CheckpointTests
 {
     public static TheoryData<int, int> RandomSeedsAndIntervals =>
-        [.. Seeds.UpTo(3).Select(randomSeed => (randomSeed, randomSeed % 3 == 0 ? 5 : 1_500))];
+        [.. Seeds.UpTo(3).Select(randomSeed => (randomSeed, new[] { 5, 400, 1_500 }[randomSeed % 3]))];
 
     [Theory]
     [MemberData(nameof(RandomSeedsAndIntervals))]
     [Trait("Tier", "Long")]
-    public void A_member_continues_from_a_checkpoint_as_if_it_had_never_been_taken(
+    public void A_member_and_its_observer_continue_from_a_checkpoint_as_if_it_had_never_been_taken(
         int randomSeed,
         int interval
     )
     {
-        var random = new Random(randomSeed);
-        var lives = new List<LivedStep>();
-        var steps = 0;
-        var rich = 0;
-
+        var (steps, rich, lived) = (0, 0, new List<LivedStep<NodeIdentity>>());
         var bytes = Tape.Write(tape =>
-            RandomLives.Live(
-                random,
+            lived = RandomLives.Live(
+                randomSeed,
                 tape,
-                lives.Add,
                 (member, now, config, state) =>
                 {
-                    if (steps++ % interval != interval - 1)
+                    if (++steps % interval == 0)
                     {
-                        return;
+                        tape.Checkpoint(member, now, config, state);
+                        rich += IsRich(state) ? 1 : 0;
                     }
-
-                    tape.Checkpoint(member, now, config, state);
-                    rich += IsRich(state) ? 1 : 0;
                 }
             )
         );
-
-        var replayed = Tape.Replayed(bytes);
-        Assert.Equal(lives.Count, replayed.Count);
-
-        foreach (var (life, step) in lives.Zip(replayed))
-        {
-            Assert.Null(step.Difference);
-            Same.Effects(life.Effects, step.Effects, withPayloads: false);
-            Same.States(life.After, step.After);
-        }
-
+        Same.Steps(lived, Tape.Replayed(bytes), withPayloads: false);
         Assert.True(rich > 0 || interval > 10, "no checkpoint had much in it");
+        AssertObserversAgree(bytes);
     }
 
     /// <summary>Nothing of a state is lost: what is made again looks the same in a checkpoint of its own.</summary>
@@ -71,9 +52,8 @@ public sealed class CheckpointTests
 
         Tape.Write(tape =>
             RandomLives.Live(
-                new Random(randomSeed),
+                randomSeed,
                 tape,
-                _ => { },
                 (member, _, config, state) =>
                 {
                     var bytes = Checkpoint(member, config, state);
@@ -101,39 +81,27 @@ public sealed class CheckpointTests
     {
         const int Others = 40;
         var config = SwimConfig.Simple() with { MaxPacketSize = 160 };
-        var rules = Tape.RulesOf(config);
-        var state = State.create(Nodes.At(1), 1);
 
-        Event<NodeIdentity> About(IEnumerable<int> numbers, ushort incarnation) =>
-            Event<NodeIdentity>.NewApplyMany(
-                numbers.Select(number => Core.MemberRecord.alive(Nodes.At(number), incarnation)).ToArray(),
-                true
-            );
+        CoreEvent About(IEnumerable<int> numbers, ushort incarnation) =>
+            CoreEvent.NewApplyMany(numbers.Select(number => Alive(At(number), incarnation)).ToArray(), true);
 
         var bytes = Tape.Write(tape =>
         {
-            void Step(Event<NodeIdentity> happened)
-            {
-                var (after, effects) = Protocol.step(rules, state, happened);
-                tape.Stepped(0, 0, state, happened, [], after, effects);
-                state = after;
-            }
-
-            tape.MemberStarted(0, 0, Nodes.At(1), 1, config);
-            Step(About(Enumerable.Range(2, Others), 0));
-            Step(About(Enumerable.Range(2, Others).Reverse(), 1));
-            Step(About(Enumerable.Range(2 + 8, Others - 8).Reverse(), 2));
+            var one = new TapedMember(tape, Self, config);
+            one.Step(About(Enumerable.Range(2, Others), 0));
+            one.Step(About(Enumerable.Range(2, Others).Reverse(), 1));
+            one.Step(About(Enumerable.Range(2 + 8, Others - 8).Reverse(), 2));
 
             // One more that waits no more, and the piles are made anew: the last is then the first to be sent.
-            tape.Checkpoint(0, 0, config, state);
-            Step(About([9], 2));
-            Step(Event<NodeIdentity>.GossipNow);
+            tape.Checkpoint(0, 0, config, one.State);
+            one.Step(About([9], 2));
+            one.Step(CoreEvent.GossipNow);
         });
 
         var gossip = Tape.Replayed(bytes)[^1];
         Assert.Null(gossip.Difference);
         var sent = Assert.IsType<Effect<NodeIdentity>.Send>(gossip.Effects[0]);
-        Assert.Equal(Nodes.At(1 + Others), sent.Item.Updates[0].Identity);
+        Assert.Equal(At(1 + Others), sent.Item.Updates[0].Identity);
     }
 
     [Fact]
@@ -144,8 +112,8 @@ public sealed class CheckpointTests
         byte[] secret = [11, 22, 33, 44, 55, 66, 77];
         var (state, _) = Protocol.step(
             rules,
-            State.create(Nodes.At(1), 1),
-            Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 1), secret)
+            State.create(At(1), 1),
+            CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), secret)
         );
 
         foreach (var keepsPayloads in new[] { false, true })
@@ -163,4 +131,35 @@ public sealed class CheckpointTests
         && state.Updates.Count > 2
         && state.Broadcasts.Count > 1
         && state.Probe.Target.IsSome;
+
+    /// <summary>One that came with the last checkpoint judges each step as one that saw all.</summary>
+    private static void AssertObserversAgree(byte[] bytes)
+    {
+        var replay = Tape.NewReplay();
+        Dictionary<int, History<NodeIdentity>> earlier = [],
+            later = [];
+        foreach (var entry in Tape.ReadWhole(bytes))
+        {
+            if (replay.Apply(entry) is { } step)
+            {
+                Assert.Equal(Broken(step, earlier[entry.Member]), Broken(step, later[entry.Member]));
+            }
+            else if (entry is MemberStarted<NodeIdentity>)
+            {
+                (earlier[entry.Member], later[entry.Member]) = (new(Tape.Identities), new(Tape.Identities));
+            }
+            else if (entry is MemberCheckpoint<NodeIdentity>)
+            {
+                (later[entry.Member] = new(Tape.Identities)).Resume(replay.StateOf(entry.Member));
+            }
+        }
+    }
+
+    private static IEnumerable<string> Broken(ReplayedStep<NodeIdentity> step, History<NodeIdentity> history)
+    {
+        history.Observe(step.Entry.Event, step.Effects);
+        return Checks.broken<NodeIdentity>(
+            new(step.Rules, step.Before, step.Entry.Event, step.After, step.Effects, history)
+        );
+    }
 }

@@ -1,6 +1,3 @@
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>
@@ -65,11 +62,11 @@ public sealed class DamagedRecordingTests
             switch (at)
             {
                 case < RecordingFormat.PreludeSize - 1:
-                    Assert.Contains("is no recording", damage!.Message, StringComparison.Ordinal);
+                    Assert.Contains("is no recording", damage!.Message);
                     break;
                 case RecordingFormat.PreludeSize - 1 when bytes[at] == RecordingFormat.VersionBeforeRollCall:
                     // A checkpoint of that version is shorter.
-                    Assert.EndsWith("contents", damage!.Message, StringComparison.Ordinal);
+                    Assert.EndsWith("contents", damage!.Message);
                     break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
@@ -97,7 +94,7 @@ public sealed class DamagedRecordingTests
     {
         var bytes = Good.ToArray();
         bytes[Boundaries[3] + 6] ^= 1;
-        using var reader = Open(bytes);
+        using var reader = Tape.Open(bytes);
         Assert.Equal(2, reader.ReadAll().Count());
         Assert.Equal(
             $"tape is damaged at byte {Boundaries[3]}, after 2 good entries: checksum",
@@ -122,7 +119,4 @@ public sealed class DamagedRecordingTests
         Assert.Equal("NodeIdentity", reader.Header?.IdentityKind);
         Assert.Equal("tape has members of kind NodeIdentity, not NamedIdentity", reader.Damage?.Message);
     }
-
-    private static RecordingReader<NodeIdentity> Open(byte[] bytes) =>
-        new(new MemoryStream(bytes), NodeIdentityCodec.Instance, "tape");
 }

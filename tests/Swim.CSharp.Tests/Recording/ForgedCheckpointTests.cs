@@ -1,7 +1,3 @@
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>
@@ -65,11 +61,7 @@ public sealed class ForgedCheckpointTests
         }
         catch (RecordingException refused)
         {
-            Assert.Contains(
-                "No member can have the state in the checkpoint",
-                refused.Message,
-                StringComparison.Ordinal
-            );
+            Assert.Contains("No member can have the state in the checkpoint", refused.Message);
             return Outcome.Refused;
         }
 
@@ -91,11 +83,7 @@ public sealed class ForgedCheckpointTests
         }
         catch (RecordingException stopped)
         {
-            Assert.Contains(
-                $"Member {member} cannot take the step",
-                stopped.Message,
-                StringComparison.Ordinal
-            );
+            Assert.Contains($"Member {member} cannot take the step", stopped.Message);
         }
     }
 }

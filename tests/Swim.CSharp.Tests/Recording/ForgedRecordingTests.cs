@@ -1,6 +1,3 @@
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>Entries that no writer wrote: their checksums are right, or their lengths are not.</summary>
@@ -125,7 +122,7 @@ public sealed class ForgedRecordingTests
         codec.Fault = CodecFault.MemberDecodingThrows;
         var (entries, damage) = Tape.Read(codec, bytes);
         Assert.Empty(entries);
-        Assert.EndsWith("after 0 good entries: contents", damage?.Message, StringComparison.Ordinal);
+        Assert.EndsWith("after 0 good entries: contents", damage?.Message);
     }
 
     private static byte[] Noise(Random random, int length)

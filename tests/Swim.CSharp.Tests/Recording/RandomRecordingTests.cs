@@ -1,6 +1,3 @@
-using Swim.Core;
-using Swim.Recording;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>
@@ -15,25 +12,13 @@ public sealed class RandomRecordingTests
     [MemberData(nameof(RandomSeeds))]
     public void A_replay_repeats_every_recorded_step(int randomSeed, bool keepsPayloads)
     {
-        var random = new Random(randomSeed);
-        var lives = new List<LivedStep>();
-
+        List<LivedStep<NodeIdentity>> lives = [];
         var bytes = Tape.Write(
-            tape => RandomLives.Live(random, tape, lives.Add),
-            new RecordingOptions { KeepsPayloads = keepsPayloads }
+            tape => lives = RandomLives.Live(randomSeed, tape),
+            new() { KeepsPayloads = keepsPayloads }
         );
-
         var replayed = Tape.Replayed(bytes);
-        Assert.Equal(lives.Count, replayed.Count);
-
-        foreach (var (life, step) in lives.Zip(replayed))
-        {
-            Assert.Null(step.Difference);
-            Assert.Equal(life.Member, step.Entry.Member);
-            Same.Events(life.Event, step.Entry.Event, keepsPayloads);
-            Same.Effects(life.Effects, step.Effects, keepsPayloads);
-            Same.States(life.After, step.After);
-        }
+        Same.Steps(lives, replayed, keepsPayloads);
 
         // Else the dice did not fall as they should.
         Assert.Equal(14, lives.Select(life => life.Event.Tag).Distinct().Count());

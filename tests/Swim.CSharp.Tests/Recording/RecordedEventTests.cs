@@ -1,19 +1,17 @@
 using System.Net;
-using Swim.Core;
-using Swim.Recording;
 
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>Every kind of entry and of event comes back from a recording as it was.</summary>
 public sealed class RecordedEventTests
 {
-    private static readonly NodeIdentity Peer = Nodes.At(2, generation: ulong.MaxValue);
+    private static readonly NodeIdentity Peer = At(2, generation: ulong.MaxValue);
     private static readonly NodeIdentity Other = new(
         new IPEndPoint(IPAddress.Parse("2001:db8::3"), 65535),
         generation: 0
     );
 
-    private static readonly ReadOnlyMemory<byte>[] Items = [new byte[] { 1, 2, 3 }, new byte[] { 4 }];
+    private static readonly byte[][] Items = [new byte[] { 1, 2, 3 }, new byte[] { 4 }];
 
     private static readonly SharedItem<NodeIdentity> Published = new(
         SharedItemKind.Event,
@@ -24,73 +22,60 @@ public sealed class RecordedEventTests
         Items[0]
     );
 
-    private static readonly State<NodeIdentity> Before = State.create(Nodes.At(1), 42);
+    private static readonly State<NodeIdentity> Before = State.create(At(1), 42);
 
-    private static readonly Event<NodeIdentity>[] All =
+    private static readonly CoreEvent[] All =
     [
         .. Enum.GetValues<MessageKind>().Select(kind => Received(kind, [], [])),
-        Received(MessageKind.SyncRecords, [Nodes.Alive(Peer, 7)], [], PacketChannel.Stream, Published),
+        Received(MessageKind.SyncRecords, [Alive(Peer, 7)], [], PacketChannel.Stream, Published),
         Received(MessageKind.Items, [], [], PacketChannel.Stream, Published, Published.Notice),
-        Received(MessageKind.Gossip, [Nodes.Suspect(Other, 65535), Nodes.Down(Peer)], Items),
+        Received(MessageKind.Gossip, [Suspect(Other, 65535), Down(Peer)], Items),
         Received(MessageKind.Feed, [], Items),
         Received(MessageKind.Broadcast, [], Items),
-        Received(MessageKind.SyncRecords, [Nodes.Alive(Peer, 7)], []),
-        Received(MessageKind.SyncReply, [Nodes.Down(Peer)], [], PacketChannel.Stream),
+        Received(MessageKind.SyncRecords, [Alive(Peer, 7)], []),
+        Received(MessageKind.SyncReply, [Down(Peer)], [], PacketChannel.Stream),
         Received(MessageKind.Ping, [], [], PacketChannel.Stream),
-        Received(MessageKind.Gossip, [Nodes.Alive(Peer, 7)], Items, PacketChannel.Stream),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewProbeRandomMember(ulong.MaxValue)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewSendIndirectProbe(Other, 128)),
-        Event<NodeIdentity>.NewTimerFired(
-            Core.Timer<NodeIdentity>.NewChangeSuspectToDown(Peer, 65535, 3, 127)
-        ),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewPeriodicAnnounce(1)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewPeriodicAnnounceDown(2)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewPeriodicGossip(3)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewRemoveDown(Other, 65535)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.ResetRenewals),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.ResetReminders),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewRemoveTombstone(1UL << 63)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewSendNack(Other, uint.MaxValue)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewAskDown(ulong.MaxValue)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewSyncDue(ulong.MaxValue)),
-        Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewForgetEvent(Other, ulong.MaxValue)),
-        Event<NodeIdentity>.NewAnnounceTo(NodeIdentity.Unknown(Peer.EndPoint)),
-        Event<NodeIdentity>.GossipNow,
-        Event<NodeIdentity>.BroadcastNow,
-        Event<NodeIdentity>.LeaveCluster,
-        Event<NodeIdentity>.NewChangeIdentity(Other),
-        Event<NodeIdentity>.ReuseDownIdentity,
-        Event<NodeIdentity>.NewApplyMany(ArraySegment<MemberRecord<NodeIdentity>>.Empty, true),
-        Event<NodeIdentity>.NewApplyMany(
-            new[] { Core.MemberRecord.alive(Peer, 7), Core.MemberRecord.down(Other, 0) },
-            false
-        ),
-        Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 1), Items[0]),
-        Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 1), default),
-        Event<NodeIdentity>.BroadcastsHandled,
-        Event<NodeIdentity>.NewHealthObserved(false),
-        Event<NodeIdentity>.NewStreamFailed(Other),
-        Event<NodeIdentity>.NewShare(SharedItemKind.Metadata, "", Items[0]),
-        Event<NodeIdentity>.NewShare(SharedItemKind.State, "größer", default),
-        Event<NodeIdentity>.NewAnswerEvent(Published, Items[0]),
+        Received(MessageKind.Gossip, [Alive(Peer, 7)], Items, PacketChannel.Stream),
+        CoreEvent.NewTimerFired(CoreTimer.NewProbeRandomMember(ulong.MaxValue)),
+        CoreEvent.NewTimerFired(CoreTimer.NewSendIndirectProbe(Other, 128)),
+        CoreEvent.NewTimerFired(CoreTimer.NewChangeSuspectToDown(Peer, 65535, 3, 127)),
+        CoreEvent.NewTimerFired(CoreTimer.NewPeriodicAnnounce(1)),
+        CoreEvent.NewTimerFired(CoreTimer.NewPeriodicAnnounceDown(2)),
+        CoreEvent.NewTimerFired(CoreTimer.NewPeriodicGossip(3)),
+        CoreEvent.NewTimerFired(CoreTimer.NewRemoveDown(Other, 65535)),
+        CoreEvent.NewTimerFired(CoreTimer.ResetRenewals),
+        CoreEvent.NewTimerFired(CoreTimer.ResetReminders),
+        CoreEvent.NewTimerFired(CoreTimer.NewRemoveTombstone(1UL << 63)),
+        CoreEvent.NewTimerFired(CoreTimer.NewSendNack(Other, uint.MaxValue)),
+        CoreEvent.NewTimerFired(CoreTimer.NewAskDown(ulong.MaxValue)),
+        CoreEvent.NewTimerFired(CoreTimer.NewSyncDue(ulong.MaxValue)),
+        CoreEvent.NewTimerFired(CoreTimer.NewForgetEvent(Other, ulong.MaxValue)),
+        CoreEvent.NewAnnounceTo(NodeIdentity.Unknown(Peer.EndPoint)),
+        CoreEvent.GossipNow,
+        CoreEvent.BroadcastNow,
+        CoreEvent.LeaveCluster,
+        CoreEvent.NewChangeIdentity(Other),
+        CoreEvent.ReuseDownIdentity,
+        CoreEvent.NewApplyMany(ArraySegment<MemberRecord<NodeIdentity>>.Empty, true),
+        CoreEvent.NewApplyMany(new[] { Alive(Peer, 7), Down(Other, 0) }, false),
+        CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), Items[0]),
+        CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), default),
+        CoreEvent.BroadcastsHandled,
+        CoreEvent.NewHealthObserved(false),
+        CoreEvent.NewStreamFailed(Other),
+        CoreEvent.NewShare(SharedItemKind.Metadata, "", Items[0]),
+        CoreEvent.NewShare(SharedItemKind.State, "größer", default),
+        CoreEvent.NewAnswerEvent(Published, Items[0]),
     ];
 
     public static TheoryData<int> Indices => [.. Enumerable.Range(0, All.Length)];
 
     [Theory]
     [MemberData(nameof(Indices))]
-    public void An_event_comes_back_as_it_was(int index)
+    public void An_event_comes_back_as_it_was_or_with_zeros_for_its_payloads(int index)
     {
-        var entry = RoundTrip(All[index], keepsPayloads: true);
-        Same.Events(All[index], entry.Event);
-    }
-
-    [Theory]
-    [MemberData(nameof(Indices))]
-    public void Without_payloads_zeros_stand_for_them(int index)
-    {
-        var entry = RoundTrip(All[index], keepsPayloads: false);
-        Same.Events(All[index], entry.Event, withPayloads: false);
+        Same.Events(All[index], RoundTrip(All[index], keepsPayloads: true).Event);
+        Same.Events(All[index], RoundTrip(All[index], keepsPayloads: false).Event, withPayloads: false);
     }
 
     [Fact]
@@ -112,9 +97,7 @@ public sealed class RecordedEventTests
     {
         var random = new Random(count);
         bool[] answers = [.. Enumerable.Range(0, count).Select(_ => random.Next(2) == 0)];
-        var bytes = Tape.Write(tape =>
-            tape.Stepped(0, 0, Before, All[0], answers, Before, Effects<NodeIdentity>.Empty)
-        );
+        var bytes = Tape.Write(tape => tape.Note(All[0], 0, answers));
 
         var entry = Assert.IsType<StepTaken<NodeIdentity>>(Assert.Single(Tape.ReadWhole(bytes)));
         Assert.Equal(answers, entry.Answers);
@@ -129,7 +112,7 @@ public sealed class RecordedEventTests
         var bytes = Tape.Write(
             tape =>
             {
-                tape.MemberStarted(0, 5, Nodes.At(1), ulong.MaxValue, config);
+                tape.MemberStarted(0, 5, At(1), ulong.MaxValue, config);
                 tape.MemberStarted(int.MaxValue, 1_000_000, Other, 0, other);
                 tape.ConfigChanged(0, 1_000_000, other);
                 tape.MemberStopped(int.MaxValue, 1_000_007);
@@ -140,7 +123,7 @@ public sealed class RecordedEventTests
 
         Assert.Equal(
             [
-                new MemberStarted<NodeIdentity>(1, 0, 5, Nodes.At(1), ulong.MaxValue, config),
+                new MemberStarted<NodeIdentity>(1, 0, 5, At(1), ulong.MaxValue, config),
                 new MemberStarted<NodeIdentity>(2, int.MaxValue, 1_000_000, Other, 0, other),
                 new ConfigChanged<NodeIdentity>(3, 0, 1_000_000, other),
                 new MemberStopped<NodeIdentity>(4, int.MaxValue, 1_000_007),
@@ -149,11 +132,7 @@ public sealed class RecordedEventTests
             Tape.ReadWhole(bytes)
         );
 
-        using var reader = new RecordingReader<NodeIdentity>(
-            new MemoryStream(bytes),
-            NodeIdentityCodec.Instance,
-            "tape"
-        );
+        using var reader = Tape.Open(bytes);
 
         Assert.Equal(
             new RecordingHeader(1_764_000_000_000_000, nameof(NodeIdentity), "", "1.2.3-größer"),
@@ -166,7 +145,7 @@ public sealed class RecordedEventTests
     public void The_version_is_that_of_the_library() =>
         Assert.Matches(@"^\d+\.\d+\.\d+[^+]*$", new RecordingOptions().ProductVersion);
 
-    private static StepTaken<NodeIdentity> RoundTrip(Event<NodeIdentity> happened, bool keepsPayloads)
+    private static StepTaken<NodeIdentity> RoundTrip(CoreEvent happened, bool keepsPayloads)
     {
         var bytes = Tape.Write(
             tape => tape.Stepped(3, 9, Before, happened, [true], Before, Effects<NodeIdentity>.Empty),
@@ -179,41 +158,30 @@ public sealed class RecordedEventTests
         return entry;
     }
 
-    private static Event<NodeIdentity> Received(
+    private static CoreEvent Received(
         MessageKind kind,
         MemberRecord<NodeIdentity>[] updates,
-        ReadOnlyMemory<byte>[] items,
+        byte[][] items,
         PacketChannel channel = PacketChannel.Datagram,
         params SharedItem<NodeIdentity>[] shared
     )
     {
-        var shape = new PacketHeader<NodeIdentity>(default, 0, default, kind, default, 0, 0);
-        var header = new PacketHeader<NodeIdentity>(
-            Peer,
-            65535,
-            Nodes.At(1),
+        var shape = Header(kind, Peer, Self);
+        var header = Header(
             kind,
-            shape.NamesMember ? Other : default,
+            Peer,
+            Self,
             shape.HasProbeNumber ? uint.MaxValue : 0,
-            0
+            shape.NamesMember ? Other : default,
+            65535
         );
+        var part = Message.isSync(kind) ? AnyPart.Of(new Random(1), kind) : null;
 
-        return Event<NodeIdentity>.NewPacketReceived(
-            new Packet<NodeIdentity>(
-                header,
-                updates,
-                items,
-                kind == MessageKind.Ack ? ulong.MaxValue : 0,
-                PacketExtras<NodeIdentity>.Of(
-                    Message.isSync(kind) ? AnyPart.Of(new Random(1), kind) : null,
-                    // A packet that is only for items has one at least.
-                    kind > MessageKind.SyncReply
-                    && shared.Length == 0
-                        ? [Published]
-                        : shared
-                ),
-                channel
-            )
+        // A packet that is only for items has one at least.
+        shared = kind > MessageKind.SyncReply && shared.Length == 0 ? [Published] : shared;
+        return CoreEvent.NewPacketReceived(
+            Wire.Of(header, updates, items)
+                .With(kind == MessageKind.Ack ? ulong.MaxValue : 0, part, shared, channel)
         );
     }
 }

@@ -1,14 +1,10 @@
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>The example of <c>spec/vectors/recording.txt</c>, both ways: it holds the library to the format.</summary>
 public sealed class RecordingFormatTests
 {
-    private static readonly NodeIdentity Self = Nodes.At(1, generation: 1_764_000_000_000_001);
-    private static readonly NodeIdentity Peer = Nodes.At(2, generation: 1_764_000_000_000_002);
+    private static readonly NodeIdentity Self = At(1, generation: 1_764_000_000_000_001);
+    private static readonly NodeIdentity Peer = At(2, generation: 1_764_000_000_000_002);
     private static readonly RecordingOptions About = new()
     {
         StartedAt = 1_764_000_000_000_000,
@@ -23,40 +19,22 @@ public sealed class RecordingFormatTests
     public void The_example_is_what_is_written()
     {
         var config = SwimConfig.Simple();
-        var answers = new BroadcastAnswers<NodeIdentity>();
-        var rules = answers.ListenTo(Tape.RulesOf(config));
-
-        var ping = Packet.create(
-            new PacketHeader<NodeIdentity>(Peer, 3, Self, MessageKind.Ping, default, 7, 0),
-            ArraySegment<MemberRecord<NodeIdentity>>.Empty,
-            ArraySegment<ReadOnlyMemory<byte>>.Empty
-        );
-
         var written = Tape.Write(
             tape =>
             {
                 var now = 5L;
-                var state = State.create(Self, 42);
-                tape.MemberStarted(0, now, Self, 42, config);
-
-                void Step(Event<NodeIdentity> happened)
-                {
-                    answers.Clear();
-                    var (after, effects) = Protocol.step(rules, state, happened);
-                    tape.Stepped(0, now += 1_000, state, happened, answers, after, effects);
-                    state = after;
-                }
-
-                Step(Event<NodeIdentity>.NewPacketReceived(ping));
-                Step(Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 1), new byte[] { 9, 9 }));
+                var one = new TapedMember(tape, Self, config, randomSeed: 42, now);
+                void Step(CoreEvent happened) => one.Step(happened, now += 1_000);
                 Step(
-                    Event<NodeIdentity>.NewTimerFired(
-                        Core.Timer<NodeIdentity>.NewProbeRandomMember(state.Token)
+                    CoreEvent.NewPacketReceived(
+                        Wire.Of(Header(MessageKind.Ping, Peer, Self, 7, incarnation: 3))
                     )
                 );
-                Step(Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 2), new byte[] { 9 }));
-                Step(Event<NodeIdentity>.NewShare(SharedItemKind.State, "key", new byte[] { 9 }));
-                tape.Checkpoint(0, now, config, state);
+                Step(CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), new byte[] { 9, 9 }));
+                Step(CoreEvent.NewTimerFired(CoreTimer.NewProbeRandomMember(one.State.Token)));
+                Step(CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 2), new byte[] { 9 }));
+                Step(CoreEvent.NewShare(SharedItemKind.State, "key", new byte[] { 9 }));
+                tape.Checkpoint(0, now, config, one.State);
                 tape.MemberStopped(0, 1_000_005);
             },
             About

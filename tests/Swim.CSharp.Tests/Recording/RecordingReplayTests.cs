@@ -1,13 +1,8 @@
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>A replay notices what is not as it was.</summary>
 public sealed class RecordingReplayTests
 {
-    private static readonly NodeIdentity Self = Nodes.At(1);
     private static readonly SwimConfig Config = SwimConfig.Simple();
 
     private readonly RecordingReplay<NodeIdentity> _replay = Tape.NewReplay();
@@ -18,7 +13,7 @@ public sealed class RecordingReplayTests
     {
         var rules = Tape.RulesOf(Config);
 
-        var happened = Event<NodeIdentity>.NewAnnounceTo(Nodes.At(2));
+        var happened = CoreEvent.NewAnnounceTo(At(2));
         var (after, effects) = Protocol.step(rules, State.create(Self, 7), happened);
         var digest = StepDigest<NodeIdentity>.Of(NodeIdentityCodec.Instance, after, effects);
         _step = new StepTaken<NodeIdentity>(2, 0, 10, happened, [], effects.Count, digest);
@@ -51,7 +46,7 @@ public sealed class RecordingReplayTests
         );
         Assert.Equal(
             "entry 2, member 0, GossipNow: 0 effects, but 1 when recorded",
-            DifferenceOf(_step with { Event = Event<NodeIdentity>.GossipNow })
+            DifferenceOf(_step with { Event = CoreEvent.GossipNow })
         );
     }
 
@@ -60,7 +55,7 @@ public sealed class RecordingReplayTests
     {
         _replay.Apply(new MemberStarted<NodeIdentity>(1, 0, 0, Self, 8, Config));
         Assert.NotNull(DifferenceOf(_step));
-        _replay.Apply(new MemberStarted<NodeIdentity>(1, 0, 0, Nodes.At(1, generation: 2), 7, Config));
+        _replay.Apply(new MemberStarted<NodeIdentity>(1, 0, 0, At(1, generation: 2), 7, Config));
         Assert.NotNull(DifferenceOf(_step));
     }
 
@@ -82,17 +77,11 @@ public sealed class RecordingReplayTests
     {
         var bytes = Tape.Write(tape =>
         {
-            var rules = Tape.RulesOf(Config);
-            var state = State.create(Self, 7);
-            tape.MemberStarted(0, 0, Self, 7, Config);
+            var one = new TapedMember(tape, Self, Config);
 
             foreach (var (topic, version) in new[] { (1, 1), (2, 1), (3, 1), (2, 2), (1, 2), (1, 0) })
             {
-                var key = new CoreTopicKey(topic, version);
-                var happened = Event<NodeIdentity>.NewBroadcastAccepted(key, new byte[topic]);
-                var (after, effects) = Protocol.step(rules, state, happened);
-                tape.Stepped(0, 0, state, happened, [], after, effects);
-                state = after;
+                one.Step(CoreEvent.NewBroadcastAccepted(new CoreTopicKey(topic, version), new byte[topic]));
             }
         });
 

@@ -1,16 +1,11 @@
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>How entries get out, and what is no entry.</summary>
 public sealed class RecordingWriterTests
 {
-    private static readonly State<NodeIdentity> State = Core.State.create(Nodes.At(1), 1);
     private static readonly SwimConfig Config = SwimConfig.Simple();
 
-    public static TheoryData<string, Event<NodeIdentity>> WithoutEncoding =>
+    public static TheoryData<string, CoreEvent> WithoutEncoding =>
         new()
         {
             { "two updates in Announce", Packet(MessageKind.Announce, updates: 2) },
@@ -30,11 +25,11 @@ public sealed class RecordingWriterTests
         using var tape = new RecordingWriter<NodeIdentity>(sink, NodeIdentityCodec.Instance, new());
         var written = sink.Writes;
 
-        tape.MemberStarted(0, 0, Nodes.At(1), 1, Config);
+        tape.MemberStarted(0, 0, At(1), 1, Config);
         Assert.Equal(++written, sink.Writes);
-        Step(tape, Event<NodeIdentity>.GossipNow);
+        tape.Note(CoreEvent.GossipNow);
         Assert.Equal(++written, sink.Writes);
-        Step(tape, Event<NodeIdentity>.NewApplyMany(Records(20_000), true));
+        tape.Note(CoreEvent.NewApplyMany(Crowd(3, 20_000), true));
         Assert.Equal(++written, sink.Writes);
         tape.ConfigChanged(0, 0, Config);
         Assert.Equal(++written, sink.Writes);
@@ -45,12 +40,12 @@ public sealed class RecordingWriterTests
 
     [Theory]
     [MemberData(nameof(WithoutEncoding), DisableDiscoveryEnumeration = true)]
-    public void What_no_bytes_stand_for_is_refused(string what, Event<NodeIdentity> happened)
+    public void What_no_bytes_stand_for_is_refused(string what, CoreEvent happened)
     {
         var sink = new CountingSink();
         using var tape = new RecordingWriter<NodeIdentity>(sink, NodeIdentityCodec.Instance, new());
         var written = sink.Writes;
-        var refused = Assert.Throws<RecordingException>(() => Step(tape, happened));
+        var refused = Assert.Throws<RecordingException>(() => tape.Note(happened));
         Assert.False(string.IsNullOrEmpty(refused.Message), what);
         Assert.Equal(written, sink.Writes);
     }
@@ -62,9 +57,9 @@ public sealed class RecordingWriterTests
         var sink = new CountingSink();
         using var tape = new RecordingWriter<NodeIdentity>(sink, NodeIdentityCodec.Instance, new());
         sink.IsFull = true;
-        Assert.Throws<IOException>(() => tape.MemberStarted(0, 0, Nodes.At(1), 1, Config));
+        Assert.Throws<IOException>(() => tape.MemberStarted(0, 0, At(1), 1, Config));
         sink.IsFull = false;
-        Assert.Throws<RecordingException>(() => tape.MemberStarted(0, 0, Nodes.At(1), 1, Config));
+        Assert.Throws<RecordingException>(() => tape.MemberStarted(0, 0, At(1), 1, Config));
         Assert.Empty(Tape.ReadWhole(sink.ToArray()));
     }
 
@@ -77,7 +72,7 @@ public sealed class RecordingWriterTests
             Tape.Write(tape =>
             {
                 tape.MemberStopped(0, 7);
-                tape.MemberStarted(0, 6, Nodes.At(1), 1, Config);
+                tape.MemberStarted(0, 6, At(1), 1, Config);
             })
         );
     }
@@ -86,12 +81,12 @@ public sealed class RecordingWriterTests
     public void An_entry_has_a_bound()
     {
         var payload = new byte[RecordingFormat.MaxPayloadSize];
-        var happened = Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 1), payload);
+        var happened = CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), payload);
         var options = new RecordingOptions { KeepsPayloads = true };
         var refused = Assert.Throws<RecordingException>(() =>
-            Tape.Write(tape => Step(tape, happened), options)
+            Tape.Write(tape => tape.Note(happened), options)
         );
-        Assert.Contains("at most 67108864 bytes", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("at most 67108864 bytes", refused.Message);
     }
 
     [Fact]
@@ -101,61 +96,21 @@ public sealed class RecordingWriterTests
         var answers = new BroadcastAnswers<NodeIdentity>();
         var happened = Packet(MessageKind.Ping, updates: 3, items: 2);
         var rules = Tape.RulesOf(Config);
-        var (after, effects) = Protocol.step(rules, State, happened);
+        var before = State.create(Self, 1);
+        var (after, effects) = Protocol.step(rules, before, happened);
         Assert.True(effects.Count > 3);
-        var allocated = 0L;
-
-        for (var round = 0; round < 2; round++)
-        {
-            allocated = GC.GetAllocatedBytesForCurrentThread();
-
-            for (var step = 0; step < 1_000; step++)
-            {
-                tape.Stepped(0, step + (1_000 * round), State, happened, answers, after, effects);
-            }
-
-            allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
-        }
-
-        Assert.Equal(0, allocated);
+        var now = 0;
+        Tape.AssertAllocatesNothing(() => tape.Stepped(0, now++, before, happened, answers, after, effects));
     }
 
-    private static void Step(RecordingWriter<NodeIdentity> tape, Event<NodeIdentity> happened) =>
-        tape.Stepped(0, 0, State, happened, [], State, Effects<NodeIdentity>.Empty);
-
-    private static Event<NodeIdentity> Packet(
-        MessageKind kind,
-        int updates = 0,
-        int items = 0,
-        int itemSize = 5
-    ) =>
-        Event<NodeIdentity>.NewPacketReceived(
-            Core.Packet.create(
-                new PacketHeader<NodeIdentity>(
-                    Nodes.At(2),
-                    0,
-                    Nodes.At(1),
-                    kind,
-                    default,
-                    kind == MessageKind.Ping ? 1u : 0,
-                    0
-                ),
-                Records(updates),
-                Enumerable.Repeat<ReadOnlyMemory<byte>>(new byte[itemSize], items).ToArray()
+    private static CoreEvent Packet(MessageKind kind, int updates = 0, int items = 0, int itemSize = 5) =>
+        CoreEvent.NewPacketReceived(
+            Wire.Of(
+                Header(kind, Peer, Self),
+                [.. Enumerable.Range(0, updates).Select(number => Down(At(3 + (number % 60_000))))],
+                [.. Enumerable.Repeat(new byte[itemSize], items)]
             )
         );
-
-    private static MemberRecord<NodeIdentity>[] Records(int count) =>
-        [
-            .. Enumerable
-                .Range(0, count)
-                .Select(number => new MemberRecord<NodeIdentity>(
-                    Nodes.At(3 + (number % 60_000)),
-                    0,
-                    MemberStatus.Down,
-                    null
-                )),
-        ];
 
     /// <summary>A disk that counts, and that may be full.</summary>
     private sealed class CountingSink : MemoryStream

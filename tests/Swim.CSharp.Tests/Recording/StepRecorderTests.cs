@@ -1,15 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
 
 namespace Swim.CSharp.Tests.Recording;
 
 /// <summary>What an instance tells of itself, when, and what happens if it cannot be kept.</summary>
 public sealed class StepRecorderTests
 {
-    private static readonly NodeIdentity Peer = Nodes.At(2);
-
     private readonly MemoryStream _sink = new();
     private readonly List<Exception> _failures = [];
     private readonly ScriptedHandler _handler = new();
@@ -30,7 +25,7 @@ public sealed class StepRecorderTests
     public void A_step_is_recorded_before_its_effects_are_carried_out()
     {
         var seen = new List<int>();
-        var runtime = new WatchingRuntime(() => seen.Add(Entries().Count));
+        var runtime = new ScriptedRuntime { OnSend = () => seen.Add(Entries().Count) };
         _driver.Instance.Announce(Peer, runtime);
         Assert.Equal([2], seen);
         Assert.True(Assert.IsType<StepTaken<NodeIdentity>>(Entries()[1]).Event.IsAnnounceTo);
@@ -41,24 +36,15 @@ public sealed class StepRecorderTests
     {
         var instance = _driver.Instance;
         var runtime = _driver.Runtime;
-        instance.ApplyMany([Nodes.Alive(Peer)], disseminate: true, runtime);
+        instance.ApplyMany([Alive(Peer)], disseminate: true, runtime);
         instance.Announce(Peer, runtime);
         instance.Gossip(runtime);
         instance.AddBroadcast([1, 1]);
         instance.Broadcast(runtime);
-        instance.HandleTimer(_driver.Timer("ProbeRandomMember").Timer, runtime);
-        _driver.Receive(
-            MessageKind.Ping,
-            Peer,
-            probeNumber: 1,
-            broadcasts:
-            [
-                [2, 1],
-                [2, 1],
-            ]
-        );
+        instance.HandleTimer(ProbeTimer(), runtime);
+        _driver.Receive(MessageKind.Ping, Peer, [2, 1], [2, 1]);
         instance.SetConfig(SwimConfig.Simple() with { MaxTransmissions = 3 });
-        instance.ChangeIdentity(Nodes.At(1, generation: 2), runtime);
+        instance.ChangeIdentity(At(1, generation: 2), runtime);
         instance.LeaveCluster(runtime);
         instance.ReuseDownIdentity(runtime);
         _recorder.Stop();
@@ -103,12 +89,12 @@ public sealed class StepRecorderTests
     [Fact]
     public void A_disk_that_fails_ends_the_recording_and_nothing_else()
     {
-        _driver.Instance.ApplyMany([Nodes.Alive(Peer)], disseminate: true, _driver.Runtime);
+        _driver.Instance.ApplyMany([Alive(Peer)], disseminate: true, _driver.Runtime);
         var good = Entries().Count;
         _sink.Close();
 
-        Assert.Equal(SwimError.None, _driver.Receive(MessageKind.Ping, Peer, probeNumber: 1));
-        Assert.Equal(MessageKind.Ack, Assert.Single(_driver.Packets()).Kind);
+        Assert.Equal(SwimError.None, _driver.Receive(MessageKind.Ping, Peer));
+        Assert.Equal(MessageKind.Ack, Assert.Single(_driver.Packets()).Header.Kind);
         _driver.Instance.Gossip(_driver.Runtime);
         _driver.Instance.SetConfig(SwimConfig.Simple());
         _recorder.Stop();
@@ -120,7 +106,7 @@ public sealed class StepRecorderTests
     [Fact]
     public void A_step_that_throws_leaves_no_answers_behind()
     {
-        _driver.Instance.ApplyMany([Nodes.Alive(Peer)], disseminate: true, _driver.Runtime);
+        _driver.Instance.ApplyMany([Alive(Peer)], disseminate: true, _driver.Runtime);
         _driver.Instance.AddBroadcast([1, 1]);
         var rules = _recorder.Observe(Tape.RulesOf(SwimConfig.Simple()));
 
@@ -152,27 +138,12 @@ public sealed class StepRecorderTests
         recorder.Start(instance.Identity, 1, SwimConfig.Simple());
         instance.Observe(recorder);
         var runtime = new AccumulatingRuntime<NamedIdentity>();
-        var header = new PacketHeader<NamedIdentity>(
-            new("2", 1),
-            0,
-            new("1", 1),
-            MessageKind.PingReq,
-            new("3", 1),
-            1,
-            0
-        );
-        var known = new MemberRecord<NamedIdentity>(new("3", 1), 0, MemberStatus.Alive, null);
+        NamedIdentity asker = new("2", 1),
+            target = new("3", 1);
         var packet = Wire.Encode(
             codec,
-            new WirePacket<NamedIdentity>(
-                header,
-                [known],
-                [
-                    [7],
-                ]
-            )
+            Wire.Of(Header(MessageKind.PingReq, asker, instance.Identity, 1, target), [Alive(target)], [7])
         );
-
         Assert.Throws<NotSupportedException>(() => instance.HandleData(packet, runtime));
         NamedIdentity.IsBroken.Value = false;
         Assert.Equal(0, instance.MemberCount);
@@ -187,15 +158,6 @@ public sealed class StepRecorderTests
         entry is StepTaken<NodeIdentity> step
             ? EventKinds.Of(step.Event).ToString()
             : entry.GetType().Name.Split('`')[0];
-
-    private sealed class WatchingRuntime(Action sent) : ISwimRuntime<NodeIdentity>
-    {
-        public void Notify(in SwimEvent<NodeIdentity> occurred) { }
-
-        public void SendTo(NodeIdentity destination, ReadOnlySpan<byte> data) => sent();
-
-        public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) { }
-    }
 
     private sealed class BreakingHandler : IBroadcastHandler<NamedIdentity, TopicKey>
     {

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.CSharp.Tests.Support;
 
 /// <summary>A key of the tests: a newer version of a topic makes the older ones worthless.</summary>
@@ -19,14 +17,14 @@ internal sealed class AnyEvents(Random random)
 {
     private static readonly ushort[] Incarnations = [0, 0, 0, 1, 2, 65534, 65535];
 
-    private readonly List<Core.Timer<NodeIdentity>> _timers = [];
+    private readonly List<CoreTimer> _timers = [];
 
     /// <summary>The next thing that happens to a member in that state.</summary>
-    public Event<NodeIdentity> Next(State<NodeIdentity> state) =>
+    public CoreEvent Next(State<NodeIdentity> state) =>
         random.Next(10) switch
         {
-            < 5 => Event<NodeIdentity>.NewPacketReceived(Packet(state)),
-            < 8 => Event<NodeIdentity>.NewTimerFired(Timer(state)),
+            < 5 => CoreEvent.NewPacketReceived(Packet(state)),
+            < 8 => CoreEvent.NewTimerFired(Timer(state)),
             _ => Operation(state),
         };
 
@@ -75,7 +73,7 @@ internal sealed class AnyEvents(Random random)
         );
     }
 
-    private Core.Timer<NodeIdentity> Timer(State<NodeIdentity> state)
+    private CoreTimer Timer(State<NodeIdentity> state)
     {
         if (_timers.Count > 0 && random.Next(8) != 0)
         {
@@ -89,48 +87,44 @@ internal sealed class AnyEvents(Random random)
 
         return random.Next(11) switch
         {
-            10 => Core.Timer<NodeIdentity>.NewForgetEvent(AnyMember(state), (ulong)random.Next(1, 6)),
-            8 => Core.Timer<NodeIdentity>.ResetRenewals,
-            9 => Core.Timer<NodeIdentity>.ResetReminders,
-            0 => Core.Timer<NodeIdentity>.NewProbeRandomMember(token),
-            1 => Core.Timer<NodeIdentity>.NewSendIndirectProbe(AnyMember(state), token),
-            2 => Core.Timer<NodeIdentity>.NewChangeSuspectToDown(AnyMember(state), Incarnation(), 0, token),
-            3 => Core.Timer<NodeIdentity>.NewPeriodicAnnounce(token),
-            4 => Core.Timer<NodeIdentity>.NewPeriodicAnnounceDown(token),
-            5 => Core.Timer<NodeIdentity>.NewPeriodicGossip(token),
-            6 => Core.Timer<NodeIdentity>.NewRemoveDown(AnyMember(state), Incarnation()),
-            _ => Core.Timer<NodeIdentity>.NewRemoveTombstone((ulong)random.Next(6)),
+            10 => CoreTimer.NewForgetEvent(AnyMember(state), (ulong)random.Next(1, 6)),
+            8 => CoreTimer.ResetRenewals,
+            9 => CoreTimer.ResetReminders,
+            0 => CoreTimer.NewProbeRandomMember(token),
+            1 => CoreTimer.NewSendIndirectProbe(AnyMember(state), token),
+            2 => CoreTimer.NewChangeSuspectToDown(AnyMember(state), Incarnation(), 0, token),
+            3 => CoreTimer.NewPeriodicAnnounce(token),
+            4 => CoreTimer.NewPeriodicAnnounceDown(token),
+            5 => CoreTimer.NewPeriodicGossip(token),
+            6 => CoreTimer.NewRemoveDown(AnyMember(state), Incarnation()),
+            _ => CoreTimer.NewRemoveTombstone((ulong)random.Next(6)),
         };
     }
 
-    private Event<NodeIdentity> Operation(State<NodeIdentity> state) =>
+    private CoreEvent Operation(State<NodeIdentity> state) =>
         random.Next(17) switch
         {
-            0 => Event<NodeIdentity>.NewAnnounceTo(AnyMember(state)),
-            1 => Event<NodeIdentity>.GossipNow,
-            2 or 3 => Event<NodeIdentity>.BroadcastNow,
-            4 => Event<NodeIdentity>.ReuseDownIdentity,
-            5 when random.Next(3) == 0 => Event<NodeIdentity>.LeaveCluster,
-            5 => Event<NodeIdentity>.NewChangeIdentity(AnyMember(state)),
-            6 => Event<NodeIdentity>.NewApplyMany(Records(state, random.Next(6)), random.Next(4) != 0),
-            7 => Event<NodeIdentity>.BroadcastsHandled,
-            8 => Event<NodeIdentity>.NewStreamFailed(
+            0 => CoreEvent.NewAnnounceTo(AnyMember(state)),
+            1 => CoreEvent.GossipNow,
+            2 or 3 => CoreEvent.BroadcastNow,
+            4 => CoreEvent.ReuseDownIdentity,
+            5 when random.Next(3) == 0 => CoreEvent.LeaveCluster,
+            5 => CoreEvent.NewChangeIdentity(AnyMember(state)),
+            6 => CoreEvent.NewApplyMany(Records(state, random.Next(6)), random.Next(4) != 0),
+            7 => CoreEvent.BroadcastsHandled,
+            8 => CoreEvent.NewStreamFailed(
                 state.Sync.Peer.IsSome && random.Next(3) != 0 ? state.Sync.Peer.Value : AnyMember(state)
             ),
-            9 or 10 => Event<NodeIdentity>.NewShare(
+            9 or 10 => CoreEvent.NewShare(
                 SharedItemKind.State,
                 AnyItem.Key(random),
                 // Now and then more than a datagram has room for.
                 Payload(random.Next(6) == 0 ? 2_000 : random.Next(60))
             ),
-            11 => Event<NodeIdentity>.NewShare(SharedItemKind.Metadata, "", Payload(random.Next(60))),
-            12 => Event<NodeIdentity>.NewShare(
-                SharedItemKind.Event,
-                AnyItem.Key(random),
-                Payload(random.Next(60))
-            ),
-            13 => Event<NodeIdentity>.NewAnswerEvent(Asked(state), Payload(random.Next(60))),
-            _ => Event<NodeIdentity>.NewBroadcastAccepted(
+            11 => CoreEvent.NewShare(SharedItemKind.Metadata, "", Payload(random.Next(60))),
+            12 => CoreEvent.NewShare(SharedItemKind.Event, AnyItem.Key(random), Payload(random.Next(60))),
+            13 => CoreEvent.NewAnswerEvent(Asked(state), Payload(random.Next(60))),
+            _ => CoreEvent.NewBroadcastAccepted(
                 new CoreTopicKey(random.Next(6), random.Next(8)),
                 // Now and then nothing at all, or more than a packet takes.
                 Payload(random.Next(12) == 0 ? random.Next(2) * 70_000 : random.Next(60))
@@ -174,6 +168,6 @@ internal sealed class AnyEvents(Random random)
         var isKnown = state.Members.Count > 0 && random.Next(3) != 0;
         return isKnown
             ? state.Members[random.Next(state.Members.Count)].Identity
-            : Nodes.At(random.Next(1, 12), (ulong)random.Next(1, 5));
+            : At(random.Next(1, 12), (ulong)random.Next(1, 5));
     }
 }

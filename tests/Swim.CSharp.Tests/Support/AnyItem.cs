@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.CSharp.Tests.Support;
 
 /// <summary>Shared items (R17) for the tests that throw dice.</summary>

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.CSharp.Tests.Support;
 
 /// <summary>The parts of messages of a sync (R16.3) for the tests that throw dice.</summary>

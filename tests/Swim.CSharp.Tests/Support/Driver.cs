@@ -6,7 +6,8 @@ namespace Swim.CSharp.Tests.Support;
 /// </summary>
 internal sealed class Driver
 {
-    public static readonly NodeIdentity Self = Nodes.At(1);
+    public static readonly NodeIdentity Self = At(1);
+    public static readonly NodeIdentity Peer = At(2);
 
     public Driver(SwimConfig? config = null, NodeIdentity? identity = null, ulong randomSeed = 1) =>
         Instance = new SwimInstance<NodeIdentity>(
@@ -29,6 +30,14 @@ internal sealed class Driver
 
     public AccumulatingRuntime<NodeIdentity> Runtime { get; } = new();
 
+    /// <summary>The first probe timer of a member that knows the peer.</summary>
+    public static SwimTimer<NodeIdentity> ProbeTimer()
+    {
+        var driver = new Driver();
+        driver.Instance.ApplyMany([Alive(Peer)], disseminate: false, driver.Runtime);
+        return Assert.Single(driver.Timers()).Timer;
+    }
+
     /// <summary>Makes members known, as if heard of long ago: nothing waits to be disseminated or taken.</summary>
     public Driver Knowing(params MemberRecord<NodeIdentity>[] members)
     {
@@ -46,76 +55,44 @@ internal sealed class Driver
     }
 
     /// <summary>A packet from another member arrives; to this member unless said otherwise.</summary>
-    public SwimError Receive(
-        MessageKind kind,
-        NodeIdentity from,
-        NodeIdentity? to = null,
-        ushort incarnation = 0,
-        NodeIdentity named = default,
-        uint probeNumber = 0,
-        MemberRecord<NodeIdentity>[]? updates = null,
-        byte[][]? broadcasts = null
-    )
-    {
-        var header = new PacketHeader<NodeIdentity>(
-            from,
-            incarnation,
-            to ?? Instance.Identity,
-            kind,
-            named,
-            probeNumber,
-            0
-        );
+    public SwimError Receive(MessageKind kind, NodeIdentity from, params byte[][] broadcasts) =>
+        Receive(Wire.Of(Header(kind, from, Instance.Identity), [], broadcasts));
 
-        return Receive(new WirePacket<NodeIdentity>(header, updates ?? [], broadcasts ?? []));
-    }
-
-    public SwimError Receive(WirePacket<NodeIdentity> packet) =>
-        Instance.HandleData(Wire.Encode(NodeIdentityCodec.Instance, packet), Runtime);
+    public SwimError Receive(Packet<NodeIdentity> packet) =>
+        Instance.HandleData(Wire.Encode(packet), Runtime);
 
     /// <summary>Takes the packets that were sent.</summary>
-    public List<WirePacket<NodeIdentity>> Packets()
-    {
-        var packets = new List<WirePacket<NodeIdentity>>();
-
-        while (Runtime.TryTakePacket(out var packet))
-        {
-            var decoded = Wire.Decode(NodeIdentityCodec.Instance, packet.Data.Span);
-            Assert.Equal(packet.Destination, decoded.Destination);
-            packets.Add(decoded);
-        }
-
-        return packets;
-    }
+    public List<Packet<NodeIdentity>> Packets() =>
+        Drain<OutgoingPacket<NodeIdentity>>(Runtime.TryTakePacket).ConvertAll(Wire.Decode);
 
     /// <summary>Takes the timers that were set.</summary>
-    public List<ScheduledTimer<NodeIdentity>> Timers()
-    {
-        var timers = new List<ScheduledTimer<NodeIdentity>>();
-
-        while (Runtime.TryTakeTimer(out var timer))
-        {
-            timers.Add(timer);
-        }
-
-        return timers;
-    }
-
-    /// <summary>Takes the one timer of that kind that was set, and lets go of the others.</summary>
-    public ScheduledTimer<NodeIdentity> Timer(string kind) =>
-        Assert.Single(Timers(), timer => timer.Is(kind));
+    public List<ScheduledTimer<NodeIdentity>> Timers() =>
+        Drain<ScheduledTimer<NodeIdentity>>(Runtime.TryTakeTimer);
 
     /// <summary>Takes the events.</summary>
-    public List<SwimEvent<NodeIdentity>> Events()
-    {
-        var events = new List<SwimEvent<NodeIdentity>>();
+    public List<SwimEvent<NodeIdentity>> Events() => Drain<SwimEvent<NodeIdentity>>(Runtime.TryTakeEvent);
 
-        while (Runtime.TryTakeEvent(out var occurred))
+    /// <summary>Whatever went wrong, the instance still answers and asks.</summary>
+    public void AssertGoesOn()
+    {
+        Forget();
+        Assert.Equal(Self, Instance.Identity);
+        Assert.Equal(SwimError.None, Receive(MessageKind.Ping, Peer));
+        Instance.Announce(Peer, Runtime);
+        Assert.Equal([MessageKind.Ack, MessageKind.Announce], Packets().Select(packet => packet.Header.Kind));
+    }
+
+    private delegate bool Take<T>(out T next);
+
+    private static List<T> Drain<T>(Take<T> take)
+    {
+        List<T> all = [];
+        while (take(out var next))
         {
-            events.Add(occurred);
+            all.Add(next);
         }
 
-        return events;
+        return all;
     }
 }
 

@@ -73,10 +73,18 @@ internal sealed class FaultyCodec : ICodec<NamedIdentity>
 
         header = Fault switch
         {
-            CodecFault.HeaderHasUnknownKind => Header(header.Source, header.Destination, (MessageKind)17),
-            CodecFault.HeaderHasNoSource => Header(null!, header.Destination, header.Kind),
-            CodecFault.HeaderHasNoDestination => Header(header.Source, null!, header.Kind),
-            CodecFault.HeaderNamesNoMember => Header(header.Source, header.Destination, MessageKind.PingReq),
+            CodecFault.HeaderHasUnknownKind => Header<NamedIdentity>(
+                (MessageKind)17,
+                header.Source,
+                header.Destination
+            ),
+            CodecFault.HeaderHasNoSource => Header<NamedIdentity>(header.Kind, null!, header.Destination),
+            CodecFault.HeaderHasNoDestination => Header<NamedIdentity>(header.Kind, header.Source, null!),
+            CodecFault.HeaderNamesNoMember => Header<NamedIdentity>(
+                MessageKind.PingReq,
+                header.Source,
+                header.Destination
+            ),
             _ => header,
         };
 
@@ -117,24 +125,13 @@ internal sealed class FaultyCodec : ICodec<NamedIdentity>
 
         member = Fault switch
         {
-            CodecFault.MemberHasUnknownStatus => new(
-                member.Identity,
-                member.Incarnation,
-                (MemberStatus)3,
-                null
-            ),
+            CodecFault.MemberHasUnknownStatus => new(member.Identity, 0, (MemberStatus)3, null),
             CodecFault.MemberHasNoIdentity => new(null!, member.Incarnation, member.Status, null),
             _ => member,
         };
 
         return true;
     }
-
-    private static PacketHeader<NamedIdentity> Header(
-        NamedIdentity source,
-        NamedIdentity destination,
-        MessageKind kind
-    ) => new(source, 0, destination, kind, null!, 0, 0);
 
     private void ThrowIf(CodecFault fault)
     {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Swim.Core;
 
 namespace Swim.CSharp.Tests.Support;
 
@@ -10,7 +9,11 @@ internal sealed record RecordVector(
     ushort Incarnation,
     MemberStatus Status,
     string? Accuser = null
-);
+)
+{
+    public MemberRecord<NodeIdentity> ToRecord() =>
+        new(Parse(Identity), Incarnation, Status, Accuser is null ? null : new(Parse(Accuser)));
+}
 
 /// <summary>A shared item in a vector. Without a content it is a notice.</summary>
 internal sealed record ItemVector(
@@ -23,7 +26,7 @@ internal sealed record ItemVector(
 )
 {
     public SharedItem<NodeIdentity> ToItem() =>
-        new(Kind, Key, Nodes.Parse(Owner), Version, Length, Convert.FromHexString(Content ?? ""));
+        new(Kind, Key, Parse(Owner), Version, Length, Convert.FromHexString(Content ?? ""));
 }
 
 /// <summary>One entry of <c>spec/vectors/packets.json</c>.</summary>
@@ -51,32 +54,25 @@ internal sealed record PacketVector(
     public static Dictionary<string, PacketVector> All { get; } =
         VectorFile.Read<PacketVector>("packets").ToDictionary(vector => vector.Name);
 
-    public WirePacket<NodeIdentity> ToPacket() =>
-        new(
-            new PacketHeader<NodeIdentity>(
-                Nodes.Parse(Source),
-                Incarnation,
-                Nodes.Parse(Destination),
-                Kind,
-                Named is null ? default : Nodes.Parse(Named),
-                ProbeNumber,
-                Health
-            ),
-            [
-                .. Updates.Select(record => new MemberRecord<NodeIdentity>(
-                    Nodes.Parse(record.Identity),
-                    record.Incarnation,
-                    record.Status,
-                    record.Accuser is null ? null : new Accuser<NodeIdentity>(Nodes.Parse(record.Accuser))
-                )),
-            ],
-            [.. Broadcasts.Select(Convert.FromHexString)]
-        )
-        {
-            Digest = Digest is null ? 0 : VectorFile.Number(Digest),
-            Sync = ToPart(),
-            Items = [.. (Items ?? []).Select(item => item.ToItem())],
-        };
+    public Packet<NodeIdentity> ToPacket() =>
+        Wire.Of(
+                new(
+                    Parse(Source),
+                    Incarnation,
+                    Parse(Destination),
+                    Kind,
+                    Named is null ? default : Parse(Named),
+                    ProbeNumber,
+                    Health
+                ),
+                Array.ConvertAll(Updates, record => record.ToRecord()),
+                Array.ConvertAll(Broadcasts, Convert.FromHexString)
+            )
+            .With(
+                VectorFile.Number(Digest ?? "0"),
+                ToPart(),
+                Array.ConvertAll(Items ?? [], item => item.ToItem())
+            );
 
     private SyncPart? ToPart()
     {
@@ -128,7 +124,7 @@ internal sealed record ItemDigestVector(
 /// <summary>One entry of <c>spec/vectors/rejected.json</c>.</summary>
 internal sealed record RejectedVector(string Name, string Why, SwimError Error, string Hex)
 {
-    public int MaxPacketSize { get; init; } = Wire.LargestPacket;
+    public int MaxPacketSize { get; init; } = 65_507;
 
     public static Dictionary<string, RejectedVector> All { get; } =
         VectorFile.Read<RejectedVector>("rejected").ToDictionary(vector => vector.Name);

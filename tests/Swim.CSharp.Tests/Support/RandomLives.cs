@@ -1,17 +1,6 @@
 using Microsoft.FSharp.Core;
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
 
 namespace Swim.CSharp.Tests.Support;
-
-/// <summary>A step that a member took.</summary>
-internal sealed record LivedStep(
-    int Member,
-    Event<NodeIdentity> Event,
-    State<NodeIdentity> After,
-    Effects<NodeIdentity> Effects
-);
 
 /// <summary>Members to which anything happens, as the dice fall.</summary>
 internal static class RandomLives
@@ -22,14 +11,11 @@ internal static class RandomLives
     private static readonly PacketCodec<NodeIdentity> Sizes = new(NodeIdentityCodec.Instance);
 
     /// <summary>Lets members live, and records it.</summary>
-    /// <param name="random">The dice.</param>
     /// <param name="tape">Where to record.</param>
-    /// <param name="keep">Is given each step.</param>
     /// <param name="before">Is told before each step, with the time, how the member is then.</param>
-    public static void Live(
-        Random random,
+    public static List<LivedStep<NodeIdentity>> Live(
+        int seed,
         RecordingWriter<NodeIdentity> tape,
-        Action<LivedStep> keep,
         Action<int, long, SwimConfig, State<NodeIdentity>>? before = null
     )
     {
@@ -37,11 +23,11 @@ internal static class RandomLives
         var rules = new Rules<NodeIdentity>[Members];
         var states = new State<NodeIdentity>[Members];
         var events = new AnyEvents[Members];
-        var now = 0L;
+        var (now, random, lived) = (0L, new Random(seed), new List<LivedStep<NodeIdentity>>());
 
         void Start(int member)
         {
-            var identity = Nodes.At(member + 1, (ulong)random.Next(1, 5));
+            var identity = At(member + 1, (ulong)random.Next(1, 5));
             var randomSeed = (ulong)random.NextInt64();
             var config = AnyConfig(random);
             rules[member] = answers.ListenTo(
@@ -87,8 +73,10 @@ internal static class RandomLives
             tape.Stepped(member, now, states[member], happened, answers, after, effects);
             events[member].Keep(effects);
             states[member] = after;
-            keep(new LivedStep(member, happened, after, effects));
+            lived.Add(new(member, happened, after, effects));
         }
+
+        return lived;
     }
 
     private static SwimConfig AnyConfig(Random random) =>

@@ -1,7 +1,3 @@
-using Microsoft.FSharp.Core;
-using Swim.Core;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Support;
 
 /// <summary>
@@ -10,7 +6,20 @@ namespace Swim.CSharp.Tests.Support;
 /// </summary>
 internal static class Same
 {
-    public static void States<TIdentity>(State<TIdentity> expected, State<TIdentity> actual)
+    public static void Steps<T>(List<LivedStep<T>> lived, List<ReplayedStep<T>> replayed, bool withPayloads)
+    {
+        Assert.Equal(lived.Count, replayed.Count);
+        foreach (var (step, again) in lived.Zip(replayed))
+        {
+            Assert.Null(again.Difference);
+            Values(step.Member, again.Entry.Member);
+            Events(step.Event, again.Entry.Event, withPayloads);
+            Effects(step.Effects, again.Effects, withPayloads);
+            States(step.After, again.After);
+        }
+    }
+
+    public static void States<T>(State<T> expected, State<T> actual)
     {
         Values(expected.Identity, actual.Identity);
         Values(expected.Incarnation, actual.Incarnation);
@@ -34,11 +43,7 @@ internal static class Same
     }
 
     /// <summary>Whether the events are the same; a key is what it answers.</summary>
-    public static void Events<TIdentity>(
-        Event<TIdentity> expected,
-        Event<TIdentity> actual,
-        bool withPayloads = true
-    )
+    public static void Events<T>(Event<T> expected, Event<T> actual, bool withPayloads = true)
     {
         Values(EventKinds.Of(expected), EventKinds.Of(actual));
 
@@ -70,9 +75,9 @@ internal static class Same
     }
 
     /// <summary>Whether the effects are the same, in the same order.</summary>
-    public static void Effects<TIdentity>(
-        IReadOnlyList<Effect<TIdentity>> expected,
-        IReadOnlyList<Effect<TIdentity>> actual,
+    public static void Effects<T>(
+        IReadOnlyList<Effect<T>> expected,
+        IReadOnlyList<Effect<T>> actual,
         bool withPayloads
     )
     {
@@ -82,14 +87,14 @@ internal static class Same
         {
             switch (pair)
             {
-                case (Effect<TIdentity>.Send left, Effect<TIdentity>.Send right):
+                case (Effect<T>.Send left, Effect<T>.Send right):
                     Packets(left.Item, right.Item, withPayloads);
                     break;
-                case (Effect<TIdentity>.OfferBroadcast left, Effect<TIdentity>.OfferBroadcast right):
+                case (Effect<T>.OfferBroadcast left, Effect<T>.OfferBroadcast right):
                     Values(left.sender, right.sender);
                     Payloads(left.payload, right.payload, withPayloads);
                     break;
-                case (Effect<TIdentity>.Deliver left, Effect<TIdentity>.Deliver right):
+                case (Effect<T>.Deliver left, Effect<T>.Deliver right):
                     Items([left.Item], [right.Item], withPayloads);
                     break;
                 default:
@@ -99,21 +104,10 @@ internal static class Same
         }
     }
 
-    private static (
-        SyncPhase,
-        ulong,
-        FSharpValueOption<TIdentity>,
-        PacketChannel,
-        bool,
-        ulong,
-        bool
-    ) Progress<TIdentity>(SyncProgress<TIdentity> sync) =>
+    private static object Progress<T>(SyncProgress<T> sync) =>
         (sync.Phase, sync.Sequence, sync.Peer, sync.Channel, sync.IsJoining, sync.Digest, sync.HasLearned);
 
-    private static void Shared<TIdentity>(
-        SharedKnowledge<TIdentity> expected,
-        SharedKnowledge<TIdentity> actual
-    )
+    private static void Shared<T>(SharedKnowledge<T> expected, SharedKnowledge<T> actual)
     {
         Values(expected.Clock, actual.Clock);
         Values(expected.Metadata.IsSome, actual.Metadata.IsSome);
@@ -122,15 +116,14 @@ internal static class Same
         Values(expected.Queue.Count, actual.Queue.Count);
     }
 
-    private static IEnumerable<object> Items<TIdentity>(SharedKnowledge<TIdentity> shared) =>
+    private static IEnumerable<object> Items<T>(SharedKnowledge<T> shared) =>
         Enumerable.Range(0, shared.Items.Count).Select(position => Subject(shared.Items[position]));
 
-    private static object Subject<TIdentity>(SharedItem<TIdentity> item) =>
-        (item.Kind, item.Key, item.Owner, item.Version);
+    private static object Subject<T>(SharedItem<T> item) => (item.Kind, item.Key, item.Owner, item.Version);
 
-    private static void Items<TIdentity>(
-        IReadOnlyList<SharedItem<TIdentity>> expected,
-        IReadOnlyList<SharedItem<TIdentity>> actual,
+    private static void Items<T>(
+        IReadOnlyList<SharedItem<T>> expected,
+        IReadOnlyList<SharedItem<T>> actual,
         bool withPayloads
     )
     {
@@ -143,11 +136,7 @@ internal static class Same
         }
     }
 
-    private static void Packets<TIdentity>(
-        in Packet<TIdentity> expected,
-        in Packet<TIdentity> actual,
-        bool withPayloads
-    )
+    public static void Packets<T>(Packet<T> expected, Packet<T> actual, bool withPayloads = true)
     {
         Values(expected.Header, actual.Header);
         Sequences(expected.Updates.ToArray(), actual.Updates.ToArray());

@@ -1,7 +1,3 @@
-using Swim.Core;
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Support;
 
 /// <summary>A recording of a few entries of every kind, and what is left of it when something is damaged.</summary>
@@ -78,43 +74,20 @@ internal static class SmallRecording
 
     private static void Write(RecordingWriter<NodeIdentity> tape)
     {
-        var config = SwimConfig.Lan();
-        var state = State.create(Nodes.At(1), 1);
-        var key = new CoreTopicKey(1, 1);
-        tape.MemberStarted(0, 100, Nodes.At(1), 1, config);
-        tape.MemberStarted(1, 300, Nodes.At(2), 2, config);
-        var now = 300;
-
-        void Step(Event<NodeIdentity> happened) =>
-            tape.Stepped(0, now += 1000, state, happened, [true, false], state, Effects<NodeIdentity>.Empty);
-
-        Step(Event<NodeIdentity>.NewAnnounceTo(Nodes.At(2)));
-        Step(
-            Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewSendIndirectProbe(Nodes.At(2), 300))
-        );
-        Step(Event<NodeIdentity>.NewApplyMany(new[] { Core.MemberRecord.alive(Nodes.At(3), 1) }, true));
-        Step(Event<NodeIdentity>.NewBroadcastAccepted(key, new byte[] { 1, 2 }));
-
-        var header = new PacketHeader<NodeIdentity>(
-            Nodes.At(2),
-            0,
-            Nodes.At(1),
-            MessageKind.PingReq,
-            Nodes.At(3),
-            9,
-            0
-        );
-
-        Step(
-            Event<NodeIdentity>.NewPacketReceived(
-                Packet.create(
-                    header,
-                    new[] { Core.MemberRecord.down(Nodes.At(4), 0) },
-                    new ReadOnlyMemory<byte>[] { new byte[] { 7, 8, 9 } }
-                )
-            )
-        );
-
+        var (config, now) = (SwimConfig.Lan(), 300);
+        tape.MemberStarted(0, 100, Self, 1, config);
+        tape.MemberStarted(1, now, Peer, 2, config);
+        CoreEvent[] events =
+        [
+            CoreEvent.NewAnnounceTo(Peer),
+            CoreEvent.NewTimerFired(CoreTimer.NewSendIndirectProbe(Peer, 300)),
+            CoreEvent.NewApplyMany(new[] { Alive(At(3), 1) }, true),
+            CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), new byte[] { 1, 2 }),
+            CoreEvent.NewPacketReceived(
+                Wire.Of(Header(MessageKind.PingReq, Peer, Self, 9, At(3)), [Down(At(4))], [7, 8, 9])
+            ),
+        ];
+        Array.ForEach(events, happened => tape.Note(happened, now += 1000, true, false));
         tape.ConfigChanged(1, 400_000, config);
         tape.MemberStopped(1, 500_000);
         tape.Checkpoint(2, 600_000, config, Experienced(config));
@@ -123,39 +96,18 @@ internal static class SmallRecording
     /// <summary>A state that has something of everything.</summary>
     private static State<NodeIdentity> Experienced(SwimConfig config)
     {
-        var state = State.create(Nodes.At(5), 5);
-        var rules = Tape.RulesOf(config);
-
-        void Step(Event<NodeIdentity> happened) => (state, _) = Protocol.step(rules, state, happened);
-
-        var known = new[]
-        {
-            Core.MemberRecord.alive(Nodes.At(6), 1),
-            Core.MemberRecord.suspect(Nodes.At(7), 2),
-            Core.MemberRecord.alive(Nodes.At(8), 0),
-            Core.MemberRecord.down(Nodes.At(9), 0),
-            Core.MemberRecord.down(Nodes.At(10), 0),
-        };
-
-        Step(Event<NodeIdentity>.NewApplyMany(known, true));
-        Step(Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewRemoveDown(Nodes.At(9), 0)));
-        Step(Event<NodeIdentity>.NewBroadcastAccepted(new CoreTopicKey(1, 1), new byte[] { 1, 2, 3 }));
-        Step(Event<NodeIdentity>.NewTimerFired(Core.Timer<NodeIdentity>.NewProbeRandomMember(state.Token)));
-        Step(
-            Event<NodeIdentity>.NewTimerFired(
-                Core.Timer<NodeIdentity>.NewSendIndirectProbe(state.Probe.Target.Value.Identity, state.Token)
-            )
-        );
-
-        var ping = Packet.create(
-            new PacketHeader<NodeIdentity>(Nodes.At(6), 1, Nodes.At(5), MessageKind.Ping, default, 4, 0),
-            ArraySegment<MemberRecord<NodeIdentity>>.Empty,
-            new ReadOnlyMemory<byte>[] { new byte[] { 4, 5 } }
-        );
-
-        Step(Event<NodeIdentity>.NewPacketReceived(ping));
-        Assert.True(state.PendingReply.IsSome);
-        Assert.NotEmpty(state.Probe.Helpers);
-        return state;
+        var one = new TapedMember(null, At(5), config, randomSeed: 5);
+        var known = new[] { Alive(At(6), 1), Suspect(At(7), 2), Alive(At(8)), Down(At(9)), Down(At(10)) };
+        one.Step(CoreEvent.NewApplyMany(known, true));
+        one.Step(CoreEvent.NewTimerFired(CoreTimer.NewRemoveDown(At(9), 0)));
+        one.Step(CoreEvent.NewBroadcastAccepted(new CoreTopicKey(1, 1), new byte[] { 1, 2, 3 }));
+        one.Step(CoreEvent.NewTimerFired(CoreTimer.NewProbeRandomMember(one.State.Token)));
+        var target = one.State.Probe.Target.Value.Identity;
+        one.Step(CoreEvent.NewTimerFired(CoreTimer.NewSendIndirectProbe(target, one.State.Token)));
+        var ping = Header(MessageKind.Ping, At(6), At(5), 4, incarnation: 1);
+        one.Step(CoreEvent.NewPacketReceived(Wire.Of(ping, [], [4, 5])));
+        Assert.True(one.State.PendingReply.IsSome);
+        Assert.NotEmpty(one.State.Probe.Helpers);
+        return one.State;
     }
 }

@@ -1,12 +1,11 @@
-using Swim.Recording;
-using Swim.Recording.Format;
-
 namespace Swim.CSharp.Tests.Support;
 
 /// <summary>Recordings in memory.</summary>
 internal static class Tape
 {
-    private static readonly IdentityOperations<NodeIdentity> Identities = new(NodeIdentityCodec.Instance);
+    public static readonly IdentityOperations<NodeIdentity> Identities = new(NodeIdentityCodec.Instance);
+
+    private static readonly State<NodeIdentity> Fresh = State.create(Self, 1);
 
     public static Core.Rules<NodeIdentity> RulesOf(SwimConfig config) =>
         Core.Rules.create(config, Identities, new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance));
@@ -15,7 +14,29 @@ internal static class Tape
 
     /// <summary>The steps of a whole recording, taken again.</summary>
     public static List<ReplayedStep<NodeIdentity>> Replayed(byte[] bytes) =>
-        [.. ReadWhole(bytes).Select(NewReplay().Apply).OfType<ReplayedStep<NodeIdentity>>()];
+        Replayed(NodeIdentityCodec.Instance, bytes);
+
+    public static List<ReplayedStep<T>> Replayed<T>(ICodec<T> codec, byte[] bytes)
+        where T : IIdentity<T>
+    {
+        var (replay, (entries, damage)) = (
+            new RecordingReplay<T>(new IdentityOperations<T>(codec), codec),
+            Read(codec, bytes)
+        );
+        Assert.Null(damage);
+        return [.. entries.Select(replay.Apply).OfType<ReplayedStep<T>>()];
+    }
+
+    public static RecordingReader<NodeIdentity> Open(byte[] bytes) =>
+        new(new MemoryStream(bytes), NodeIdentityCodec.Instance, "tape");
+
+    /// <summary>Records an event that leaves a new member as it was.</summary>
+    public static void Note(
+        this RecordingWriter<NodeIdentity> tape,
+        CoreEvent happened,
+        long now = 0,
+        params bool[] answers
+    ) => tape.Stepped(0, now, Fresh, happened, answers, Fresh, Effects<NodeIdentity>.Empty);
 
     /// <summary>What is written to a recording.</summary>
     public static byte[] Write(
@@ -23,15 +44,15 @@ internal static class Tape
         RecordingOptions? options = null
     ) => Write(NodeIdentityCodec.Instance, write, options);
 
-    public static byte[] Write<TIdentity>(
-        ICodec<TIdentity> codec,
-        Action<RecordingWriter<TIdentity>> write,
+    public static byte[] Write<T>(
+        ICodec<T> codec,
+        Action<RecordingWriter<T>> write,
         RecordingOptions? options = null
     )
     {
         var sink = new MemoryStream();
 
-        using (var writer = new RecordingWriter<TIdentity>(sink, codec, options ?? new RecordingOptions()))
+        using (var writer = new RecordingWriter<T>(sink, codec, options ?? new RecordingOptions()))
         {
             write(writer);
         }
@@ -43,12 +64,12 @@ internal static class Tape
     public static (List<RecordingEntry<NodeIdentity>> Entries, RecordingDamage? Damage) Read(byte[] bytes) =>
         Read(NodeIdentityCodec.Instance, bytes);
 
-    public static (List<RecordingEntry<TIdentity>> Entries, RecordingDamage? Damage) Read<TIdentity>(
-        ICodec<TIdentity> codec,
+    public static (List<RecordingEntry<T>> Entries, RecordingDamage? Damage) Read<T>(
+        ICodec<T> codec,
         byte[] bytes
     )
     {
-        using var reader = new RecordingReader<TIdentity>(new MemoryStream(bytes), codec, "tape");
+        using var reader = new RecordingReader<T>(new MemoryStream(bytes), codec, "tape");
         var entries = reader.ReadAll().ToList();
         Assert.Equal(entries.Count, reader.GoodEntries);
         return (entries, reader.Damage);
@@ -76,5 +97,22 @@ internal static class Tape
         }
 
         return [.. boundaries, (int)entries.Offset];
+    }
+
+    public static void AssertAllocatesNothing(Action step)
+    {
+        Allocated();
+        Assert.Equal(0, Allocated());
+
+        long Allocated()
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var count = 0; count < 1_000; count++)
+            {
+                step();
+            }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 }
