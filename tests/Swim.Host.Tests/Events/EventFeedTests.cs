@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Events;
 
 /// <summary>The queues between a node and the readers of its events.</summary>
@@ -9,10 +7,10 @@ public sealed class EventFeedTests
 
     private readonly NodeTelemetry _telemetry = new(null, null, TimeProvider.System);
     private readonly SwimInstance<NodeIdentity> _instance = new(
-        NodeIdentity.Create(new IPEndPoint(IPAddress.Loopback, 1)),
+        At(1),
         SwimConfig.Simple(),
         NodeIdentityCodec.Instance,
-        randomSeed: 1
+        1
     );
 
     private readonly NodeReaders _feed;
@@ -23,12 +21,9 @@ public sealed class EventFeedTests
     public async Task A_reader_is_resynchronized_first_and_then_gets_every_event_in_order()
     {
         await using var reader = Read();
+        Publish(Up(99));
         await reader.ResynchronizedAsync();
-
-        for (var port = 1; port <= Capacity; port++)
-        {
-            Publish(Up(port));
-        }
+        PublishMany(Capacity);
 
         for (var port = 1; port <= Capacity; port++)
         {
@@ -38,28 +33,20 @@ public sealed class EventFeedTests
         Assert.Equal(0, _telemetry.Statistics.Resynchronizations);
     }
 
-    /// <summary>What happened before a reader first asks is in its first snapshot, so it is not told again.</summary>
-    [Fact]
-    public async Task Events_before_a_reader_first_asks_are_in_its_snapshot()
-    {
-        await using var reader = Read();
-        Publish(Up(1));
-        await reader.ResynchronizedAsync();
-
-        Publish(Up(2));
-        Assert.Equal(Up(2).Event, await reader.NextEventAsync());
-    }
-
-    [Fact]
-    public async Task A_reader_that_falls_behind_by_more_than_the_capacity_is_resynchronized_once()
+    [Theory]
+    [InlineData(Capacity + 1)]
+    [InlineData(10_000)]
+    public async Task A_reader_that_falls_behind_holds_on_to_the_capacity_only_and_is_resynchronized_once(
+        int count
+    )
     {
         await using var reader = Read();
         await reader.NextAsync();
-        PublishMany(Capacity + 1);
+        var published = PublishMany(count);
+        GC.Collect();
+        Assert.InRange(published.Count(snapshot => snapshot.IsAlive), 0, Capacity);
         Assert.Equal(1, _telemetry.Statistics.Resynchronizations);
-
         Assert.Equal(_instance.Identity, (await reader.ResynchronizedAsync()).Identity);
-
         Publish(Up(99));
         Assert.Equal(Up(99).Event, await reader.NextEventAsync());
     }
@@ -89,24 +76,8 @@ public sealed class EventFeedTests
         Assert.Equal(1, _telemetry.Statistics.Resynchronizations);
     }
 
-    /// <summary>Every event comes with a snapshot, so a queue without a bound would hold on to all states there were.</summary>
     [Fact]
-    public async Task A_burst_against_a_stuck_reader_holds_on_to_no_more_than_the_capacity()
-    {
-        await using var stuck = Read();
-        await stuck.NextAsync();
-        var published = PublishMany(10_000);
-        GC.Collect();
-
-        Assert.InRange(published.Count(snapshot => snapshot.IsAlive), 0, Capacity);
-
-        // In the place of all that it missed.
-        await stuck.ResynchronizedAsync();
-        Assert.Equal(1, _telemetry.Statistics.Resynchronizations);
-    }
-
-    [Fact]
-    public async Task What_waits_is_still_read_after_the_end()
+    public async Task After_the_end_what_waits_is_still_read_and_a_new_reader_learns_what_held_last()
     {
         await using var reader = Read();
         await reader.NextAsync();
@@ -116,25 +87,17 @@ public sealed class EventFeedTests
 
         Assert.Equal(Up(1).Event, await reader.NextEventAsync());
         Assert.Equal(Up(2).Event, await reader.NextEventAsync());
-        Assert.False(await reader.MoveNextAsync().AsTask().Within("the stream ends"));
-    }
-
-    [Fact]
-    public async Task A_reader_that_comes_after_the_end_learns_what_held_last()
-    {
-        _feed.End(new ObjectDisposedException(null));
-        await using var reader = Read();
-        await reader.ResynchronizedAsync();
-        Assert.False(await reader.MoveNextAsync().AsTask().Within("the stream ends"));
+        await reader.EndsAsync();
+        await using var late = Read();
+        await late.ResynchronizedAsync();
+        await late.EndsAsync();
     }
 
     [Fact]
     public async Task A_reader_that_waits_can_be_cancelled_and_the_others_continue()
     {
         using var cancel = new CancellationTokenSource();
-        await using var cancelled = _feed
-            .WatchAsync(_instance, cancel.Token)
-            .GetAsyncEnumerator(Deadline.Token);
+        await using var cancelled = _feed.WatchAsync(_instance, cancel.Token).Read();
         await using var other = Read();
         await cancelled.NextAsync();
         await other.NextAsync();
@@ -176,8 +139,7 @@ public sealed class EventFeedTests
 
     private void Publish(WatchedEvent next) => _feed.Occurred(next.Event!.Value, next.Snapshot);
 
-    private IAsyncEnumerator<WatchedEvent> Read() =>
-        _feed.WatchAsync(_instance, Deadline.Token).GetAsyncEnumerator(Deadline.Token);
+    private IAsyncEnumerator<WatchedEvent> Read() => _feed.WatchAsync(_instance, Deadline.Token).Read();
 
     /// <summary>Publishes events, and tells of each whether its snapshot is still held by any reader.</summary>
     private List<WeakReference> PublishMany(int count)
@@ -194,21 +156,9 @@ public sealed class EventFeedTests
         return published;
     }
 
-    private WatchedEvent Up(int port) =>
+    private WatchedEvent Up(int number) =>
         new(
-            new SwimEvent<NodeIdentity>(
-                SwimEventKind.MemberUp,
-                ChangeCause.Gossip,
-                hasBefore: false,
-                hasAfter: true,
-                before: default,
-                new MemberRecord<NodeIdentity>(
-                    new NodeIdentity(new IPEndPoint(IPAddress.Loopback, port), 1),
-                    0,
-                    MemberStatus.Alive,
-                    null
-                )
-            ),
+            new(SwimEventKind.MemberUp, ChangeCause.Gossip, false, true, default, Alive(At(number))),
             _instance.Snapshot
         );
 }

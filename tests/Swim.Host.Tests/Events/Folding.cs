@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Events;
 
 /// <summary>What a reader knows that believes the events alone.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Events;
 
 /// <summary>The events as a user of a node sees them.</summary>
@@ -9,8 +7,7 @@ public sealed class WatchTests : NodeTests
     public async Task Joining_and_leaving_are_told_in_order()
     {
         var node = Cluster.Start(TestCluster.Frozen);
-        await using var events = node.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
-        await events.ResynchronizedAsync();
+        await using var events = await node.FollowAsync();
 
         var other = Cluster.Start(TestCluster.Frozen, node);
         var (up, active) = (await events.NextEventAsync(), await events.NextAsync());
@@ -30,13 +27,12 @@ public sealed class WatchTests : NodeTests
     public async Task The_stream_ends_when_the_node_is_disposed()
     {
         var node = Cluster.Start();
-        await using var events = node.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
-        await events.ResynchronizedAsync();
+        await using var events = await node.FollowAsync();
 
         await node.DisposeAsync();
         var left = await events.NextEventAsync();
         Assert.Equal((SwimEventKind.Defunct, ChangeCause.Leave), (left.Kind, left.Cause));
-        Assert.False(await events.MoveNextAsync().AsTask().Within("the stream ends"));
+        await events.EndsAsync();
     }
 
     [Fact]
@@ -44,7 +40,7 @@ public sealed class WatchTests : NodeTests
     {
         using var cancel = new CancellationTokenSource();
         var node = Cluster.Start();
-        await using var events = node.WatchAsync(cancel.Token).GetAsyncEnumerator(Deadline.Token);
+        await using var events = node.WatchAsync(cancel.Token).Read();
         await events.ResynchronizedAsync();
         var waiting = events.MoveNextAsync().AsTask();
 
@@ -93,21 +89,7 @@ public sealed class WatchTests : NodeTests
 
         for (var round = 0; round < 100; round++)
         {
-            Peer.Gossip(
-                node,
-                [
-                    .. Enumerable
-                        .Range(0, 20)
-                        .Select(_ =>
-                            Record(
-                                port: random.Next(1, 30),
-                                generation: random.Next(1, 20),
-                                incarnation: random.Next(3),
-                                status: (MemberStatus)random.Next(3)
-                            )
-                        ),
-                ]
-            );
+            Peer.Gossip(node, [.. Enumerable.Range(0, 20).Select(_ => AnyRecord(random))]);
 
             await Peer.AnnounceAsync(node);
         }
@@ -126,16 +108,13 @@ public sealed class WatchTests : NodeTests
     }
 
     // No such members exist: the clock stands still, so nothing is ever sent to them.
-    private static MemberRecord<NodeIdentity> Record(
-        int port,
-        int generation = 1,
-        int incarnation = 0,
-        MemberStatus status = MemberStatus.Alive
-    ) =>
-        new(
-            new NodeIdentity(new IPEndPoint(IPAddress.Loopback, port), (ulong)generation),
-            status == MemberStatus.Down ? (ushort)0 : (ushort)incarnation,
-            status,
-            null
+    private static MemberRecord<NodeIdentity> AnyRecord(Random random)
+    {
+        var identity = new NodeIdentity(
+            new(IPAddress.Loopback, random.Next(1, 30)),
+            (ulong)random.Next(1, 20)
         );
+        var (incarnation, status) = ((ushort)random.Next(3), (MemberStatus)random.Next(3));
+        return status == MemberStatus.Down ? Down(identity) : new(identity, incarnation, status, null);
+    }
 }

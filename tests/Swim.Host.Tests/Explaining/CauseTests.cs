@@ -1,172 +1,78 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Explaining;
 
 /// <summary>Causes that leave nearly the same evidence are told apart.</summary>
 public sealed class CauseTests
 {
-    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly NodeIdentity Observer = new(IPEndPoint.Parse("10.0.0.1:7946"), 1);
-
-    [Fact]
-    public void A_process_that_speaks_on_after_another_one_took_its_place_shares_its_address() =>
-        Assert.Equal(
-            SwimCause.AddressConflict,
-            Explain(
-                Noticed(0, EvidenceKind.Renamed, Life(20), Life(10)),
-                Noticed(500, EvidenceKind.SpokeAsOlder, Life(10), Life(20))
-            )
-        );
-
-    [Fact]
-    public void A_process_that_no_member_knew_before_started_with_a_clock_behind() =>
-        Assert.Equal(
-            SwimCause.ClockBehind,
-            Explain(
-                Noticed(0, EvidenceKind.SpokeAsOlder, Life(10), Life(20)),
-                Noticed(500, EvidenceKind.Renamed, Life(21), Life(20))
-            )
-        );
-
-    /// <summary>An accuser whose timers are late takes answers that came in time for missing ones.</summary>
-    [Theory]
-    [InlineData(EvidenceKind.OwnImpairment, SwimCause.StarvedAccuser)]
-    [InlineData(EvidenceKind.OwnRefutation, SwimCause.SlowAnswers)]
-    public void An_accuser_that_ran_late_itself_is_the_cause(EvidenceKind own, SwimCause expected) =>
-        Assert.Equal(
-            expected,
-            Explain(
-                Noticed(0, EvidenceKind.ProbeFailed),
-                Noticed(0, EvidenceKind.Suspected) with
-                {
-                    Witnesses = [Observer],
-                },
-                Noticed(200, own, Observer, Observer),
-                Noticed(500, EvidenceKind.Refuted)
-            )
-        );
-
-    [Fact]
-    public void A_member_that_did_not_answer_yet_is_no_slow_one() =>
-        Assert.Equal(
-            SwimCause.Suspected,
-            Explain(Noticed(0, EvidenceKind.ProbeFailed), Noticed(0, EvidenceKind.Suspected))
-        );
+    private static readonly NodeIdentity Self = At(1);
 
     [Theory]
-    [InlineData(EvidenceKind.Expired, EvidenceKind.Joined, SwimCause.Crashed)]
-    [InlineData(EvidenceKind.Left, EvidenceKind.Expired, SwimCause.Left)]
-    public void A_member_that_is_behind_with_the_news_changes_no_cause(
-        EvidenceKind known,
-        EvidenceKind late,
-        SwimCause expected
-    ) =>
-        Assert.Equal(
-            expected,
-            Explain(
-                Noticed(0, known),
-                Noticed(500, late) with
-                {
-                    Observer = new(IPEndPoint.Parse("10.0.0.2:7946"), 1),
-                }
-            )
-        );
+    [InlineData("0 Renamed 20 10, 0.5 SpokeAsOlder 10 20", SwimCause.AddressConflict)]
+    [InlineData("0 SpokeAsOlder 10 20, 0.5 Renamed 21 20", SwimCause.ClockBehind)]
+    [InlineData("0 ProbeFailed, 0 Suspected, 0.2 OwnImpairment, 0.5 Refuted", SwimCause.StarvedAccuser)]
+    [InlineData("0 ProbeFailed, 0 Suspected, 0.2 OwnRefutation, 0.5 Refuted", SwimCause.SlowAnswers)]
+    [InlineData("0 ProbeFailed, 0 Suspected", SwimCause.Suspected)]
+    [InlineData("0 Expired, 0.5 Joined elsewhere", SwimCause.Crashed)]
+    [InlineData("0 Left, 0.5 Expired elsewhere", SwimCause.Left)]
+    [InlineData("0 ProbeFailed, 5 Expired, 5 SpokeWhileDown", SwimCause.Crashed)]
+    [InlineData("0 Expired, 5 SpokeWhileDown", SwimCause.Partition)]
+    [InlineData("0 ProbedThroughHelpers, 90 Suspected, 92 Refuted", SwimCause.LostLink)]
+    [InlineData("0 ProbedThroughHelpers, 91 Suspected, 92 Refuted", SwimCause.SlowAnswers)]
+    [InlineData("0 Suspected, 1 ProbedThroughHelpers", SwimCause.LostLink)]
+    [InlineData("0 Expired, 500 Joined, 510 Suspected, 511 Refuted", SwimCause.Paused)]
+    [InlineData("0 ToldDown, 1 ProbeFailed, 500 Joined, 510 Suspected, 511 Refuted", SwimCause.Paused)]
+    [InlineData("0 Expired, 5 Joined, 500 Suspected, 501 Refuted", SwimCause.SlowAnswers)]
+    [InlineData("0 Left, 5 Joined, 10 ToldDown", SwimCause.Crashed)]
+    [InlineData("0 SpokeAsOlder, 1 Renamed, 10 Expired", SwimCause.Crashed)]
+    [InlineData("0 ProbeFailed, 5 Expired, 10 SpokeWhileDown, 11 Joined", SwimCause.Paused)]
+    [InlineData("0 ProbeFailed, 5 Expired, 10 SpokeWhileDown, 12 Joined", SwimCause.WrongAddress)]
+    [InlineData("0 OwnImpairment, 100 Suspected, 101 Refuted", SwimCause.StarvedAccuser)]
+    [InlineData("0 OwnImpairment, 1 OwnRecovery, 100 Suspected, 101 Refuted", SwimCause.SlowAnswers)]
+    [InlineData("0 Suspected, 1 Refuted, 16 OwnPoorHealth", SwimCause.StarvedAccuser)]
+    [InlineData("0 Suspected, 1 Refuted, 17 OwnPoorHealth", SwimCause.SlowAnswers)]
+    [InlineData("0 OwnImpairment, 1 Suspected", SwimCause.Suspected)]
+    public void A_trouble_is_explained_by_its_own_signs_and_not_by_late_news_or_one_that_is_over(
+        string story,
+        SwimCause cause
+    ) => Assert.Equal(cause, Explain(At(3), story).Cause);
 
-    [Fact]
-    public void A_member_of_the_first_release_does_not_hear_the_one_that_it_declares_down() =>
-        Assert.Equal(
-            SwimCause.Crashed,
-            Explain(
-                Noticed(0, EvidenceKind.ProbeFailed),
-                Noticed(5000, EvidenceKind.Expired),
-                Noticed(5000, EvidenceKind.SpokeWhileDown)
-            )
-        );
-
-    [Fact]
-    public void A_member_that_is_heard_while_it_is_down_has_not_crashed() =>
-        Assert.Equal(
-            SwimCause.Partition,
-            Explain(Noticed(0, EvidenceKind.Expired), Noticed(5000, EvidenceKind.SpokeWhileDown))
-        );
-
-    /// <summary>The silence lasts from second 5 to second 10.</summary>
     [Theory]
-    [InlineData(0, 0, SwimCause.Silence)]
-    [InlineData(6000, 0, SwimCause.OthersGone)]
-    [InlineData(0, 6000, SwimCause.Partition)]
-    [InlineData(6000, 6000, SwimCause.Partition)]
-    public void What_sockets_say_during_a_silence_tells_its_cause(
-        int refusedAt,
-        int unsentAt,
-        SwimCause expected
-    )
-    {
-        SwimEvidence[] evidence =
-        [
-            Own(refusedAt, EvidenceKind.OwnConnectionRefused),
-            Own(unsentAt, EvidenceKind.OwnSendFailure),
-            Isolation,
-        ];
-        Assert.Equal(expected, SwimExplanation.Of(Observer.EndPoint, evidence).Cause);
-    }
+    [InlineData("0 OwnConnectionRefused, 0 OwnSendFailure", SwimCause.Silence)]
+    [InlineData("6 OwnConnectionRefused, 0 OwnSendFailure", SwimCause.OthersGone)]
+    [InlineData("0 OwnConnectionRefused, 6 OwnSendFailure", SwimCause.Partition)]
+    [InlineData("6 OwnConnectionRefused, 6 OwnSendFailure", SwimCause.Partition)]
+    public void What_sockets_say_during_a_silence_tells_its_cause(string story, SwimCause cause) =>
+        Assert.Equal(cause, Explain(Self, $"{story}, 10 OwnIsolation").Cause);
 
     [Fact]
-    public void A_member_that_is_lost_in_a_roll_call_crashed_when_the_silence_began()
-    {
-        SwimEvidence[] evidence =
-        [
-            Noticed(0, EvidenceKind.Suspected),
-            Noticed(500, EvidenceKind.Refuted),
-            Own(6000, EvidenceKind.OwnConnectionRefused),
-            Isolation,
-            Noticed(10_000, EvidenceKind.Expired),
-        ];
+    public void A_member_that_is_lost_in_a_roll_call_crashed_when_the_silence_began() =>
         Assert.Contains(
             "at 00:00:05Z, and its machine refused a connection",
-            SwimExplanation.Of(Life(10).EndPoint, evidence).Summary
+            Explain(
+                At(3),
+                "0 Suspected, 0.5 Refuted, 6 OwnConnectionRefused, 10 OwnIsolation, 10 Expired"
+            ).Summary
         );
+
+    private static SwimExplanation Explain(NodeIdentity member, string story) =>
+        SwimExplanation.Of(member.EndPoint, story.Split(", ").Select(part => Piece(part.Split(' '))));
+
+    /// <summary>The second and the kind; then two generations of member 3, or that another member noticed it.</summary>
+    private static SwimEvidence Piece(string[] words)
+    {
+        var (time, kind) = (Midnight.AddSeconds(double.Parse(words[0])), Enum.Parse<EvidenceKind>(words[1]));
+        var about = kind < EvidenceKind.OwnRefutation ? At(3, 10) : Self;
+        var piece = new SwimEvidence(time, Self, kind, about, about, 0, 0, [Self], [], 0, default, false);
+        return words[1..] switch
+        {
+            [_, "elsewhere"] => piece with { Observer = At(2) },
+            [_, var now, var before] => piece with
+            {
+                Member = At(3, ulong.Parse(now)),
+                Previous = At(3, ulong.Parse(before)),
+            },
+            ["OwnIsolation"] => piece with { Witnesses = [], Wanted = 2, Allowed = TimeSpan.FromSeconds(5) },
+            ["OwnConnectionRefused" or "OwnSendFailure"] => piece with { Witnesses = [At(3, 10)] },
+            _ => piece,
+        };
     }
-
-    private static SwimCause Explain(params SwimEvidence[] evidence) =>
-        SwimExplanation.Of(Life(0).EndPoint, evidence).Cause;
-
-    private static NodeIdentity Life(ulong generation) => new(IPEndPoint.Parse("10.0.0.3:7946"), generation);
-
-    private static SwimEvidence Isolation =>
-        Noticed(10_000, EvidenceKind.OwnIsolation, Observer, Observer) with
-        {
-            Wanted = 2,
-            Allowed = TimeSpan.FromSeconds(5),
-        };
-
-    private static SwimEvidence Own(int milliseconds, EvidenceKind kind) =>
-        Noticed(milliseconds, kind, Observer, Observer) with
-        {
-            Witnesses = [Life(10)],
-        };
-
-    private static SwimEvidence Noticed(int milliseconds, EvidenceKind kind) =>
-        Noticed(milliseconds, kind, Life(10), Life(10));
-
-    private static SwimEvidence Noticed(
-        int milliseconds,
-        EvidenceKind kind,
-        NodeIdentity member,
-        NodeIdentity previous
-    ) =>
-        new(
-            Start.AddMilliseconds(milliseconds),
-            Observer,
-            kind,
-            member,
-            previous,
-            0,
-            0,
-            [],
-            [],
-            0,
-            TimeSpan.Zero,
-            false
-        );
 }

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Explaining;
 
 /// <summary>What a node keeps of what it noticed.</summary>
@@ -10,33 +8,19 @@ public sealed class EvidenceLogTests
     [Fact]
     public void Made_up_members_do_not_push_out_why_a_real_one_went_down()
     {
-        var crash = Down(0, hasAnswered: true);
-        _log.Keep(crash);
-
-        for (var number = 1; number <= 10 * EvidenceLog.Capacity; number++)
-        {
-            _log.Keep(Down(number, hasAnswered: false));
-        }
-
+        Keep(1, hasAnswered: () => true);
+        Keep(10 * EvidenceLog.Capacity, hasAnswered: () => false);
         var kept = _log.Read();
         Assert.Equal(EvidenceLog.Capacity, kept.Length);
-        Assert.Same(crash, kept[0]);
-        Assert.Equal(10 * EvidenceLog.Capacity, kept[^1].Incarnation);
+        Assert.True(kept[0].HasAnswered);
+        Assert.Equal((10 * EvidenceLog.Capacity) - 1, kept[^1].Incarnation);
     }
 
     [Fact]
     public void The_latest_strangers_keep_a_share_when_much_happens_to_real_members()
     {
-        for (var number = 0; number < EvidenceLog.Capacity; number++)
-        {
-            _log.Keep(Down(number, hasAnswered: false));
-        }
-
-        for (var number = 0; number < EvidenceLog.Capacity - 1000; number++)
-        {
-            _log.Keep(Down(number, hasAnswered: true));
-        }
-
+        Keep(EvidenceLog.Capacity, hasAnswered: () => false);
+        Keep(EvidenceLog.Capacity - 1000, hasAnswered: () => true);
         var strangers = _log.Read().Where(piece => !piece.HasAnswered).ToList();
         Assert.Equal(1000, strangers.Count);
         Assert.Equal(EvidenceLog.Capacity - 1, strangers[^1].Incarnation);
@@ -47,10 +31,7 @@ public sealed class EvidenceLogTests
     {
         var random = new Random(1);
 
-        for (var number = 0; number < 5 * EvidenceLog.Capacity; number++)
-        {
-            _log.Keep(Down(number, hasAnswered: random.Next(20) > 0));
-        }
+        Keep(5 * EvidenceLog.Capacity, hasAnswered: () => random.Next(20) > 0);
 
         Assert.Equal(
             Enumerable.Range(4 * EvidenceLog.Capacity, EvidenceLog.Capacity),
@@ -58,22 +39,26 @@ public sealed class EvidenceLogTests
         );
     }
 
-    private static SwimEvidence Down(int number, bool hasAnswered)
+    private void Keep(int count, Func<bool> hasAnswered)
     {
-        var member = new NodeIdentity(IPEndPoint.Parse("10.0.0.3:7946"), 1);
-        return new SwimEvidence(
-            DateTimeOffset.UnixEpoch,
-            member,
-            EvidenceKind.ToldDown,
-            member,
-            member,
-            (ushort)number,
-            0,
-            [],
-            [],
-            0,
-            TimeSpan.Zero,
-            hasAnswered
-        );
+        for (var number = 0; number < count; number++)
+        {
+            _log.Keep(
+                new(
+                    default,
+                    At(1),
+                    EvidenceKind.ToldDown,
+                    At(3),
+                    At(3),
+                    (ushort)number,
+                    0,
+                    [],
+                    [],
+                    0,
+                    default,
+                    hasAnswered()
+                )
+            );
+        }
     }
 }

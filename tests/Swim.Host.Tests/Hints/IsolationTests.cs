@@ -1,19 +1,17 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Swim.Host.Tests.Hints;
 
 /// <summary>What a member on real sockets says when no other answers it.</summary>
 [Trait("Tier", "Long")]
-public sealed class IsolationTests
+public sealed class IsolationTests : NodeTests
 {
     private static readonly SwimNodeOptions Crashing = TestCluster.Hasty with { LeaveOnDispose = false };
 
     [Fact]
     public async Task A_survivor_says_that_the_others_are_gone_and_stays_healthy()
     {
-        await using var cluster = new TestCluster();
-        var others = await cluster.FormAsync(2, Crashing);
+        var others = await Cluster.FormAsync(2, Crashing);
         using var host = TestHost.Create(services =>
         {
             services

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using Swim.Host.Tests.Streams;
 
 namespace Swim.Host.Tests.Hostile;
@@ -9,11 +8,9 @@ namespace Swim.Host.Tests.Hostile;
 [Trait("Tier", "Long")]
 public sealed class FloodTests : NodeTests
 {
-    private const long MemoryLimit = 50 << 20;
-
     private static readonly SwimNodeOptions Plain = TestCluster.Options with
     {
-        // As in a storm of junk: an answer may wait behind the flood.
+        // A suspicion may arise while answers wait behind the flood; there is time to refute it.
         Config = SwimConfig.Local() with
         {
             SuspectToDownAfter = TimeSpan.FromSeconds(3),
@@ -22,17 +19,11 @@ public sealed class FloodTests : NodeTests
 
     private static readonly SwimNodeOptions Encrypted = Plain with { Keys = [SwimKey.Create()] };
 
-    public static TheoryData<MessageKind, bool> Strangers { get; } =
-        new()
-        {
-            { MessageKind.Ping, false },
-            { MessageKind.Announce, false },
-            { MessageKind.Ping, true },
-            { MessageKind.Announce, true },
-        };
-
     [Theory]
-    [MemberData(nameof(Strangers))]
+    [InlineData(MessageKind.Ping, false)]
+    [InlineData(MessageKind.Announce, false)]
+    [InlineData(MessageKind.Ping, true)]
+    [InlineData(MessageKind.Announce, true)]
     public async Task Made_up_members_harm_no_member(MessageKind kind, bool hasKeys)
     {
         var nodes = await Cluster.FormAsync(3, hasKeys ? Encrypted : Plain);
@@ -43,13 +34,9 @@ public sealed class FloodTests : NodeTests
     [Fact]
     public async Task Pings_of_one_sender_harm_no_member()
     {
-        using var stranger = new RawPeer();
         var nodes = await Cluster.FormAsync(3, Plain);
-        await AssertUnharmedAsync(
-            nodes,
-            refusal: null,
-            Flood.Of(stranger.Identity, MessageKind.Ping, nodes[0])
-        );
+        var ping = RawPacket.Encode(Header(MessageKind.Ping, Peer.Identity, nodes[0].Identity));
+        await AssertUnharmedAsync(nodes, refusal: null, _ => ping);
     }
 
     /// <summary>Connections that say something wrong, and others that say nothing.</summary>
@@ -114,46 +101,87 @@ public sealed class FloodTests : NodeTests
     public async Task Captured_packets_harm_no_member()
     {
         await using var relay = new Relay();
-        var target = Cluster.Start(Encrypted with { AdvertiseEndPoint = relay.EndPoint });
-        relay.PassOnTo(target.LocalEndPoint);
-        SwimNode[] nodes = [target, Cluster.Start(Encrypted, target), Cluster.Start(Encrypted, target)];
-        await AssertWholeAsync(nodes);
-        await Deadline.UntilAsync(() => relay.Copies.Length >= 100, () => "a hundred packets are captured");
-        var copies = relay.Copies;
+        var (nodes, copies) = await CaptureAsync(relay, Encrypted, 100);
         await AssertUnharmedAsync(nodes, SwimError.Replayed, number => copies[number % copies.Length]);
+    }
+
+    [Fact]
+    public async Task Junk_harms_no_member_and_every_datagram_is_accounted_for()
+    {
+        await using var relay = new Relay();
+        var (nodes, copies) = await CaptureAsync(relay, Plain, 15);
+        var junk = Flood.OfJunk(copies, Plain.Config.MaxPacketSize);
+        var upsets = Upsets();
+        var sent = await AssertUnharmedAsync(nodes, () => Flood.RunAsync(nodes[0], junk), 32 << 20);
+        Assert.Equal(upsets, Upsets());
+        Assert.All(nodes, node => Assert.Equal(2, node.Members.Count));
+
+        await nodes[0].DisposeAsync();
+        var (total, eighth) = (nodes[0].Statistics, (sent / 8) + 1);
+        var (reasons, refused) = (total.PacketsRefused, total.PacketsRefused.Values.Sum());
+        Assert.InRange(total.PacketsReceived, 1, sent + relay.PassedOn);
+        Assert.InRange(total.PacketsReceived - total.ReceiveQueueDrops - refused, 1, eighth + relay.PassedOn);
+        Assert.InRange(refused, total.PacketsReceived / 2, 7 * eighth);
+        Assert.InRange(reasons[SwimError.DataTooBig], 1, eighth);
+        Assert.InRange(reasons[SwimError.Decode], 1, 6 * eighth);
+        Assert.InRange(reasons[SwimError.ForeignCluster], 1, 6 * eighth);
+
+        // A few flips can make an encrypted packet of a plain one.
+        Assert.Equal(3, reasons.Keys.Except([SwimError.UnknownKey]).Count());
+        Assert.Equal((0, 0), (total.SendFailures, total.ReceiveFailures));
+        Assert.Equal(
+            reasons.ToDictionary(pair => $"{pair.Key}", pair => pair.Value),
+            Cluster.Log.RefusedByReason
+        );
+
+        int Upsets() =>
+            Cluster
+                .Log.Entries()
+                .Count(entry =>
+                    entry.Id
+                        is TestLog.MemberDown
+                            or TestLog.Renamed
+                            or TestLog.Idle
+                            or TestLog.Defunct
+                            or TestLog.Rejoined
+                );
     }
 
     [Fact]
     public async Task Forged_Downs_are_refuted_once_they_end()
     {
         var nodes = await Cluster.FormAsync(3, Plain);
-        using var flood = new Flood();
-        await flood.RunAsync(nodes[0], Downs(nodes));
+
+        await Flood.RunAsync(nodes[0], Downs(nodes));
         await AssertWholeAsync(nodes);
         Assert.All(nodes, node => Assert.Equal(2, node.Members.Count));
     }
 
+    /// <summary>Three members, and what was sent to the first.</summary>
+    private async Task<(SwimNode[], byte[][])> CaptureAsync(Relay relay, SwimNodeOptions options, int count)
+    {
+        var target = Cluster.Start(options with { AdvertiseEndPoint = relay.EndPoint });
+        relay.PassOnTo(target.LocalEndPoint);
+        SwimNode[] nodes = [target, Cluster.Start(options, target), Cluster.Start(options, target)];
+        await AssertWholeAsync(nodes);
+        await Deadline.UntilAsync(() => relay.Copies.Length >= count, () => $"{count} packets are captured");
+        return (nodes, relay.Copies);
+    }
+
     /// <summary>A packet that claims to come from the second node, and says that all are Down.</summary>
-    private static Func<long, byte[]> Downs(SwimNode[] nodes) =>
-        Flood.Of(
-            nodes[1].Identity,
-            MessageKind.Gossip,
-            nodes[0],
-            [
-                .. nodes.Select(node => new MemberRecord<NodeIdentity>(
-                    node.Identity,
-                    7,
-                    MemberStatus.Down,
-                    null
-                )),
-            ]
+    private static Func<long, byte[]> Downs(SwimNode[] nodes)
+    {
+        var packet = RawPacket.Encode(
+            Header(MessageKind.Gossip, nodes[1].Identity, nodes[0].Identity),
+            [.. nodes.Select(node => Down(node.Identity, 7))]
         );
+        return _ => packet;
+    }
 
     /// <summary>Sends packets to the first node, which refuses all of them for this reason, or none.</summary>
     private async Task AssertUnharmedAsync(SwimNode[] nodes, SwimError? refusal, Func<long, byte[]> next)
     {
-        using var flood = new Flood();
-        var sent = await AssertUnharmedAsync(nodes, () => flood.RunAsync(nodes[0], next));
+        var sent = await AssertUnharmedAsync(nodes, () => Flood.RunAsync(nodes[0], next));
         await AssertAccountedAsync(nodes, sent, refusal);
 
         if (refusal is not null)
@@ -201,7 +229,11 @@ public sealed class FloodTests : NodeTests
     }
 
     /// <summary>Attacks the first node, which stays a member as before; how much was sent.</summary>
-    private async Task<long> AssertUnharmedAsync(SwimNode[] nodes, Func<Task<long>> attack)
+    private async Task<long> AssertUnharmedAsync(
+        SwimNode[] nodes,
+        Func<Task<long>> attack,
+        long bytes = 50 << 20
+    )
     {
         // Members that answered each other stay, however many others are made up.
         foreach (var node in nodes)
@@ -225,7 +257,7 @@ public sealed class FloodTests : NodeTests
         );
 
         Assert.Equal(before, nodes.Select(node => node.Identity));
-        Assert.InRange(grown, long.MinValue, MemoryLimit);
+        Assert.InRange(grown, long.MinValue, bytes);
 
         foreach (var identity in before)
         {

@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
-using Swim.Host.Tests.Simulated;
-
 namespace Swim.Host.Tests.Hostile;
 
 /// <summary>
@@ -9,7 +6,7 @@ namespace Swim.Host.Tests.Hostile;
 /// </summary>
 public sealed class OnePacketTests
 {
-    private static readonly SwimNodeOptions Plain = VirtualCluster.Defaults with { SeedRefreshPeriod = null };
+    private static readonly SwimNodeOptions Plain = Defaults with { SeedRefreshPeriod = null };
     private readonly VirtualCluster _cluster = new();
 
     /// <summary>What a packet says of each member.</summary>
@@ -60,7 +57,7 @@ public sealed class OnePacketTests
 
     private void Send(VirtualMachine[] all, Claim claim)
     {
-        var clock = new FakeTimeProvider(VirtualCluster.Midnight.AddTicks(_cluster.Ticks));
+        var clock = new FakeTimeProvider(Midnight.AddTicks(_cluster.Ticks));
         var highest = PlausibleIdentityCodec.HighestAt(clock) - 1000;
         all[0]
             .Hears(

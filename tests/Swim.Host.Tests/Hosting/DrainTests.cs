@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Swim.Foca;
 
@@ -31,11 +29,7 @@ public sealed class DrainTests
         await first.Cluster().SeesAsync(1);
         await second.Cluster().SeesAsync(1); // else it has no member to tell, and leaves at once
 
-        await using var events = first
-            .Cluster()
-            .WatchAsync(Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
-        await events.ResynchronizedAsync();
+        await using var events = await first.Cluster().FollowAsync();
         var member = second.Cluster().Identity;
         using var limit = new CancellationTokenSource();
         var stopping = second.StopAsync(limit.Token);
@@ -112,7 +106,7 @@ public sealed class DrainTests
         );
         var options = host.Services.GetRequiredService<IOptions<SwimOptions>>();
         var exception = Assert.Throws<OptionsValidationException>(() => options.Value);
-        Assert.Contains("DrainTime", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("DrainTime", exception.Message);
     }
 
     private static async Task DrainsAsync(IHost host)
@@ -120,7 +114,7 @@ public sealed class DrainTests
         var health = host.Services.GetRequiredService<HealthCheckService>();
         var report = await health.CheckHealthAsync(Deadline.Token);
         Assert.Equal(HealthStatus.Unhealthy, report.Status);
-        Assert.Contains("draining", report.Entries["swim"].Description, StringComparison.Ordinal);
+        Assert.Contains("draining", report.Entries["swim"].Description);
     }
 
     /// <summary>Another service of the host, such as its server.</summary>

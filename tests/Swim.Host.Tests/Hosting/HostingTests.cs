@@ -1,7 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.Net;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host.Tests.Hosting;
@@ -17,11 +14,7 @@ public sealed class HostingTests
         await first.Cluster().SeesAsync(1);
         await second.Cluster().WaitUntilActiveAsync(Deadline.Token);
 
-        await using var events = first
-            .Cluster()
-            .WatchAsync(Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
-        await events.ResynchronizedAsync();
+        await using var events = await first.Cluster().FollowAsync();
         var other = second.Cluster().Identity;
         await second.StopAsync(Deadline.Token).Within("the second stops");
         var (left, _) = await events.UntilAsync(SwimEventKind.MemberDown);
@@ -83,7 +76,7 @@ public sealed class HostingTests
         var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
             host.StartAsync(Deadline.Token)
         );
-        Assert.StartsWith($"Swim 'blue': {field.Split(':')[0]} ", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"Swim 'blue': {field.Split(':')[0]} ", refused.Message);
     }
 
     [Theory]
@@ -129,7 +122,7 @@ public sealed class HostingTests
         var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
             host.StartAsync(Deadline.Token)
         );
-        Assert.Contains("Swim: Advertise must be set", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Swim: Advertise must be set", refused.Message);
     }
 
     [Fact]
@@ -178,7 +171,7 @@ public sealed class HostingTests
             })
         );
         var failed = await Assert.ThrowsAsync<SwimStartException>(() => host.StartAsync(Deadline.Token));
-        Assert.Contains("within JoinTimeout", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("within JoinTimeout", failed.Message);
     }
 
     [Fact]
@@ -195,6 +188,7 @@ public sealed class HostingTests
         await second.Cluster().WaitUntilActiveAsync(Deadline.Token);
         Assert.True(await second.Cluster().BroadcastAsync(Store.Item(1, 1, 42), Deadline.Token));
         Assert.Equal([42], await store.Arrival(1, 1).Within("the item arrives"));
+        Assert.False(await first.Cluster().BroadcastAsync(Store.Item(1, 1), Deadline.Token));
         await second.StopAsync(Deadline.Token);
         await first.StopAsync(Deadline.Token);
     }

@@ -1,6 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-
 namespace Swim.Host.Tests.Hosting;
 
 /// <summary>When a member starts and stops, beside the other parts of a service.</summary>
@@ -38,7 +35,7 @@ public sealed class LifetimeTests
         var waiting = host.Cluster().WaitUntilActiveAsync(Deadline.Token);
         Assert.False(waiting.IsCompleted);
         var early = Assert.Throws<InvalidOperationException>(() => host.Cluster().Members);
-        Assert.Contains("starts after", early.Message, StringComparison.Ordinal);
+        Assert.Contains("starts after", early.Message);
         await ((IAsyncDisposable)host).DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting).Within("it is told");
     }
@@ -76,15 +73,7 @@ public sealed class LifetimeTests
         public Task StartAsync(CancellationToken cancellationToken)
         {
             Watching = WatchAsync();
-
-            try
-            {
-                _ = Cluster!.Members;
-            }
-            catch (InvalidOperationException)
-            {
-                CouldReadAtStart = false;
-            }
+            CouldReadAtStart = Record.Exception(() => Cluster!.Members) is not InvalidOperationException;
 
             return Task.CompletedTask;
         }

@@ -1,18 +1,13 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Swim.Partitioning;
-
 namespace Swim.Host.Tests.Hosting;
 
 /// <summary>A member takes on work after it has joined, and ends it before it leaves.</summary>
-public sealed class OwnerLifetimeTests
+public sealed class OwnerLifetimeTests : NodeTests
 {
     [Fact]
     public async Task A_member_owns_nothing_until_it_has_joined()
     {
         using var silent = new RawPeer();
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(
+        var node = Cluster.Start(
             TestCluster.Options with
             {
                 Seeds = [SeedAddress.Parse($"{silent.EndPoint}")],
@@ -23,7 +18,7 @@ public sealed class OwnerLifetimeTests
         var joined = node.WaitWhileJoiningAsync(Deadline.Token);
         Assert.Equal((true, false, null), (node.IsJoining, joined.IsCompleted, ownership.OwnerOf("key")));
 
-        cluster.Start(node);
+        Cluster.Start(node);
         await joined;
         Assert.Equal(2, ownership.Current.Members.Count);
     }

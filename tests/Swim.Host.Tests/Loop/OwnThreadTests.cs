@@ -2,13 +2,12 @@ namespace Swim.Host.Tests.Loop;
 
 /// <summary>What others judge a member by does not wait for the thread pool of its application.</summary>
 [Collection(nameof(Alone))]
-public sealed class OwnThreadTests
+public sealed class OwnThreadTests : NodeTests
 {
     [Fact]
     public async Task Members_join_probe_and_sync_while_no_thread_of_the_pool_is_free()
     {
-        await using var cluster = new TestCluster();
-        var first = cluster.Start(TestCluster.Options);
+        var first = Cluster.Start(TestCluster.Options);
 
         // Too long for a datagram.
         await first.SetStateAsync("long", new byte[50_000], Deadline.Token);
@@ -29,7 +28,7 @@ public sealed class OwnThreadTests
                 TaskCreationOptions.PreferFairness,
                 TaskScheduler.Default
             );
-            var second = cluster.Start(TestCluster.Options, first);
+            var second = Cluster.Start(TestCluster.Options, first);
             Assert.True(
                 SpinWait.SpinUntil(
                     () => second.Statistics.ProbesAnswered >= 3 && second.TryGetState("long", out _),

@@ -14,7 +14,7 @@ public sealed class ReceiveQueueTests : NodeTests
         Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
 
-        await SendJunkAsync(Peer, node, Sent);
+        await SendJunkAsync(node, Sent);
         await Deadline.UntilAsync(
             () => node.Statistics.ReceiveQueueDrops == Sent - Capacity,
             () => $"what does not fit is counted; {node.Statistics}"
@@ -47,7 +47,7 @@ public sealed class ReceiveQueueTests : NodeTests
         Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
 
-        await SendJunkAsync(Peer, node, waiting);
+        await SendJunkAsync(node, waiting);
         clock.Advance(TimeSpan.FromSeconds(10));
         gate.Open();
 
@@ -81,29 +81,26 @@ public sealed class ReceiveQueueTests : NodeTests
 
         Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
-        await SendJunkAsync(Peer, node, before);
+        await SendJunkAsync(node, before);
         Peer.Refute(node, incarnation: 1);
 
         // One more: when that is received, the one before it waits in the queue for certain.
-        await SendJunkAsync(Peer, node, 1);
+        await SendJunkAsync(node, 1);
         clock.Advance(TimeSpan.FromMinutes(1));
         gate.Open();
 
         await clock.AlarmSetAsync();
-        Assert.Equal(
-            new MemberRecord<NodeIdentity>(Peer.Identity, 1, MemberStatus.Alive, null),
-            node.Snapshot.RecordOf(Peer.Identity)
-        );
+        Assert.Equal(Alive(Peer.Identity, 1), node.Snapshot.RecordOf(Peer.Identity));
     }
 
     /// <summary>Sends junk no faster than the system's own buffer is emptied.</summary>
-    private static async Task SendJunkAsync(RawPeer peer, SwimNode node, int count)
+    private async Task SendJunkAsync(SwimNode node, int count)
     {
         var before = node.Statistics.PacketsReceived;
 
         for (var sent = 1; sent <= count; sent++)
         {
-            peer.Send([1, 2, 3], node);
+            Peer.Send([1, 2, 3], node);
             var expected = before + sent;
 
             if (sent % 100 == 0 || sent == count)

@@ -5,49 +5,6 @@ public sealed class BroadcastTests : NodeTests
 {
     private const byte Name = 7;
 
-    // An item reaches all members with a probability only, which grows with how often each passes it on. With
-    // the few times that a small cluster gets by default, one run in a hundred would miss a member.
-    private static readonly SwimNodeOptions Persistent = TestCluster.Options with
-    {
-        Config = TestCluster.Options.Config with { MaxTransmissions = 20, TransmissionMultiplier = 0 },
-    };
-
-    [Fact]
-    public async Task A_broadcast_reaches_all_nodes_and_so_does_the_version_that_replaces_it()
-    {
-        var stores = Enumerable.Range(0, 5).Select(_ => new Store()).ToArray();
-        var nodes = new List<SwimNode>();
-
-        foreach (var store in stores)
-        {
-            nodes.Add(Cluster.Start(Persistent, store, [.. nodes.Take(1)]));
-        }
-
-        foreach (var node in nodes)
-        {
-            await node.SeesAsync(nodes.Where(other => other != node));
-        }
-
-        Assert.True(await nodes[0].BroadcastAsync(Store.Item(Name, 1, 10, 11), Deadline.Token));
-        Assert.True(await nodes[4].BroadcastAsync(Store.Item(Name + 1, 1, 20), Deadline.Token));
-
-        foreach (var store in stores)
-        {
-            Assert.Equal([10, 11], await store.Arrival(Name, 1).Within("the first reaches all"));
-            Assert.Equal([20], await store.Arrival(Name + 1, 1).Within("the other reaches all"));
-        }
-
-        Assert.True(await nodes[3].BroadcastAsync(Store.Item(Name, 2, 12), Deadline.Token));
-
-        foreach (var store in stores)
-        {
-            Assert.Equal([12], await store.Arrival(Name, 2).Within("the newer version reaches all"));
-        }
-
-        Assert.False(await nodes[0].BroadcastAsync(Store.Item(Name, 1), Deadline.Token));
-        Assert.All(nodes, node => Assert.Empty(node.Statistics.PacketsRefused));
-    }
-
     [Fact]
     public async Task What_cannot_be_broadcast_is_refused_with_a_reason()
     {

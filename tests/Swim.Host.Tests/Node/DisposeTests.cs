@@ -1,16 +1,18 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Swim.Host.Tests.Node;
 
 /// <summary>The end of a node.</summary>
 public sealed class DisposeTests : NodeTests
 {
     [Fact]
-    public async Task After_it_every_operation_says_that_the_node_is_disposed()
+    public async Task It_frees_the_port_and_every_waiting_or_later_operation_says_that_the_node_is_disposed()
     {
         var node = Cluster.Start();
+        var waiting = node.WaitUntilActiveAsync(Deadline.Token);
+        Assert.False(waiting.IsCompleted || node.Completion.IsCompleted);
         await node.DisposeAsync();
+        await node.Completion.Within("the node ends");
+        using var successor = new UdpClient(node.LocalEndPoint);
+        await DisposedAsync(() => waiting);
 
         await DisposedAsync(() => node.BroadcastAsync(new byte[1], Deadline.Token));
         await DisposedAsync(() => node.LeaveAsync(Deadline.Token));
@@ -30,30 +32,6 @@ public sealed class DisposeTests : NodeTests
         Assert.Equal(nodes[0].LocalEndPoint, nodes[0].Identity.EndPoint);
         Assert.Equal(ConnectionState.Defunct, nodes[0].ConnectionState);
         Assert.True(nodes[0].Statistics.PacketsReceived > 0);
-    }
-
-    [Fact]
-    public async Task It_ends_the_node_without_an_exception_and_frees_its_port()
-    {
-        var node = Cluster.Start();
-        Assert.False(node.Completion.IsCompleted);
-
-        await node.DisposeAsync();
-        await node.Completion.Within("the node ends");
-
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        socket.Bind(node.LocalEndPoint);
-    }
-
-    [Fact]
-    public async Task Waiting_to_become_active_ends_with_the_node()
-    {
-        var node = Cluster.Start();
-        var waiting = node.WaitUntilActiveAsync(Deadline.Token);
-        Assert.False(waiting.IsCompleted);
-
-        await node.DisposeAsync();
-        await DisposedAsync(() => waiting);
     }
 
     /// <summary>No answer, no such name: the joiner is in the middle of asking.</summary>
@@ -88,17 +66,7 @@ public sealed class DisposeTests : NodeTests
         );
 
         // The ping is answered after the item was handled.
-        Peer.Send(
-            Peer.Packet(
-                MessageKind.Ping,
-                node,
-                broadcasts:
-                [
-                    [1],
-                ]
-            ),
-            node
-        );
+        Peer.Broadcast(node, [1], MessageKind.Ping);
         await gate.Entered.Within("the loop hangs");
         await node.DisposeAsync().Within("it is disposed");
         Assert.Single(Cluster.Log.Entries(TestLog.LeaveTimedOut));

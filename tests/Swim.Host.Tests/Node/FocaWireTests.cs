@@ -1,11 +1,9 @@
-using System.Net;
-using Swim.Core;
 using Swim.Foca;
 
 namespace Swim.Host.Tests.Node;
 
 /// <summary>R19: nodes that speak the protocol of foca. Members that run foca itself are in the vectors of its packets.</summary>
-public sealed class FocaWireTests
+public sealed class FocaWireTests : NodeTests
 {
     // A member that was declared down for a moment, as on a busy machine, would miss the broadcasts of that moment.
     private static readonly SwimNodeOptions Options = TestCluster.Options with
@@ -16,29 +14,26 @@ public sealed class FocaWireTests
     [Fact]
     public async Task Nodes_join_tell_each_other_items_and_leave_and_their_recording_replays()
     {
-        using var folder = new Folder();
-        var path = folder["recording"];
+        var path = Folder["recording"];
 
-        await using (var cluster = new TestCluster())
-        {
-            var stores = new[] { new Store(), new Store(), new Store() };
-            var first = cluster.Start(Options with { RecordingPath = path }, stores[0]);
-            var second = cluster.Start(Options, stores[1], first);
-            var third = cluster.Start(Options, stores[2], second);
-            await first.SeesAsync(second, third);
-            await third.SeesAsync(first, second);
+        var stores = new[] { new Store(), new Store(), new Store() };
+        var first = Cluster.Start(Options with { RecordingPath = path }, stores[0]);
+        var second = Cluster.Start(Options, stores[1], first);
+        var third = Cluster.Start(Options, stores[2], second);
+        await first.SeesAsync(second, third);
+        await third.SeesAsync(first, second);
 
-            Assert.True(await third.BroadcastAsync(Store.Item(1, 1, 7), Deadline.Token));
-            Assert.Equal([7], await stores[0].Arrival(1, 1).Within("the item arrives"));
+        Assert.True(await third.BroadcastAsync(Store.Item(1, 1, 7), Deadline.Token));
+        Assert.Equal([7], await stores[0].Arrival(1, 1).Within("the item arrives"));
 
-            await Deadline.UntilAsync(
-                () => first.Statistics.ProbesAnswered > 20,
-                () => $"probes are answered; {first.Statistics}"
-            );
-            await second.LeaveAsync(Deadline.Token);
-            await first.SeesAsync(third);
-            Assert.Empty(first.Statistics.PacketsRefused);
-        }
+        await Deadline.UntilAsync(
+            () => first.Statistics.ProbesAnswered > 20,
+            () => $"probes are answered; {first.Statistics}"
+        );
+        await second.LeaveAsync(Deadline.Token);
+        await first.SeesAsync(third);
+        Assert.Empty(first.Statistics.PacketsRefused);
+        await first.DisposeAsync();
 
         Assert.True(ReplayedNode.Of(path, Options.WireProtocol).Steps.Count > 20);
     }
@@ -52,8 +47,7 @@ public sealed class FocaWireTests
         );
         Assert.Throws<ArgumentException>(() => SwimNode.Start(Options with { Keys = [SwimKey.Create()] }));
 
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(Options);
+        var node = Cluster.Start(Options);
         await Assert.ThrowsAsync<NotSupportedException>(() =>
             node.SetStateAsync("key", new byte[] { 1 }, Deadline.Token)
         );
@@ -67,32 +61,18 @@ public sealed class FocaWireTests
     [Fact]
     public async Task The_longest_packets_of_foca_are_read()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(Options);
-        using var peer = new RawPeer();
+        var node = Cluster.Start(Options);
         var others = Enumerable
             .Range(1, 136)
-            .Select(number => new NodeIdentity(
-                new IPEndPoint(new IPAddress([127, 0, 1, (byte)number]), 7946),
-                1
-            ))
-            .Select(other => new MemberRecord<NodeIdentity>(other, 0, MemberStatus.Down, null))
+            .Select(number => Down(new NodeIdentity(IPEndPoint.Parse($"127.0.1.{number}:7946"), 1)))
             .ToArray();
-        var header = new PacketHeader<NodeIdentity>(
-            peer.Identity,
-            0,
-            node.Identity,
-            MessageKind.Gossip,
-            default,
-            0,
-            0
-        );
+        var header = Header(MessageKind.Gossip, Peer.Identity, node.Identity);
         var buffer = new byte[1400];
         var format = Options.WireProtocol!.CreateFormat();
         Assert.True(format.TryEncode(Packet.create(header, others, default), buffer, out var length));
         Assert.InRange(length, 1390, 1400);
 
-        peer.Send(buffer.AsSpan(0, length), node);
+        Peer.Send(buffer.AsSpan(0, length), node);
         await Deadline.UntilAsync(
             () => node.Snapshot.MembershipState.Count == others.Length + 1,
             () => $"all are known; refused: {string.Join(", ", node.Statistics.PacketsRefused)}"
@@ -102,9 +82,8 @@ public sealed class FocaWireTests
     [Fact]
     public async Task Nodes_of_the_two_protocols_ignore_each_other()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
-        var foca = cluster.Start(Options, node);
+        var node = Cluster.Start();
+        var foca = Cluster.Start(Options, node);
         await Deadline.UntilAsync(
             () => node.Statistics.PacketsRefused.Values.Sum() > 0,
             () => "the announce is refused"

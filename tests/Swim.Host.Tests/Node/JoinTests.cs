@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Node;
 
 /// <summary>Nodes find each other over real sockets.</summary>

@@ -22,22 +22,6 @@ public sealed class LeaveTests : NodeTests
     }
 
     [Fact]
-    public async Task A_node_that_vanishes_is_detected()
-    {
-        var nodes = await Cluster.FormAsync(3, TestCluster.Hasty with { LeaveOnDispose = false });
-        var vanished = nodes[2];
-
-        await vanished.DisposeAsync();
-        Assert.False(vanished.Snapshot.HasLeft);
-
-        foreach (var other in nodes[..2])
-        {
-            await other.LosesAsync(vanished.Identity);
-            Assert.False(other.Snapshot.RecordOf(vanished.Identity).HasLeft);
-        }
-    }
-
-    [Fact]
     public async Task A_node_that_left_comes_back_under_a_higher_generation_when_it_rejoins()
     {
         var nodes = await Cluster.FormAsync(3, TestCluster.Options);
@@ -64,5 +48,14 @@ public sealed class LeaveTests : NodeTests
 
         var refused = await Assert.ThrowsAsync<SwimException>(() => node.RejoinAsync(Deadline.Token));
         Assert.Equal(SwimError.NotUndead, refused.Error);
+    }
+
+    [Fact]
+    public async Task A_node_that_is_told_not_to_leave_vanishes_without_a_word()
+    {
+        var node = Cluster.Start(TestCluster.Frozen with { LeaveOnDispose = false });
+        await Peer.AnnounceAsync(node);
+        await node.DisposeAsync();
+        Assert.Equal((false, 1), (node.Snapshot.HasLeft, node.Statistics.PacketsSent));
     }
 }

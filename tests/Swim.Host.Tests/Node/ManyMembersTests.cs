@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using Swim.Host.Tests.Sharing;
 
 namespace Swim.Host.Tests.Node;
 
@@ -10,8 +8,9 @@ namespace Swim.Host.Tests.Node;
 /// </summary>
 [Collection(nameof(Alone))]
 [Trait("Tier", "Long")]
-public sealed class ManyMembersTests
+public sealed class ManyMembersTests : IAsyncDisposable
 {
+    private readonly List<SwimNode> _nodes = [];
     private const int Slower = 6;
 
     private static readonly SwimNodeOptions Options = new()
@@ -25,15 +24,15 @@ public sealed class ManyMembersTests
     [InlineData(false, 15)]
     public async Task Four_hundred_members_soon_know_each_other(bool hasStreams, int seconds)
     {
-        await using var crowd = new Crowd(Options with { Streams = hasStreams });
+        var options = Options with { Streams = hasStreams };
         var started = Stopwatch.StartNew();
-        var nodes = crowd.Start(400);
+        var nodes = Start(400, options);
         await UntilCompleteAsync(nodes, TimeSpan.FromSeconds(seconds) * Slower);
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"complete after {started.Elapsed.TotalSeconds:F1} s"
         );
 
-        nodes = crowd.Start(1);
+        nodes = Start(1, options);
         await UntilCompleteAsync(nodes, TimeSpan.FromSeconds(2) * Slower);
 
         // Five periods in which any member could lose another.
@@ -50,8 +49,7 @@ public sealed class ManyMembersTests
     [Fact]
     public async Task Sixty_four_kibibytes_of_tags_soon_reach_two_hundred_members()
     {
-        await using var crowd = new Crowd(Options);
-        var nodes = crowd.Start(200);
+        var nodes = Start(200, Options);
         await UntilCompleteAsync(nodes, TimeSpan.FromSeconds(10) * Slower);
         var text = new string('x', SharedItem.MaxLength - 26);
         var changed = Stopwatch.StartNew();
@@ -69,6 +67,29 @@ public sealed class ManyMembersTests
         );
     }
 
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().Within($"{node.Identity} is disposed")));
+
+    private List<SwimNode> Start(int count, SwimNodeOptions options)
+    {
+        for (; count > 0; count--)
+        {
+            _nodes.Add(
+                SwimNode.Start(
+                    options with
+                    {
+                        Seeds =
+                        [
+                            .. _nodes.Take(1).Select(first => SeedAddress.Parse($"{first.LocalEndPoint}")),
+                        ],
+                    }
+                )
+            );
+        }
+
+        return _nodes;
+    }
+
     private static Task UntilCompleteAsync(IReadOnlyCollection<SwimNode> nodes, TimeSpan atMost) =>
         Deadline.UntilAsync(
             () => nodes.All(node => node.Members.Count == nodes.Count - 1),
@@ -76,30 +97,4 @@ public sealed class ManyMembersTests
                 $"{nodes.Count(node => node.Members.Count != nodes.Count - 1)} of {nodes.Count} do not know all",
             atMost
         );
-
-    /// <summary>Members that join through the first, without a log: each would tell of each.</summary>
-    private sealed class Crowd(SwimNodeOptions options) : IAsyncDisposable
-    {
-        private readonly List<SwimNode> _nodes = [];
-
-        /// <summary>Starts so many more. Returns all.</summary>
-        public IReadOnlyList<SwimNode> Start(int count)
-        {
-            for (var started = 0; started < count; started++)
-            {
-                var seeds = _nodes.Take(1).Select(first => SeedAddress.Parse($"{first.LocalEndPoint}"));
-                _nodes.Add(SwimNode.Start(options with { Seeds = [.. seeds] }));
-            }
-
-            return _nodes;
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            foreach (var node in _nodes)
-            {
-                await node.DisposeAsync().Within($"{node.Identity} is disposed");
-            }
-        }
-    }
 }

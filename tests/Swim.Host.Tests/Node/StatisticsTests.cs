@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Node;
 
 /// <summary>Every datagram is counted once, as what it was.</summary>
@@ -12,22 +10,7 @@ public sealed class StatisticsTests : NodeTests
         Assert.Empty(statistics.PacketsRefused);
 
         Assert.Equal(
-            new SwimNodeStatistics(
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                statistics.PacketsRefused,
-                0,
-                0,
-                0,
-                0,
-                0,
-                statistics.Messages
-            ),
+            new(0, 0, 0, 0, 0, 0, 0, statistics.PacketsRefused, 0, 0, 0, 0, 0, statistics.Messages),
             statistics
         );
 
@@ -103,7 +86,7 @@ public sealed class StatisticsTests : NodeTests
         var node = Cluster.Start(TestCluster.Frozen with { TimeProvider = clock });
         var unreachable = new NodeIdentity(new IPEndPoint(IPAddress.IPv6Loopback, 9), 1);
 
-        Peer.Gossip(node, new MemberRecord<NodeIdentity>(unreachable, 0, MemberStatus.Alive, null));
+        Peer.Gossip(node, Alive(unreachable));
         await clock.AlarmSetAsync();
 
         while (node.Statistics.SendFailures == 0)

@@ -1,13 +1,9 @@
-using System.Net;
-using Swim.Core;
-using Swim.Recording;
-
 namespace Swim.Host.Tests.Processes;
 
 /// <summary>The recordings of real processes are complete, however the processes end.</summary>
 [Collection(nameof(Alone))]
 [Trait("Tier", "Long")]
-public sealed class AgentRecordingTests
+public sealed class AgentRecordingTests : NodeTests
 {
     /// <summary>The process buffers no entry: its recording implies every packet that it ever sent.</summary>
     [Fact]
@@ -15,34 +11,29 @@ public sealed class AgentRecordingTests
     {
         const int MaxBytes = 65_536;
 
-        using var folder = new Folder();
-
         // The peer stays a member, and gets datagrams only.
         string[] config = ["--config", "lan", "suspect-to-down-after=1h", "syncs=off"];
-        string[] recording = ["--record", folder["agent"], "--record-max-bytes", $"{MaxBytes}"];
+        string[] recording = ["--record", Folder["agent"], "--record-max-bytes", $"{MaxBytes}"];
         await using var agent = AgentProcess.Start(["--bind", "127.0.0.1:0", .. recording, .. config]);
         var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
         var target = new NodeIdentity(IPEndPoint.Parse(listening.EndPoint), listening.Generation);
-        using var peer = new RawPeer();
         var received = new List<RawPacket>();
 
-        var announce = RawPacket.Encode(
-            new PacketHeader<NodeIdentity>(peer.Identity, 0, target, MessageKind.Announce, default, 0, 0)
-        );
+        var announce = RawPacket.Encode(Header(MessageKind.Announce, Peer.Identity, target));
 
         for (var isLast = false; !isLast; )
         {
-            isLast = File.Exists(folder["agent.1"]);
-            peer.Send(announce, target.EndPoint);
-            received.AddRange(await peer.ReceiveUntilAsync(MessageKind.Feed));
+            isLast = File.Exists(Folder["agent.1"]);
+            Peer.Send(announce, target.EndPoint);
+            received.AddRange(await Peer.ReceiveUntilAsync(MessageKind.Feed));
         }
 
         await agent.SignalAsync("KILL");
         Assert.NotEqual(0, await agent.ExitAsync());
-        received.AddRange(await peer.ReceivedAsync());
+        received.AddRange(await Peer.ReceivedAsync());
 
-        Assert.InRange(folder.Files.Sum(name => new FileInfo(folder[name]).Length), 1, MaxBytes);
-        var (before, replayed) = (ReplayedNode.Of(folder["agent.1"]), ReplayedNode.Of(folder["agent"]));
+        Assert.InRange(Folder.Files.Sum(name => new FileInfo(Folder[name]).Length), 1, MaxBytes);
+        var (before, replayed) = (ReplayedNode.Of(Folder["agent.1"]), ReplayedNode.Of(Folder["agent"]));
         Assert.Equal(ReplayedNode.Hash(before.Last), ReplayedNode.Hash(replayed.Steps[0].Before));
         Assert.IsType<StepTaken<NodeIdentity>>(replayed.Entries[^1]);
         Assert.Equal(target, replayed.Last.Identity);
@@ -52,7 +43,7 @@ public sealed class AgentRecordingTests
             .SelectMany(step => step.Effects)
             .OfType<Effect<NodeIdentity>.Send>()
             .Select(send => send.Item.Header)
-            .Where(header => header.Destination == peer.Identity)
+            .Where(header => header.Destination == Peer.Identity)
             .ToList();
 
         // The kill can come between a step and its packet.
@@ -62,30 +53,17 @@ public sealed class AgentRecordingTests
 
     [Theory]
     [InlineData("--record-max-bytes must be at least 65536", "--record", "agent", "--record-max-bytes", "5")]
+    [InlineData("there is no folder.*--record", "--record", "missing/agent")]
     [InlineData("--record-max-bytes needs --record", "--record-max-bytes", "70000")]
-    public async Task An_agent_refuses_a_bound_of_its_recording_that_it_cannot_keep_in_one_line(
+    public async Task An_agent_refuses_a_recording_that_it_cannot_keep_in_one_line(
         string words,
         params string[] arguments
     )
     {
         await using var agent = AgentProcess.Start(["--bind", "127.0.0.1:0", .. arguments]);
         Assert.Equal(2, await agent.ExitAsync());
-        Assert.Contains(words, Assert.Single(agent.Errors));
-        Assert.False(File.Exists("agent"));
-    }
-
-    [Fact]
-    public async Task An_agent_refuses_to_record_to_a_missing_folder_in_one_line()
-    {
-        using var folder = new Folder();
-        await using var agent = AgentProcess.Start(
-            "--bind",
-            "127.0.0.1:0",
-            "--record",
-            folder["missing/agent"]
-        );
-        Assert.Equal(2, await agent.ExitAsync());
-        Assert.Matches("there is no folder.*--record", Assert.Single(agent.Errors));
+        Assert.Matches(words, Assert.Single(agent.Errors));
         Assert.Empty(agent.Events);
+        Assert.False(File.Exists("agent"));
     }
 }

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Processes;
 
 /// <summary>Real processes that start, leave, and receive junk.</summary>
@@ -89,6 +87,6 @@ public sealed class AgentTests
     {
         await using var agent = AgentProcess.Start("--bind", ":0", "--advertise", "127.0.0.0/8");
         var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
-        Assert.StartsWith("127.0.0.1:", listening.Identity, StringComparison.Ordinal);
+        Assert.StartsWith("127.0.0.1:", listening.Identity);
     }
 }

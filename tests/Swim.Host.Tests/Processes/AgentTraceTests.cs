@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.Host.Tests.Processes;
 
 /// <summary>

@@ -1,9 +1,7 @@
-using Microsoft.Extensions.Logging;
-
 namespace Swim.Host.Tests.Recording;
 
 /// <summary>The file of a recording: whatever fails is said once, and the node runs.</summary>
-public sealed class RecordingFileTests
+public sealed class RecordingFileTests : NodeTests
 {
     [Theory]
     [InlineData("precious", null)]
@@ -15,21 +13,19 @@ public sealed class RecordingFileTests
         long? bound
     )
     {
-        using var folder = new Folder();
-        string[] others = [folder["node.1"], folder["precious"]];
+        string[] others = [Folder["node.1"], Folder["precious"]];
         Array.ForEach(others, path => File.WriteAllText(path, "precious"));
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(
+        var node = Cluster.Start(
             TestCluster.Options with
             {
-                RecordingPath = folder[name],
+                RecordingPath = Folder[name],
                 RecordingMaxBytes = bound,
             }
         );
         Assert.Contains("Record to a file of its own", (await node.HintAsync(SwimHintKind.NotSaved)).Text);
         Assert.Equal(
             ["precious", "precious"],
-            Directory.GetFileSystemEntries(folder["."]).Select(File.ReadAllText)
+            Directory.GetFileSystemEntries(Folder["."]).Select(File.ReadAllText)
         );
     }
 
@@ -41,43 +37,38 @@ public sealed class RecordingFileTests
         int files
     )
     {
-        using var folder = new Folder();
         var options = TestCluster.Options with
         {
-            RecordingPath = folder["node"],
+            RecordingPath = Folder["node"],
             RecordingMaxBytes = bound,
             LeaveTimeout = TimeSpan.FromMinutes(1),
         };
 
         for (var start = 0; start < 3; start++)
         {
-            await using (var cluster = new TestCluster())
-            {
-                cluster.Start(options);
-                await cluster.Start(options).HintAsync(SwimHintKind.NotSaved);
-            }
+            var node = Cluster.Start(options);
+            await Cluster.Start(options).HintAsync(SwimHintKind.NotSaved);
+            await node.DisposeAsync();
 
-            File.SetLastWriteTimeUtc(folder["node"], DateTime.UnixEpoch.AddDays(start));
+            File.SetLastWriteTimeUtc(Folder["node"], DateTime.UnixEpoch.AddDays(start));
         }
 
         Assert.Equal(
             files,
-            Directory.GetFiles(folder["."]).Count(path => ReplayedNode.Of(path).Steps.Count > 0)
+            Directory.GetFiles(Folder["."]).Count(path => ReplayedNode.Of(path).Steps.Count > 0)
         );
     }
 
     [Fact]
     public async Task A_disk_and_a_log_that_stall_do_not_hold_up_the_node()
     {
-        using var folder = new Folder();
         var stall = new TaskCompletionSource();
         var log = new TestLog { OnLog = _ => stall.Task.Wait() };
-        await using var cluster = new TestCluster();
         await using var node = SwimNode.Start(
             TestCluster.Options with
             {
                 LoggerFactory = log,
-                RecordingPath = folder["node"],
+                RecordingPath = Folder["node"],
                 CreateRecording = path => new FailingDisk(path) { Ready = stall.Task },
             }
         );
@@ -91,7 +82,7 @@ public sealed class RecordingFileTests
                 .Within("the loop runs");
         }
 
-        await cluster.Start(node).SeesAsync(node);
+        await Cluster.Start(node).SeesAsync(node);
         stall.SetResult();
         await log.UntilAsync(81, 1, "lost entries are counted");
     }
@@ -99,58 +90,49 @@ public sealed class RecordingFileTests
     [Fact]
     public async Task A_disk_that_fails_later_is_logged_once_and_the_node_continues()
     {
-        using var folder = new Folder();
         FailingDisk disk = null!;
 
-        await using (var cluster = new TestCluster())
-        {
-            var first = cluster.Start();
-            var node = cluster.Start(
-                TestCluster.Options with
-                {
-                    RecordingPath = folder["node"],
-                    CreateRecording = path => disk = new FailingDisk(path),
-                },
-                first
-            );
+        var first = Cluster.Start();
+        var node = Cluster.Start(
+            TestCluster.Options with
+            {
+                RecordingPath = Folder["node"],
+                CreateRecording = path => disk = new FailingDisk(path),
+            },
+            first
+        );
 
-            await node.SeesAsync(first);
-            disk.IsFull = true;
-            var failures = await cluster.Log.UntilAsync(TestLog.RecordingFailed, 1, "it is logged");
-            Assert.Equal(LogLevel.Error, failures[0].Level);
-            Assert.Contains("no space left", failures[0].Message);
-            Assert.Contains(folder["node"], failures[0].Message);
+        await node.SeesAsync(first);
+        disk.IsFull = true;
+        var failures = await Cluster.Log.UntilAsync(TestLog.RecordingFailed, 1, "it is logged");
+        Assert.Equal(LogLevel.Error, failures[0].Level);
+        Assert.Contains("no space left", failures[0].Message);
+        Assert.Contains(Folder["node"], failures[0].Message);
 
-            // It continues: it detects members that join after that.
-            var last = cluster.Start(first);
-            await node.SeesAsync(first, last);
-            await last.SeesAsync(first, node);
-            Assert.Single(cluster.Log.Entries(TestLog.RecordingFailed));
-        }
+        // It continues: it detects members that join after that.
+        var last = Cluster.Start(first);
+        await node.SeesAsync(first, last);
+        await last.SeesAsync(first, node);
+        Assert.Single(Cluster.Log.Entries(TestLog.RecordingFailed));
+        await node.DisposeAsync();
 
         // All that was recorded before is good.
-        Assert.NotEmpty(ReplayedNode.Of(folder["node"]).Steps);
+        Assert.NotEmpty(ReplayedNode.Of(Folder["node"]).Steps);
     }
 
     /// <summary>A new file on a disk that is full from some time on.</summary>
     private sealed class FailingDisk(string path)
         : FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0)
     {
-        private volatile bool _isFull;
+        public volatile bool IsFull;
 
         public Task Ready { get; init; } = Task.CompletedTask;
-
-        public bool IsFull
-        {
-            get => _isFull;
-            set => _isFull = value;
-        }
 
         public override void Write(ReadOnlySpan<byte> buffer)
         {
             Ready.Wait();
 
-            if (_isFull)
+            if (IsFull)
             {
                 throw new IOException("no space left on device");
             }

@@ -1,42 +1,35 @@
-using System.Net;
-using Microsoft.Extensions.Logging;
-using Swim.Recording;
-
 namespace Swim.Host.Tests.Recording;
 
 /// <summary>A recording with a bound stays within it, and what is kept of it replays.</summary>
-public sealed class RotatedRecordingTests
+public sealed class RotatedRecordingTests : NodeTests
 {
     private const int MaxBytes = 65_536;
 
     [Fact]
     public async Task A_recording_stays_within_its_bound_and_each_file_replays_by_itself()
     {
-        using var folder = new Folder();
-        var paths = new[] { folder["node.1"], folder["node"] };
+        var paths = new[] { Folder["node.1"], Folder["node"] };
 
-        await using (var cluster = new TestCluster())
-        {
-            using var peer = new RawPeer();
-            var node = cluster.Start(
-                TestCluster.Frozen with
-                {
-                    RecordingPath = folder["node"],
-                    RecordingMaxBytes = MaxBytes,
-                }
-            );
-
-            for (var round = 0; round < 1_500; round++)
+        var node = Cluster.Start(
+            TestCluster.Frozen with
             {
-                peer.Gossip(node, Other(round % 60, incarnation: (ushort)(round / 60)));
-                await peer.AnnounceAsync(node);
+                RecordingPath = Folder["node"],
+                RecordingMaxBytes = MaxBytes,
+            }
+        );
 
-                if (round % 20 == 0)
-                {
-                    Assert.InRange(paths.Sum(SizeOf), 1, MaxBytes);
-                }
+        for (var round = 0; round < 1_500; round++)
+        {
+            Peer.Gossip(node, Alive(At(1 + (round % 60)), (ushort)(round / 60)));
+            await Peer.AnnounceAsync(node);
+
+            if (round % 20 == 0)
+            {
+                Assert.InRange(paths.Sum(SizeOf), 1, MaxBytes);
             }
         }
+
+        await node.DisposeAsync();
 
         Assert.All(paths, path => Assert.InRange(SizeOf(path), 1, MaxBytes / 2));
         var replayed = paths.Select(path => ReplayedNode.Of(path)).ToArray();
@@ -56,10 +49,7 @@ public sealed class RotatedRecordingTests
     [Fact]
     public async Task A_node_that_knows_too_many_ends_its_recording_and_continues()
     {
-        using var folder = new Folder();
-        await using var cluster = new TestCluster();
-        using var peer = new RawPeer();
-        var node = cluster.Start(
+        var node = Cluster.Start(
             TestCluster.Frozen with
             {
                 // With syncs a stranger could not introduce that many (R18.4).
@@ -67,42 +57,28 @@ public sealed class RotatedRecordingTests
                 {
                     Syncs = false,
                 },
-                RecordingPath = folder["node"],
+                RecordingPath = Folder["node"],
                 RecordingMaxBytes = MaxBytes,
             }
         );
 
         for (var batch = 0; batch < 80; batch++)
         {
-            peer.Gossip(node, [.. Enumerable.Range(batch * 40, 40).Select(number => Other(number))]);
-            await peer.AnnounceAsync(node);
+            Peer.Gossip(node, Crowd(1 + (batch * 40), 40));
+            await Peer.AnnounceAsync(node);
         }
 
-        var full = await cluster.Log.UntilAsync(TestLog.RecordingFull, 1, "it is logged");
+        var full = await Cluster.Log.UntilAsync(TestLog.RecordingFull, 1, "it is logged");
         Assert.Equal(LogLevel.Error, Assert.Single(full).Level);
-        Assert.Contains(folder["node"], full[0].Message);
+        Assert.Contains(Folder["node"], full[0].Message);
         Assert.Contains("Raise RecordingMaxBytes", full[0].Message);
-        Assert.Empty(cluster.Log.Entries(TestLog.RecordingFailed));
+        Assert.Empty(Cluster.Log.Entries(TestLog.RecordingFailed));
         Assert.True(node.Members.Count > 3_000);
 
         // What there is up to then is good, and was not touched.
-        Assert.NotEmpty(ReplayedNode.Of(folder["node"]).Steps);
-        Assert.False(File.Exists(folder["node.1"]));
+        Assert.NotEmpty(ReplayedNode.Of(Folder["node"]).Steps);
+        Assert.False(File.Exists(Folder["node.1"]));
     }
-
-    private static MemberRecord<NodeIdentity> Other(int number, ushort incarnation = 0) =>
-        new(
-            new NodeIdentity(
-                new IPEndPoint(
-                    new IPAddress([10, 0, (byte)(number / 250), (byte)(1 + (number % 250))]),
-                    7946
-                ),
-                1
-            ),
-            incarnation,
-            MemberStatus.Alive,
-            null
-        );
 
     private static long SizeOf(string path) => File.Exists(path) ? new FileInfo(path).Length : 0;
 }

@@ -1,9 +1,7 @@
-using System.Text;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18: clusters with names and keys, on real sockets.</summary>
-public sealed class EncryptedClusterTests
+public sealed class EncryptedClusterTests : NodeTests
 {
     private static readonly SwimKey Key = SwimKey.Create();
     private static readonly SwimNodeOptions Encrypted = TestCluster.Options with { Keys = [Key] };
@@ -11,17 +9,15 @@ public sealed class EncryptedClusterTests
     [Fact]
     public async Task The_key_is_in_no_text_of_a_node()
     {
-        await using var cluster = new TestCluster();
-        using var folder = new Folder();
-        var recording = folder["member.swimrec"];
-        var node = cluster.Start(
+        var recording = Folder["member.swimrec"];
+        var node = Cluster.Start(
             Encrypted with
             {
                 RecordingPath = recording,
                 RecordBroadcastPayloads = true,
             }
         );
-        var other = cluster.Start(Encrypted, node);
+        var other = Cluster.Start(Encrypted, node);
         await node.SeesAsync(other);
         var second = SwimKey.Create();
         await node.Keys.InstallAsync(second, Deadline.Token);
@@ -33,7 +29,7 @@ public sealed class EncryptedClusterTests
         await node.DisposeAsync();
         var texts = string.Join(
             '\n',
-            cluster
+            Cluster
                 .Log.Entries()
                 .Select(entry => entry.ToString())
                 .Append(Encrypted.ToString())
@@ -44,12 +40,12 @@ public sealed class EncryptedClusterTests
 
         foreach (var key in new[] { Key, second })
         {
-            Assert.DoesNotContain(key.Reveal(), texts, StringComparison.Ordinal);
+            Assert.DoesNotContain(key.Reveal(), texts);
             Assert.Equal(-1, recorded.AsSpan().IndexOf(Encoding.UTF8.GetBytes(key.Reveal())));
             Assert.Equal(-1, recorded.AsSpan().IndexOf(Convert.FromBase64String(key.Reveal())));
         }
 
         var invalid = Assert.Throws<FormatException>(() => SwimKey.Parse(Key.Reveal()[1..]));
-        Assert.DoesNotContain(Key.Reveal()[1..], invalid.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain(Key.Reveal()[1..], invalid.ToString());
     }
 }

@@ -1,13 +1,8 @@
-using System.Net;
-using Swim.Core;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>What members write into envelopes: packets, hellos and states of keys, all valid and random.</summary>
 internal sealed class EnvelopeContents(GuardedPeer sender, GuardedPeer receiver)
 {
-    private static readonly MessageKind[] Kinds = [.. Enum.GetValues<MessageKind>()];
-
     // Drawing a key takes longer than all else.
     private static readonly SwimKey[] Keys = [.. Enumerable.Range(0, 16).Select(_ => SwimKey.Create())];
 
@@ -21,30 +16,25 @@ internal sealed class EnvelopeContents(GuardedPeer sender, GuardedPeer receiver)
 
     private byte[] Packet(Random random)
     {
-        var kind = Kinds[random.Next(Kinds.Length)];
-        var updates = kind is MessageKind.Announce or > MessageKind.Gossip ? 0 : random.Next(4);
-        var packet = RawPacket.Encode(
-            new PacketHeader<NodeIdentity>(
-                sender.Identity,
-                (ushort)random.Next(3),
-                receiver.Identity,
-                kind,
+        var kind = (MessageKind)random.Next((int)MessageKind.Nack + 1);
+        var count = kind is MessageKind.Announce or > MessageKind.Gossip ? 0 : random.Next(4);
+        var header = Header(
+            kind,
+            sender.Identity,
+            receiver.Identity,
+            (ushort)random.Next(),
+            Member(random),
+            (ushort)random.Next(3)
+        );
+        var updates = Enumerable
+            .Range(0, count)
+            .Select(_ => new MemberRecord<NodeIdentity>(
                 Member(random),
                 (ushort)random.Next(),
-                0
-            ),
-            [
-                .. Enumerable
-                    .Range(0, updates)
-                    .Select(_ => new MemberRecord<NodeIdentity>(
-                        Member(random),
-                        (ushort)random.Next(),
-                        (MemberStatus)random.Next(3),
-                        null
-                    )),
-            ]
-        );
-        return packet[(RawPacket.Tag.Length + PacketFrame.Size)..];
+                (MemberStatus)random.Next(3),
+                null
+            ));
+        return RawPacket.Encode(header, [.. updates])[(RawPacket.Tag.Length + PacketFrame.Size)..];
     }
 
     /// <summary>An answer to what the receiver sent just now.</summary>
@@ -72,6 +62,5 @@ internal sealed class EnvelopeContents(GuardedPeer sender, GuardedPeer receiver)
         return new KeyState(ring, random.Next(2) == 0, accepted).ToBytes();
     }
 
-    private static NodeIdentity Member(Random random) =>
-        new(new IPEndPoint(new IPAddress([10, 0, 0, (byte)random.Next(1, 20)]), 7946), (ulong)random.Next(3));
+    private static NodeIdentity Member(Random random) => At(random.Next(1, 20), (ulong)random.Next(3));
 }

@@ -1,7 +1,4 @@
 using System.Globalization;
-using System.Net;
-using Microsoft.Extensions.Time.Testing;
-using Swim.Core;
 
 namespace Swim.Host.Tests.Security;
 
@@ -160,7 +157,7 @@ public sealed class EnvelopeFuzzTests : IDisposable
     private GuardedPeer Peer(int number) =>
         new(
             new Credentials(["swim"], KeyState.Configured([Key]), SwimEncryption.Required),
-            new NodeIdentity(new IPEndPoint(new IPAddress([10, 0, 0, (byte)number]), 7946), 1),
+            At(number),
             _clock
         );
 }

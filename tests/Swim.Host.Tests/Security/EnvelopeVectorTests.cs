@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
-using System.Net;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 
 namespace Swim.Host.Tests.Security;

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>The guard of a member without the member: what it accepts, refuses and answers.</summary>
@@ -23,17 +21,12 @@ internal sealed class GuardedPeer : IGuardedMember, IDisposable
 
     /// <summary>A packet to another member, without the tag of a cluster.</summary>
     public byte[] Packet(GuardedPeer to) =>
-        RawPacket.Encode(
-            new PacketHeader<NodeIdentity>(Identity, 0, to.Identity, MessageKind.Announce, default, 0, 0)
-        )[RawPacket.Tag.Length..];
+        RawPacket.Encode(Header(MessageKind.Announce, Identity, to.Identity))[RawPacket.Tag.Length..];
 
     public NodeIdentity Identity { get; }
 
     public byte[] Wrap(byte[] packet, PacketChannel channel = PacketChannel.Datagram) =>
-        Wrap(default, packet, channel);
-
-    public byte[] Wrap(NodeIdentity to, byte[] packet, PacketChannel channel = PacketChannel.Datagram) =>
-        _guard.Wrap(to, packet, channel).ToArray();
+        _guard.Wrap(default, packet, channel).ToArray();
 
     public GuardedPeer Receives(byte[] envelope)
     {

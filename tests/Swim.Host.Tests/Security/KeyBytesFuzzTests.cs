@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.3: what members tell each other of their keys, a little changed. It is read, or it is nothing.</summary>
@@ -9,7 +7,6 @@ public sealed class KeyBytesFuzzTests
     private const int Inputs = 20_000;
 
     private static readonly SwimKey[] Keys = [.. Enumerable.Range(0, 8).Select(_ => SwimKey.Create())];
-    private static readonly NodeIdentity Owner = new(new IPEndPoint(IPAddress.Loopback, 7946), 1);
 
     [Fact]
     public void A_ring_is_read_whole_or_not_at_all()
@@ -23,7 +20,7 @@ public sealed class KeyBytesFuzzTests
             var item = new SharedItem<NodeIdentity>(
                 SharedItemKind.State,
                 KeyRing.StateKey,
-                Owner,
+                At(1),
                 1,
                 content.Length,
                 content

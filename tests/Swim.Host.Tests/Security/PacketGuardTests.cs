@@ -1,7 +1,3 @@
-using System.Net;
-using Microsoft.Extensions.Time.Testing;
-using Swim.Core;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.1 and R18.2: what a member makes of envelopes.</summary>
@@ -218,8 +214,7 @@ public sealed class PacketGuardTests : IDisposable
 
     private GuardedPeer Peer(int number, Credentials ring)
     {
-        var endPoint = new IPEndPoint(new IPAddress([10, 0, (byte)(number >> 8), (byte)number]), 7946);
-        _peers.Add(new GuardedPeer(ring, new NodeIdentity(endPoint, 1), _clock));
+        _peers.Add(new GuardedPeer(ring, At(number), _clock));
         return _peers[^1];
     }
 }

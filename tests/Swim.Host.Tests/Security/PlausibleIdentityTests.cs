@@ -1,98 +1,55 @@
-using System.Net;
-using Microsoft.Extensions.Time.Testing;
-using Swim.Core;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.4: no packet can claim an identity that the owner of its address cannot pass.</summary>
 public sealed class PlausibleIdentityTests
 {
-    [Fact]
-    public void A_generation_far_ahead_of_the_clock_is_refused_wherever_it_stands()
-    {
-        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
-        var codec = new PlausibleIdentityCodec(clock, NodeIdentityCodec.Instance);
-        var highest = PlausibleIdentityCodec.HighestAt(clock);
-        var (good, bad) = (At(highest), At(highest + 1));
-
-        Assert.True(ReadsHeader(codec, good, good, good));
-        Assert.False(ReadsHeader(codec, bad, good, good));
-        Assert.False(ReadsHeader(codec, good, bad, good));
-        Assert.False(ReadsHeader(codec, good, good, bad));
-        Assert.True(ReadsMember(codec, good, good));
-        Assert.False(ReadsMember(codec, bad, good));
-        Assert.False(ReadsMember(codec, good, bad));
-
-        // The owner renews to above what was accepted, and is accepted a moment later.
-        clock.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.True(ReadsMember(codec, bad, bad));
-    }
-
-    [Fact]
-    public void An_item_whose_version_is_far_ahead_of_the_clock_is_left_out()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void A_number_far_ahead_of_the_clock_is_refused_wherever_it_stands_and_read_a_moment_later(
+        int place
+    )
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         var plausible = new PlausibleIdentityCodec(clock, NodeIdentityCodec.Instance);
         var codec = new PacketCodec<NodeIdentity>(plausible, plausible.IsPlausible);
         var highest = PlausibleIdentityCodec.HighestAt(clock);
-        var header = new PacketHeader<NodeIdentity>(At(1), 0, At(2), MessageKind.Items, At(0), 0, 0);
-        var items = new[] { highest, highest + 1 }.Select(version => new SharedItem<NodeIdentity>(
-            SharedItemKind.State,
-            "limit",
-            At(1),
-            version,
-            0,
-            default
-        ));
-        var packet = new Packet<NodeIdentity>(
-            header,
-            default,
-            default,
-            0,
-            PacketExtras<NodeIdentity>.Of(null, items.ToArray()),
-            PacketChannel.Datagram
+        var ids = Enumerable.Range(0, 6).Select(at => At(1, at == place ? highest + 1 : highest)).ToArray();
+        MemberRecord<NodeIdentity>[] records = [new(ids[3], 0, MemberStatus.Suspect, new(ids[4]))];
+        var items = Array.ConvertAll(
+            ids[4..],
+            id => new SharedItem<NodeIdentity>(
+                SharedItemKind.State,
+                "limit",
+                At(1),
+                id.Generation,
+                0,
+                default
+            )
         );
+        var packet =
+            place < 5
+                ? Packet.create(Header(MessageKind.PingReq, ids[0], ids[1], 1, ids[2]), records, default)
+                : new(
+                    Header(MessageKind.Items, At(1), At(2)),
+                    default,
+                    default,
+                    0,
+                    PacketExtras<NodeIdentity>.Of(null, items),
+                    default
+                );
         var bytes = new byte[1000];
         Assert.True(codec.TryEncode(packet, bytes, out var length));
-        Assert.Equal([highest], Read());
 
-        // What follows a forged one that took the highest version is read a moment later.
+        // An item is left out, and the rest of its packet counts.
+        Assert.Equal(place < 5 ? (SwimError.Decode, 0) : (SwimError.None, 1), Read());
         clock.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.Equal([highest, highest + 1], Read());
+        Assert.Equal((SwimError.None, place < 5 ? 0 : 2), Read());
 
-        IEnumerable<ulong> Read()
-        {
-            Assert.Equal(SwimError.None, codec.Decode(bytes.AsSpan(0, length), out var read));
-            return read.Items.Select(item => item.Version);
-        }
-    }
-
-    private static NodeIdentity At(ulong generation) =>
-        new(new IPEndPoint(IPAddress.Loopback, 1), generation);
-
-    private static bool ReadsHeader(
-        PlausibleIdentityCodec codec,
-        NodeIdentity source,
-        NodeIdentity destination,
-        NodeIdentity named
-    )
-    {
-        var header = new PacketHeader<NodeIdentity>(source, 0, destination, MessageKind.PingReq, named, 1, 0);
-        var bytes = new byte[codec.GetHeaderSize(header)];
-        codec.EncodeHeader(header, bytes);
-        return codec.TryDecodeHeader(bytes, out _, out _);
-    }
-
-    private static bool ReadsMember(PlausibleIdentityCodec codec, NodeIdentity identity, NodeIdentity accuser)
-    {
-        var record = new MemberRecord<NodeIdentity>(
-            identity,
-            0,
-            MemberStatus.Suspect,
-            new Accuser<NodeIdentity>(accuser)
-        );
-        var bytes = new byte[codec.GetMemberSize(record)];
-        codec.EncodeMember(record, bytes);
-        return codec.TryDecodeMember(bytes, out _, out _);
+        (SwimError, int) Read() => (codec.Decode(bytes.AsSpan(0, length), out var read), read.Items.Count);
     }
 }

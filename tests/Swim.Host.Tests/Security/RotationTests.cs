@@ -2,7 +2,7 @@ namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.3: a running cluster changes its keys.</summary>
 [Trait("Tier", "Long")]
-public sealed class RotationTests
+public sealed class RotationTests : NodeTests
 {
     private static readonly SwimKey Old = SwimKey.Create();
 
@@ -10,15 +10,13 @@ public sealed class RotationTests
     [Fact]
     public async Task Members_on_one_machine_can_share_the_file_of_the_keys()
     {
-        using var folder = new Folder();
-        await using var cluster = new TestCluster();
-        await File.WriteAllTextAsync(folder["keys"], Old.Reveal(), Deadline.Token);
-        var providers = Enumerable.Range(0, 3).Select(_ => new FileKeyProvider(folder["keys"])).ToArray();
+        await File.WriteAllTextAsync(Folder["keys"], Old.Reveal(), Deadline.Token);
+        var providers = Enumerable.Range(0, 3).Select(_ => new FileKeyProvider(Folder["keys"])).ToArray();
         var nodes = new List<SwimNode>();
 
         foreach (var provider in providers)
         {
-            nodes.Add(cluster.Start(TestCluster.Options with { KeyProvider = provider }, [.. nodes.Take(1)]));
+            nodes.Add(Cluster.Start(TestCluster.Options with { KeyProvider = provider }, [.. nodes.Take(1)]));
         }
 
         await nodes[0].SeesAsync(nodes[1], nodes[2]);
@@ -35,9 +33,7 @@ public sealed class RotationTests
     [Fact]
     public async Task The_file_of_one_member_changes_the_keys_of_all_and_is_kept_up_to_date()
     {
-        using var folder = new Folder();
-        await using var cluster = new TestCluster();
-        var paths = new[] { folder["first.keys"], folder["second.keys"] };
+        var paths = new[] { Folder["first.keys"], Folder["second.keys"] };
         var providers = new List<FileKeyProvider>();
 
         foreach (var path in paths)
@@ -46,8 +42,8 @@ public sealed class RotationTests
             providers.Add(new FileKeyProvider(path));
         }
 
-        var first = cluster.Start(TestCluster.Options with { KeyProvider = providers[0] });
-        var second = cluster.Start(TestCluster.Options with { KeyProvider = providers[1] }, first);
+        var first = Cluster.Start(TestCluster.Options with { KeyProvider = providers[0] });
+        var second = Cluster.Start(TestCluster.Options with { KeyProvider = providers[1] }, first);
         await first.SeesAsync(second);
         var next = SwimKey.Create();
         await File.WriteAllTextAsync(paths[0], next.Reveal(), Deadline.Token);
@@ -57,7 +53,7 @@ public sealed class RotationTests
             () => "the other file has the new key alone"
         );
         await second.SeesAsync(first);
-        Assert.Empty(cluster.Log.Entries(TestLog.MemberDown));
+        Assert.Empty(Cluster.Log.Entries(TestLog.MemberDown));
         providers.ForEach(provider => provider.Dispose());
     }
 
@@ -65,9 +61,8 @@ public sealed class RotationTests
     [Fact]
     public async Task Other_files_in_the_folder_of_the_keys_are_no_news()
     {
-        using var folder = new Folder();
-        await File.WriteAllTextAsync(folder["keys"], Old.Reveal(), Deadline.Token);
-        using var provider = new FileKeyProvider(folder["keys"]);
+        await File.WriteAllTextAsync(Folder["keys"], Old.Reveal(), Deadline.Token);
+        using var provider = new FileKeyProvider(Folder["keys"]);
         var changes = 0;
         var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         provider.KeysChanged += (_, _) =>
@@ -78,7 +73,7 @@ public sealed class RotationTests
 
         for (var line = 0; line < 100; line++)
         {
-            await File.AppendAllTextAsync(folder["log"], "a line\n", Deadline.Token);
+            await File.AppendAllTextAsync(Folder["log"], "a line\n", Deadline.Token);
         }
 
         // Changes arrive in their order.
@@ -90,11 +85,9 @@ public sealed class RotationTests
     [Fact]
     public async Task Each_step_of_an_operator_is_in_the_file_when_it_ends()
     {
-        using var folder = new Folder();
-        File.WriteAllText(folder["keys"], Old.Reveal());
-        using var provider = new FileKeyProvider(folder["keys"]);
-        await using var cluster = new TestCluster();
-        var keys = cluster
+        File.WriteAllText(Folder["keys"], Old.Reveal());
+        using var provider = new FileKeyProvider(Folder["keys"]);
+        var keys = Cluster
             .Start(TestCluster.Options with { KeyProvider = provider, TimeProvider = new SteppedClock() })
             .Keys;
         var next = await keys.InstallAsync(cancellationToken: Deadline.Token);
@@ -102,6 +95,6 @@ public sealed class RotationTests
         await keys.UseAsync(next, Deadline.Token);
         await keys.RemoveAsync(Old.Id, Deadline.Token);
         Assert.Equal([(next, true), (Old.Id, false)], keys.Uses.Select(use => (use.Id, use.IsInstalled)));
-        Assert.Equal(["keys"], folder.Files);
+        Assert.Equal(["keys"], Folder.Files);
     }
 }

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.2: a sender knows which of its packets are new.</summary>

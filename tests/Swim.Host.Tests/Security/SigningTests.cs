@@ -1,6 +1,3 @@
-using System.Net;
-using Microsoft.Extensions.Time.Testing;
-
 namespace Swim.Host.Tests.Security;
 
 /// <summary>R18.5: no member refutes or leaves in the name of another one.</summary>
@@ -110,62 +107,32 @@ public sealed class SigningTests
     }
 
     [Fact]
-    public async Task No_other_member_can_make_one_leave_and_it_can_itself()
+    public void No_other_member_can_make_one_leave_and_it_can_itself()
     {
-        using var folder = new Folder();
-        var paths = new[] { "first", "second", "third" }.Select(name => folder[name]).ToArray();
-
-        await using (var cluster = new TestCluster())
-        {
-            var nodes = new List<SwimNode>();
-
-            foreach (var path in paths)
+        var cluster = new VirtualCluster();
+        var all = cluster.Form(
+            3,
+            Defaults with
             {
-                var options = TestCluster.Options with
-                {
-                    Signing = SwimSigning.Required,
-                    RecordingPath = path,
-                };
-                nodes.Add(cluster.Start(options, [.. nodes.Take(1)]));
+                Signing = SwimSigning.Required,
+                RecordingPath = "recording",
             }
-
-            await ForgeAsync(nodes);
-        }
-
+        );
+        var before = all[1].Identity;
+        all[0].Hears(cluster.Add(), Nodes.Left(before));
+        Assert.Equal(1, all[0].Refused(SwimError.Forged));
+        cluster.Within(5, () => all[1].Member.Snapshot.Incarnation > 0 && all[0].Member.IsActive(before));
+        Assert.Equal(before, all[1].Identity);
+        all[1].Leave();
+        cluster.Within(2, () => all[0].Member.Snapshot.RecordOf(before).HasLeft);
         Assert.All(
-            paths,
-            path => Assert.NotEmpty(ReplayedNode.Of(path, IncarnationSignatures.Recorded).Steps)
-        );
-    }
-
-    private static async Task ForgeAsync(IReadOnlyList<SwimNode> nodes)
-    {
-        await Deadline.UntilAsync(
-            () => nodes.All(node => nodes.All(other => !node.GetMetadata(other.Identity).PublicKey.IsEmpty)),
-            () => "all know the keys of all"
-        );
-        var before = nodes.Select(node => node.Identity).ToArray();
-        using var peer = new RawPeer();
-        peer.Gossip(
-            nodes[0],
-            new MemberRecord<NodeIdentity>(before[1], ushort.MaxValue, MemberStatus.Down, null)
-        );
-
-        await Deadline.UntilAsync(
-            () => nodes[0].Statistics.PacketsRefused.GetValueOrDefault(SwimError.Forged) == 1,
-            () => "it is refused"
-        );
-        await Deadline.UntilAsync(
-            () => nodes[1].Snapshot.Incarnation > 0,
-            () => "the member refutes its Down"
-        );
-        await nodes[0].UntilAsync("it is back", known => known.RecordOf(before[1]).IsActive);
-        Assert.Equal(before, nodes.Select(node => node.Identity));
-
-        await nodes[1].LeaveAsync(Deadline.Token);
-        await Deadline.UntilAsync(
-            () => nodes[0].Snapshot.TryGetMember(before[1], out var record) && record.HasLeft,
-            () => "the others know that it left"
+            all,
+            one =>
+                Assert.NotEmpty(
+                    ReplayedNode
+                        .Of(new MemoryStream(one.Process.Recording.ToArray()), IncarnationSignatures.Recorded)
+                        .Steps
+                )
         );
     }
 

@@ -1,12 +1,12 @@
 namespace Swim.Host.Tests.Seeds;
 
 /// <summary>Seeds that come from elsewhere, and change while a node runs.</summary>
-public sealed class SeedProviderTests
+public sealed class SeedProviderTests : NodeTests
 {
     // Long enough that nothing happens in a test because time went by.
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
 
-    private static SwimNodeOptions Patient =>
+    private static SwimNodeOptions Unhurried =>
         TestCluster.Options with
         {
             JoinRetryMin = Never,
@@ -17,12 +17,11 @@ public sealed class SeedProviderTests
     [Fact]
     public async Task A_file_is_read_line_by_line()
     {
-        using var folder = new Folder();
-        using var seeds = new FileSeedProvider(folder["seeds"]);
+        using var seeds = new FileSeedProvider(Folder["seeds"]);
         Assert.Empty(await seeds.GetSeedsAsync(Deadline.Token));
 
         await File.WriteAllTextAsync(
-            folder["seeds"],
+            Folder["seeds"],
             "# ours\n10.0.0.1:7946\n\n  seed.example.org:1  # by name\n[fd00::1]:7946",
             Deadline.Token
         );
@@ -36,17 +35,12 @@ public sealed class SeedProviderTests
     [Fact]
     public async Task A_file_with_invalid_lines_only_is_refused_by_the_first()
     {
-        using var folder = new Folder();
-        using var seeds = new FileSeedProvider(folder["seeds"]);
-        await File.WriteAllTextAsync(folder["seeds"], "# seeds\nnot a seed\n", Deadline.Token);
+        using var seeds = new FileSeedProvider(Folder["seeds"]);
+        await File.WriteAllTextAsync(Folder["seeds"], "# seeds\nnot a seed\n", Deadline.Token);
         var refused = await Assert.ThrowsAsync<FormatException>(async () =>
             await seeds.GetSeedsAsync(Deadline.Token)
         );
-        Assert.StartsWith(
-            $"Line 2 of {folder["seeds"]} is invalid. The host 'not a seed'",
-            refused.Message,
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith($"Line 2 of {Folder["seeds"]} is invalid. The host 'not a seed'", refused.Message);
     }
 
     [Theory]
@@ -61,9 +55,8 @@ public sealed class SeedProviderTests
     [Fact]
     public async Task A_name_stands_for_all_its_addresses()
     {
-        await using var cluster = new TestCluster();
-        var first = cluster.Start();
-        var node = cluster.Start(
+        var first = Cluster.Start();
+        var node = Cluster.Start(
             TestCluster.Options with
             {
                 SeedProviders = [new DnsSeedProvider("localhost", first.LocalEndPoint.Port)],
@@ -77,21 +70,19 @@ public sealed class SeedProviderTests
     [InlineData(true)]
     public async Task A_node_joins_as_soon_as_the_watched_file_names_a_member(bool isReplaced)
     {
-        using var folder = new Folder();
-        await File.WriteAllTextAsync(folder["seeds"], "# none yet\n", Deadline.Token);
-        using var seeds = new FileSeedProvider(folder["seeds"]);
-        await using var cluster = new TestCluster();
-        var first = cluster.Start();
-        var node = cluster.Start(Patient with { SeedProviders = [seeds] });
+        await File.WriteAllTextAsync(Folder["seeds"], "# none yet\n", Deadline.Token);
+        using var seeds = new FileSeedProvider(Folder["seeds"]);
+        var first = Cluster.Start();
+        var node = Cluster.Start(Unhurried with { SeedProviders = [seeds] });
         Assert.Equal(ConnectionState.Idle, node.ConnectionState);
 
         // As editors and Kubernetes do: a new file in the place of the old one.
         var written = isReplaced ? "beside" : "seeds";
-        await File.WriteAllTextAsync(folder[written], $"{first.LocalEndPoint}\n", Deadline.Token);
+        await File.WriteAllTextAsync(Folder[written], $"{first.LocalEndPoint}\n", Deadline.Token);
 
         if (isReplaced)
         {
-            File.Move(folder["beside"], folder["seeds"], overwrite: true);
+            File.Move(Folder["beside"], Folder["seeds"], overwrite: true);
         }
 
         await node.SeesAsync(first);
@@ -100,15 +91,13 @@ public sealed class SeedProviderTests
     [Fact]
     public async Task A_bad_line_among_the_seeds_is_named_once_and_the_good_ones_count()
     {
-        using var folder = new Folder();
-        using var seeds = new FileSeedProvider(folder["seeds"]);
-        await using var cluster = new TestCluster();
-        var first = cluster.Start();
-        File.WriteAllText(folder["seeds"], $"127.0.0.1:port\n{first.LocalEndPoint}\n");
-        var second = cluster.Start(TestCluster.Options with { SeedProviders = [seeds] });
+        using var seeds = new FileSeedProvider(Folder["seeds"]);
+        var first = Cluster.Start();
+        File.WriteAllText(Folder["seeds"], $"127.0.0.1:port\n{first.LocalEndPoint}\n");
+        var second = Cluster.Start(TestCluster.Options with { SeedProviders = [seeds] });
 
         await second.SeesAsync(first);
         Assert.StartsWith("Line 1 of ", (await second.HintAsync(SwimHintKind.BadSeeds)).Text);
-        Assert.Single(cluster.Log.Hints(SwimHintKind.BadSeeds));
+        Assert.Single(Cluster.Log.Entries(TestLog.Hint), entry => entry.Message.EndsWith("[BadSeeds]"));
     }
 }

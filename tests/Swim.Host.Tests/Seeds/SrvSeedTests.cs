@@ -1,6 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Swim.Host.Tests.Seeds;
 
 /// <summary>One name stands for members at any hosts and ports, by its SRV records.</summary>

@@ -1,25 +1,22 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>Members say what they believe of the others.</summary>
-public sealed class BeliefsTests
+public sealed class BeliefsTests : NodeTests
 {
     /// <summary>All hear the question. It ends with the last answer, although others say nothing.</summary>
     [Fact]
     public async Task Those_that_are_asked_say_what_they_believe_and_no_others()
     {
-        await using var cluster = new TestCluster();
-        var nodes = await cluster.FormAsync(4);
+        var nodes = await Cluster.FormAsync(4);
         var answers = await AskAsync(nodes[0], nodes[1], nodes[2]).Within("both answer");
 
         foreach (var node in nodes[1..3])
         {
-            var beliefs = Assert.Single(answers, answer => AddressOf(answer.Observer) == AddressOf(node));
+            var beliefs = Assert.Single(answers, answer => answer.Observer == node.Identity);
             Assert.True(beliefs.IsComplete);
             Assert.Equal(
-                nodes.Where(other => other != node).Select(AddressOf).Order(),
-                beliefs.Records.Select(record => AddressOf(record.Identity)).Order()
+                nodes.Except([node]).Select(other => $"{other.Identity}").Order(),
+                beliefs.Records.Select(record => $"{record.Identity}").Order()
             );
         }
     }
@@ -28,16 +25,8 @@ public sealed class BeliefsTests
     public void Where_not_all_fits_what_went_wrong_comes_first()
     {
         const int Count = 5_000;
-        var records = Enumerable
-            .Range(1, Count)
-            .Select(number => new MemberRecord<NodeIdentity>(
-                IdentityOf(1, number),
-                3,
-                number == Count ? MemberStatus.Down : MemberStatus.Alive,
-                null
-            ))
-            .ToList();
-        var observer = IdentityOf(0, 1);
+        MemberRecord<NodeIdentity>[] records = [.. Crowd(2, Count - 1), Down(At(Count + 1), 3)];
+        var observer = At(1);
         var link = records[Count - 2].Identity;
         var content = BeliefsFormat.Encode(new SwimBeliefs(observer, 2, true, records, true, [link]));
         Assert.InRange(content.Length, 1, SharedItem.MaxLength);
@@ -56,8 +45,8 @@ public sealed class BeliefsTests
     [Fact]
     public void Junk_is_no_belief()
     {
-        var observer = IdentityOf(0, 1);
-        var record = new MemberRecord<NodeIdentity>(observer, 0, MemberStatus.Alive, null);
+        var observer = At(1);
+        var record = Alive(observer);
         var valid = BeliefsFormat.Encode(new SwimBeliefs(observer, 0, false, [record], true, []));
         Assert.NotNull(BeliefsFormat.Decode(observer, valid.Span));
 
@@ -69,13 +58,6 @@ public sealed class BeliefsTests
 
         Assert.Null(BeliefsFormat.Decode(observer, [2, .. valid.Span[1..]]));
     }
-
-    private static NodeIdentity IdentityOf(byte net, int number) =>
-        new(new IPEndPoint(new IPAddress([10, net, (byte)(number / 256), (byte)number]), 7946), 1);
-
-    private static string AddressOf(SwimNode node) => AddressOf(node.Identity);
-
-    private static string AddressOf(NodeIdentity member) => member.EndPoint.ToString();
 
     /// <summary>Asks until all answers arrive: each is a datagram, which can be lost.</summary>
     private static async Task<List<SwimBeliefs>> AskAsync(SwimNode asker, params SwimNode[] asked)

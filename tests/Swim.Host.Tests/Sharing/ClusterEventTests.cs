@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace Swim.Host.Tests.Sharing;
 
@@ -10,23 +9,19 @@ public sealed class ClusterEventTests : NodeTests
     public async Task An_event_says_who_published_it_and_comes_after_what_its_publisher_had_read()
     {
         var nodes = await Cluster.AcquaintAsync(2);
-        await using var first = nodes[0]
-            .SubscribeAsync(cancellationToken: Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
-        await using var second = nodes[1]
-            .SubscribeAsync(cancellationToken: Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
+        await using var first = nodes[0].SubscribeAsync(cancellationToken: Deadline.Token).Read();
+        await using var second = nodes[1].SubscribeAsync(cancellationToken: Deadline.Token).Read();
 
         await nodes[0].PublishAsync("deploy", Encoding.UTF8.GetBytes("v2"), Deadline.Token);
-        var deploy = await NextAsync(second);
+        var deploy = await second.NextAsync();
         Assert.Equal(
             ("deploy", "v2", nodes[0].Identity),
             (deploy.Name, Encoding.UTF8.GetString(deploy.Payload.Span), deploy.Publisher)
         );
 
         await nodes[1].PublishAsync("done", default, Deadline.Token);
-        Assert.Equal("deploy", (await NextAsync(first)).Name);
-        var done = await NextAsync(first);
+        Assert.Equal("deploy", (await first.NextAsync()).Name);
+        var done = await first.NextAsync();
         Assert.Equal("done", done.Name);
         Assert.True(done.Time > deploy.Time);
     }
@@ -35,17 +30,16 @@ public sealed class ClusterEventTests : NodeTests
     public async Task A_slow_reader_misses_the_oldest_and_learns_how_many()
     {
         var node = Cluster.Start(TestCluster.Options with { EventQueueCapacity = 4 });
-        await using var events = node.SubscribeAsync(cancellationToken: Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
+        await using var events = node.SubscribeAsync(cancellationToken: Deadline.Token).Read();
 
         for (var number = 0; number < 10; number++)
         {
             await node.PublishAsync(number.ToString(CultureInfo.InvariantCulture), default, Deadline.Token);
         }
 
-        var next = await NextAsync(events);
+        var next = await events.NextAsync();
         Assert.Equal(("6", 6), (next.Name, next.Missed));
-        next = await NextAsync(events);
+        next = await events.NextAsync();
         Assert.Equal(("7", 0), (next.Name, next.Missed));
     }
 
@@ -53,10 +47,9 @@ public sealed class ClusterEventTests : NodeTests
     public async Task The_sequence_ends_with_the_node()
     {
         var node = Cluster.Start();
-        await using var events = node.SubscribeAsync(cancellationToken: Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
+        await using var events = node.SubscribeAsync(cancellationToken: Deadline.Token).Read();
         await node.DisposeAsync();
-        Assert.False(await events.MoveNextAsync().AsTask().Within("it ends"));
+        await events.EndsAsync();
         Assert.Throws<ObjectDisposedException>(() => node.SubscribeAsync(cancellationToken: Deadline.Token));
     }
 
@@ -70,12 +63,6 @@ public sealed class ClusterEventTests : NodeTests
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             node.PublishAsync(name, new byte[length], Deadline.Token)
         );
-        Assert.StartsWith(message, refused.Message, StringComparison.Ordinal);
-    }
-
-    private static async Task<ClusterEvent> NextAsync(IAsyncEnumerator<ClusterEvent> events)
-    {
-        Assert.True(await events.MoveNextAsync().AsTask().Within("an event arrives"));
-        return events.Current;
+        Assert.StartsWith(message, refused.Message);
     }
 }

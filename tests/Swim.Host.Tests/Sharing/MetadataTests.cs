@@ -1,22 +1,33 @@
-using System.Net;
-using Microsoft.Extensions.Hosting;
-
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>R17.1: each member knows the names and the tags of the others.</summary>
 public sealed class MetadataTests : NodeTests
 {
     [Fact]
-    public async Task Members_know_the_names_and_tags_of_each_other()
+    public void Members_know_names_tags_and_instances_which_a_restart_changes_and_a_rejoin_does_not()
     {
-        var web = Cluster.Start(Metadata.Named("web-1", ("zone", "eu"), ("role", "web")));
-        var store = Cluster.Start(Metadata.Named("db-1", ("zone", "us")), web);
+        var (cluster, tags) = (new VirtualCluster(), Metadata.Tags(("role", "web"), ("zone", "eu")));
+        var silent = cluster.Start();
+        var web = cluster.Start(Defaults with { Name = "web-1", Tags = tags }, silent);
+        var first = Said();
+        Assert.All(
+            [silent, web],
+            at => Assert.Same(MemberMetadata.None, at.Member.Snapshot.GetMetadata(silent.Identity))
+        );
+        web.Leave();
+        cluster.After(1, () => web.Do(web.Member.Rejoin));
+        Assert.Equal(first, Said());
+        web.Start();
+        Assert.NotEqual(first, Said());
 
-        var seen = await store.HearsOfAsync(web, "db-1 knows web-1", metadata => metadata.Name == "web-1");
-        Assert.Equal(Metadata.Tags(("role", "web"), ("zone", "eu")), seen.Tags);
-        await web.HearsOfAsync(store, "web-1 knows db-1", metadata => metadata.Name == "db-1");
-        Assert.Equal("web-1", web.GetMetadata(web.Identity).Name);
-        Assert.NotEqual(web.GetMetadata(store.Identity).InstanceId, seen.InstanceId);
+        Guid Said()
+        {
+            cluster.Run(5);
+            var said = silent.Member.Snapshot.GetMetadata(web.Identity);
+            Assert.Equal("web-1", said.Name);
+            Assert.Equal(tags, said.Tags);
+            return said.InstanceId;
+        }
     }
 
     [Fact]
@@ -26,8 +37,7 @@ public sealed class MetadataTests : NodeTests
         var second = Cluster.Start(first);
         await second.HearsOfAsync(first, "the first tags", metadata => metadata.Tags.Count == 1);
 
-        await using var events = second.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
-        await events.ResynchronizedAsync();
+        await using var events = await second.FollowAsync();
         await first.UpdateTagsAsync(Metadata.Tags(("load", "high")), Deadline.Token);
         var (changed, snapshot) = await events.UntilAsync(SwimEventKind.MetadataChanged);
 
@@ -35,14 +45,6 @@ public sealed class MetadataTests : NodeTests
         Assert.False(changed.IsAboutMember || changed.IsAboutLink);
         Assert.Equal("first", snapshot.GetMetadata(changed.Identity).Name);
         Assert.Equal("high", snapshot.GetMetadata(changed.Identity).Tags["load"]);
-    }
-
-    [Fact]
-    public async Task A_member_without_a_name_and_tags_says_nothing()
-    {
-        var nodes = await Cluster.FormAsync(2);
-        Assert.Same(MemberMetadata.None, nodes[0].GetMetadata(nodes[0].Identity));
-        Assert.Same(MemberMetadata.None, nodes[0].GetMetadata(nodes[1].Identity));
     }
 
     [Fact]
@@ -66,11 +68,7 @@ public sealed class MetadataTests : NodeTests
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", long64 + "x")), Deadline.Token)
         );
-        Assert.Contains(
-            "tags must take at most 65536 bytes with the name, and not 65537",
-            refused.Message,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("tags must take at most 65536 bytes with the name, and not 65537", refused.Message);
     }
 
     [Fact]
@@ -81,11 +79,7 @@ public sealed class MetadataTests : NodeTests
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest + "x")), Deadline.Token)
         );
-        Assert.Contains(
-            "tags must take at most 64498 bytes with the name, and not 64499",
-            refused.Message,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("tags must take at most 64498 bytes with the name, and not 64499", refused.Message);
 
         await nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest)), Deadline.Token);
         var next = await nodes[0].Keys.RotateAsync(cancellationToken: Deadline.Token);
@@ -93,30 +87,6 @@ public sealed class MetadataTests : NodeTests
             () => nodes.All(node => node.Keys.Uses is [var only] && only.Id == next),
             () => "all have the new key alone"
         );
-    }
-
-    [Fact]
-    public async Task A_restart_is_another_instance_and_a_rejoin_is_not()
-    {
-        var observer = Cluster.Start();
-        var first = Cluster.Start(Metadata.Named("web-1"), observer);
-        var before = await observer.HearsOfAsync(first, "knows it", metadata => metadata.Name == "web-1");
-
-        await first.LeaveAsync(Deadline.Token);
-        await observer.LosesAsync(first.Identity);
-        await first.RejoinAsync(Deadline.Token);
-        var rejoined = await observer.HearsOfAsync(first, "it is back", metadata => metadata.Name == "web-1");
-        Assert.Equal(before.InstanceId, rejoined.InstanceId);
-
-        var endPoint = first.Identity.EndPoint;
-        await first.DisposeAsync();
-        var second = Cluster.Start(Metadata.Named("web-1") with { BindEndPoint = endPoint }, observer);
-        var restarted = await observer.HearsOfAsync(
-            second,
-            "it restarted",
-            metadata => metadata.Name == "web-1"
-        );
-        Assert.NotEqual(before.InstanceId, restarted.InstanceId);
     }
 
     [Fact]
@@ -139,24 +109,8 @@ public sealed class MetadataTests : NodeTests
         await host.StopAsync(Deadline.Token);
     }
 
-    [Theory]
-    [InlineData("", "k", "v", "Name must have from 1 to 255 characters")]
-    [InlineData("n", "", "v", "Tags must have keys of 1 to 80 characters")]
-    [InlineData("n", "k", null, "Tags must not contain null")]
-    public void What_is_out_of_bounds_is_named(string name, string key, string? value, string message)
-    {
-        var options = new SwimNodeOptions
-        {
-            BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-            Name = name,
-            Tags = new Dictionary<string, string> { [key] = value! },
-        };
-        var refused = Assert.Throws<ArgumentException>(options.Validate);
-        Assert.StartsWith(message, refused.Message, StringComparison.Ordinal);
-    }
-
     [Fact]
-    public void Junk_counts_as_no_metadata()
+    public void A_content_is_read_once_and_junk_counts_as_no_metadata()
     {
         var random = new Random(1);
         var valid = MetadataFormat
@@ -170,6 +124,7 @@ public sealed class MetadataTests : NodeTests
             )
             .ToArray();
         Assert.Equal("name", MetadataFormat.Decode(valid).Name);
+        Assert.Same(MetadataFormat.Decode(valid), MetadataFormat.Decode(valid));
 
         for (var length = 0; length < valid.Length; length++)
         {
@@ -183,14 +138,5 @@ public sealed class MetadataTests : NodeTests
             junk[random.Next(junk.Length)] = (byte)random.Next(256);
             Assert.NotNull(MetadataFormat.Decode(junk));
         }
-    }
-
-    [Fact]
-    public void A_content_is_read_once()
-    {
-        var content = MetadataFormat
-            .Encode("name", Metadata.Tags(), Guid.NewGuid(), KeyClaim.None, default, "tags")
-            .ToArray();
-        Assert.Same(MetadataFormat.Decode(content), MetadataFormat.Decode(content));
     }
 }

@@ -1,6 +1,3 @@
-using System.Text;
-using Microsoft.Extensions.Hosting;
-
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>R17.3: a member asks the others, and each answers it alone.</summary>

@@ -3,13 +3,12 @@ using System.Globalization;
 namespace Swim.Host.Tests.Sharing;
 
 /// <summary>R17.2: members agree on the values of keys.</summary>
-public sealed class StateTests
+public sealed class StateTests : NodeTests
 {
     [Fact]
     public async Task A_node_removes_keys_and_lets_them_expire()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
+        var node = Cluster.Start();
 #pragma warning disable xUnit1051 // Programs of the first release may have these calls, and mean no lifetime.
         await node.SetStateAsync("empty", ReadOnlyMemory<byte>.Empty, default);
         await node.SetStateAsync("removed", "text", default);
@@ -41,11 +40,10 @@ public sealed class StateTests
     [InlineData(80, 65537, "value must have at most 65536 bytes, and not 65537")]
     public async Task What_is_out_of_bounds_is_named(int keyLength, int length, string message)
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start();
+        var node = Cluster.Start();
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             node.SetStateAsync(new string('k', keyLength), new byte[length], Deadline.Token)
         );
-        Assert.StartsWith(message, refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith(message, refused.Message);
     }
 }

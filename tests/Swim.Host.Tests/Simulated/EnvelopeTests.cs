@@ -1,5 +1,3 @@
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R18.1, R18.2: what names and keys keep out.</summary>

@@ -1,4 +1,3 @@
-using Swim.Partitioning;
 using Swim.ServiceDiscovery;
 
 namespace Swim.Host.Tests.Simulated;

@@ -1,6 +1,3 @@
-using System.Net;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>What a member says of its seeds, of strangers and of lost packets.</summary>

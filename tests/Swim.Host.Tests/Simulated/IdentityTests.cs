@@ -1,6 +1,3 @@
-using System.Net;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>The address and the clock of a machine change under its member.</summary>

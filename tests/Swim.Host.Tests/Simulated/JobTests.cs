@@ -1,8 +1,3 @@
-using System.Text;
-using Microsoft.Extensions.Logging;
-using Swim.Partitioning;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>A job runs at the oldest member once the members have settled; one with a schedule once each time that it is due.</summary>

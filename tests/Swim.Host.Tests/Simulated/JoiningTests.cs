@@ -1,13 +1,10 @@
-using System.Net;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R12.3, R16.8: seeds that are late, wrong, only names, or reached over TCP alone.</summary>
 public sealed class JoiningTests
 {
     private readonly VirtualCluster _cluster = new();
-    private readonly Provider _provider = new();
+    private readonly ScriptedSeeds _provider = new();
     private readonly SwimNodeOptions _named = Defaults with { Seeds = [SeedAddress.Parse("all")] };
 
     [Fact]
@@ -245,19 +242,4 @@ public sealed class JoiningTests
     }
 
     private SwimNodeOptions Provided => Defaults with { SeedProviders = [_provider] };
-
-    /// <summary>A record, whose hash changes with its seeds.</summary>
-    private sealed record Provider : ISeedProvider
-    {
-        public event EventHandler? SeedsChanged
-        {
-            add { }
-            remove { }
-        }
-
-        public IReadOnlyList<SeedAddress>? Seeds { get; set; } = [];
-
-        public ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken) =>
-            new(Seeds ?? throw new InvalidOperationException("out of order"));
-    }
 }

@@ -1,5 +1,3 @@
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R18.2, R18.3: later rotations, and what a member keeps of the keys and sessions of others.</summary>
@@ -178,7 +176,7 @@ public sealed class KeyChangeTests
             one.Member.Clock,
             () => { }
         );
-        var record = new MemberRecord<NodeIdentity>(one.Identity, 0, MemberStatus.Down, null);
+        var record = Down(one.Identity);
         signatures.Heard(one.Identity, signatures.PublicKey, 0);
         signatures.Occurred(
             new(kind, ChangeCause.Gossip, true, kind != SwimEventKind.MemberForgotten, in record, in record),

@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Logging;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>A fault that lasts is logged when it begins and when it has ended.</summary>
@@ -37,7 +34,7 @@ public sealed class LogFloodTests
             Defaults with
             {
                 Seeds = [SeedAddress.Parse("gone")],
-                SeedProviders = [new BrokenSeeds()],
+                SeedProviders = [new ScriptedSeeds { Seeds = null }],
                 MembersPath = "members",
                 QueryHandlers = new Dictionary<string, QueryHandler>
                 {
@@ -61,17 +58,5 @@ public sealed class LogFloodTests
             entries.Where(entry => entry.Level >= LogLevel.Warning).Select(entry => entry.Id).Order()
         );
         Assert.Single(entries, entry => entry.Message.Contains("100 times in 495 s"));
-    }
-
-    private sealed class BrokenSeeds : ISeedProvider
-    {
-        public event EventHandler? SeedsChanged
-        {
-            add { }
-            remove { }
-        }
-
-        public ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken) =>
-            throw new IOException();
     }
 }

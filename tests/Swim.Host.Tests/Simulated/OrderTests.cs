@@ -1,5 +1,3 @@
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R17.5: a key for each order, removed when it is done, at the rates that the guide promises.</summary>

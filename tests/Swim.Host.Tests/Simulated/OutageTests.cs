@@ -1,7 +1,3 @@
-using System.Net;
-using Microsoft.Extensions.Logging;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R13, R14: splits, sick members, pauses and restarts, and what members say of them.</summary>
@@ -89,7 +85,7 @@ public sealed class OutageTests
         var all = _cluster.Form(2);
         _cluster.Run(70);
         var ahead = new NodeIdentity(all[0].EndPoint, all[0].Identity.Generation + (1UL << 40));
-        Forge(all[1], all[0], new(ahead, 0, MemberStatus.Alive, null));
+        all[0].Hears(all[1], Alive(ahead));
         _cluster.Run(5);
         Assert.True(all[0].Identity.Generation > ahead.Generation);
         Assert.Empty(all[0].Hints);
@@ -135,8 +131,8 @@ public sealed class OutageTests
     public void A_member_that_is_made_to_believe_all_others_down_knows_better_within_three_probe_periods()
     {
         var all = _cluster.Form(3, _options);
-        Forge(all[1], all[0], new(all[2].Identity, 0, MemberStatus.Down, null));
-        Forge(all[1], all[0], new(all[1].Identity, 0, MemberStatus.Down, null));
+        all[0].Hears(all[1], Down(all[2].Identity));
+        all[0].Hears(all[1], Down(all[1].Identity));
         Assert.True(all[0].Sees());
         _cluster.Within(3, () => _cluster.IsWhole);
         Assert.Equal(0, all.Sum(one => one.Logged(TestLog.Rejoined)));
@@ -149,13 +145,13 @@ public sealed class OutageTests
 
         foreach (var incarnation in new ushort[] { 65534, 65534, 65534, 65533 })
         {
-            Forge(all[2], all[1], new(all[1].Identity, incarnation, MemberStatus.Suspect, null));
+            all[1].Hears(all[2], Suspect(all[1].Identity, incarnation));
             _cluster.Run(0.01);
         }
 
         var down = new MemberRecord<NodeIdentity>(all[1].Identity, 65534, MemberStatus.Down, null);
-        Forge(all[2], all[0], down);
-        Forge(all[2], all[1], down);
+        all[0].Hears(all[2], down);
+        all[1].Hears(all[2], down);
         _cluster.Within(3.1, () => all[1].Identity != down.Identity && _cluster.IsWhole);
     }
 
@@ -210,8 +206,9 @@ public sealed class OutageTests
             (all[1].EndPoint, SwimCause.LostLink, 0),
             (all[0].Hint(SwimHintKind.LostLink)?.Member, all[0].Why(all[1]), all[0].Logged(TestLog.Hint))
         );
+        Assert.Equal([all[1].Identity], all[0].Member.Snapshot.ImpairedLinks);
         _cluster.After(0, isRestored ? _cluster.Network.Heal : all[1].Stop);
-        _cluster.Within(20, () => all[0].Hints.Count == 0);
+        _cluster.Within(20, () => all[0].Hints.Count == 0 && !all[0].Member.Snapshot.ImpairedLinks.Any());
     }
 
     [Fact]
@@ -235,10 +232,4 @@ public sealed class OutageTests
 
     private static long Sent(VirtualMachine[] all) =>
         all.Sum(one => one.Member.Telemetry.Statistics.PacketsSent);
-
-    private static void Forge(VirtualMachine from, VirtualMachine to, MemberRecord<NodeIdentity> update) =>
-        to.Receive(
-            RawPacket.Encode(new(from.Identity, 0, to.Identity, MessageKind.Gossip, default, 0, 0), [update]),
-            from
-        );
 }

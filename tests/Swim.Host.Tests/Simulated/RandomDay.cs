@@ -1,5 +1,3 @@
-using Swim.Partitioning;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
@@ -20,7 +18,7 @@ internal sealed class RandomDay
         _cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
         _job = new VirtualJob(_cluster, new ClusterJobOptions());
         var key = _cluster.DrawKey();
-        var options = VirtualCluster.Defaults with
+        var options = Defaults with
         {
             Seeds = [SeedAddress.Parse(SeedName)],
             Signing = SwimSigning.Required,

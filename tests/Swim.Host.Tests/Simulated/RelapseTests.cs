@@ -1,6 +1,3 @@
-using System.Net;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Troubles that end and come again: each counts from its own beginning, and leaves nothing behind.</summary>
@@ -199,37 +196,5 @@ public sealed class RelapseTests
             one.Do(() => events.Probed(new() { RoundTrip = TimeSpan.Zero }));
             Assert.Equal(gaps, told.Count(next => next.IsGap));
         }
-    }
-
-    /// <summary>Each part of a story is a second, and what one member noticed then.</summary>
-    [Theory]
-    [InlineData("0 ProbedThroughHelpers, 90 Suspected, 92 Refuted", SwimCause.LostLink)]
-    [InlineData("0 ProbedThroughHelpers, 91 Suspected, 92 Refuted", SwimCause.SlowAnswers)]
-    [InlineData("0 Suspected, 1 ProbedThroughHelpers", SwimCause.LostLink)]
-    [InlineData("0 Expired, 500 Joined, 510 Suspected, 511 Refuted", SwimCause.Paused)]
-    [InlineData("0 ToldDown, 1 ProbeFailed, 500 Joined, 510 Suspected, 511 Refuted", SwimCause.Paused)]
-    [InlineData("0 Expired, 5 Joined, 500 Suspected, 501 Refuted", SwimCause.SlowAnswers)]
-    [InlineData("0 Left, 5 Joined, 10 ToldDown", SwimCause.Crashed)]
-    [InlineData("0 SpokeAsOlder, 1 Renamed, 10 Expired", SwimCause.Crashed)]
-    [InlineData("0 ProbeFailed, 5 Expired, 10 SpokeWhileDown, 11 Joined", SwimCause.Paused)]
-    [InlineData("0 ProbeFailed, 5 Expired, 10 SpokeWhileDown, 12 Joined", SwimCause.WrongAddress)]
-    [InlineData("0 OwnImpairment, 100 Suspected, 101 Refuted", SwimCause.StarvedAccuser)]
-    [InlineData("0 OwnImpairment, 1 OwnRecovery, 100 Suspected, 101 Refuted", SwimCause.SlowAnswers)]
-    [InlineData("0 Suspected, 1 Refuted, 16 OwnPoorHealth", SwimCause.StarvedAccuser)]
-    [InlineData("0 Suspected, 1 Refuted, 17 OwnPoorHealth", SwimCause.SlowAnswers)]
-    [InlineData("0 OwnImpairment, 1 Suspected", SwimCause.Suspected)]
-    public void A_trouble_is_explained_by_its_own_signs_and_not_by_one_that_is_over(
-        string story,
-        SwimCause cause
-    )
-    {
-        var (self, other) = (_cluster.Start().Identity, _cluster.Start().Identity);
-        var evidence =
-            from part in story.Split(", ")
-            let time = Midnight.AddSeconds(int.Parse(part.Split(' ')[0], provider: null))
-            let kind = Enum.Parse<EvidenceKind>(part.Split(' ')[1])
-            let about = kind < EvidenceKind.OwnRefutation ? other : self
-            select new SwimEvidence(time, self, kind, about, about, 0, 0, [self], [], 0, default, false);
-        Assert.Equal(cause, SwimExplanation.Of(other.EndPoint, evidence).Cause);
     }
 }

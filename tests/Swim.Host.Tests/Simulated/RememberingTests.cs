@@ -1,5 +1,3 @@
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>The members file, on disks that are full or slow.</summary>

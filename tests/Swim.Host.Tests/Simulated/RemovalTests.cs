@@ -1,5 +1,3 @@
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R17.4 and R17.5: keys are removed and expire, and their room comes back.</summary>
@@ -85,7 +83,7 @@ public sealed class RemovalTests
         var second = _cluster.Start(Defaults, first);
         _cluster.Within(30, () => AllKeep(Room));
         var refusal = Assert.Throws<SwimException>(() => first.SetState("new"));
-        Assert.Contains("RemoveStateAsync", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("RemoveStateAsync", refusal.Message);
         Remove(second, "unknown");
         Enumerable.Range(0, 10_000).ToList().ForEach(key => Remove(second, $"{key}"));
         _cluster.Within(120, () => AllKeep(Room - 10_000));

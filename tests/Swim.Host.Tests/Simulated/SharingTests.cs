@@ -1,6 +1,3 @@
-using System.Text;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R17: events, states and queries.</summary>
@@ -101,7 +98,7 @@ public sealed class SharingTests
             {
                 var kind = word == "left" ? SwimEventKind.MemberDown : Enum.Parse<SwimEventKind>(word);
                 var cause = word == "left" ? ChangeCause.Leave : ChangeCause.Gossip;
-                var record = new MemberRecord<NodeIdentity>(other.Identity, 0, MemberStatus.Alive, null);
+                var record = Alive(other.Identity);
                 one.Do(() =>
                     events.Occurred(
                         new(kind, cause, true, word != "MemberForgotten", in record, in record),

@@ -22,7 +22,7 @@ public sealed class SimulatedRotationTests
         // What a member suspected while it was cut off it may declare Down up to a minute later, for itself alone (R14.2).
         private const int LongestSuspicionSeconds = 70;
 
-        private static readonly SwimNodeOptions Options = VirtualCluster.Defaults with
+        private static readonly SwimNodeOptions Options = Defaults with
         {
             KeyRetention = TimeSpan.FromSeconds(30),
         };

@@ -1,7 +1,3 @@
-using System.Text;
-using Swim.Partitioning;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Which members are chosen, and how a job passes between them more than once.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>Files as people save them, and as they find them after the node has written there.</summary>

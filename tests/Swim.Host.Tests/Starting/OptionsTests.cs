@@ -1,9 +1,7 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>Options are checked once, when the node starts; what is wrong is named, with its bound.</summary>
-public sealed class OptionsTests
+public sealed class OptionsTests : NodeTests
 {
     private static readonly SwimNodeOptions Good = TestCluster.Options;
     private static readonly TimeSpan TooLong = TimeSpan.FromDays(1) + TimeSpan.FromTicks(1);
@@ -13,14 +11,7 @@ public sealed class OptionsTests
         {
             { "BindEndPoint", "must be set", Good with { BindEndPoint = null! } },
             { "AdvertiseEndPoint", "concrete", Good with { AdvertiseEndPoint = new(IPAddress.Any, 7946) } },
-            {
-                "AdvertiseEndPoint",
-                "concrete",
-                Good with
-                {
-                    AdvertiseEndPoint = new(IPAddress.IPv6Any, 7946),
-                }
-            },
+            { "AdvertiseEndPoint", "concrete", Good with { AdvertiseEndPoint = new(IPAddress.IPv6Any, 1) } },
             { "Seeds", "null", Good with { Seeds = null! } },
             { "Seeds", "null", Good with { Seeds = [null!] } },
             { "ProbePeriod", "more than zero", Good with { Config = default } },
@@ -30,19 +21,15 @@ public sealed class OptionsTests
             { "LeaveTimeout", "more than zero", Good with { LeaveTimeout = TimeSpan.FromTicks(-1) } },
             { "LeaveTimeout", "one day", Good with { LeaveTimeout = TooLong } },
             { "ReceiveQueueCapacity", "from 1 to 1048576", Good with { ReceiveQueueCapacity = 0 } },
-            {
-                "ReceiveQueueCapacity",
-                "from 1 to 1048576",
-                Good with
-                {
-                    ReceiveQueueCapacity = (1 << 20) + 1,
-                }
-            },
+            { "ReceiveQueueCapacity", "from 1 to 1048576", Good with { ReceiveQueueCapacity = 1_048_577 } },
             { "EventQueueCapacity", "from 1 to 1048576", Good with { EventQueueCapacity = -1 } },
             { "RecordingPath", "path of a file", Good with { RecordingPath = "" } },
             { "RecordingPath", "path of a file", Good with { RecordingPath = "  " } },
             { "RecordingMaxBytes", "at least 65536", Good with { RecordingMaxBytes = 65_535 } },
             { "RecordingMaxBytes", "at least 65536", Good with { RecordingMaxBytes = -1 } },
+            { "Name", "must have from 1 to 255 characters", Good with { Name = "" } },
+            { "Tags", "must have keys of 1 to 80 characters", Good with { Tags = Metadata.Tags(("", "v")) } },
+            { "Tags", "must not contain null", Good with { Tags = Metadata.Tags(("k", null!)) } },
             { "TimeProvider", "must be set", Good with { TimeProvider = null! } },
             { "LoggerFactory", "must be set", Good with { LoggerFactory = null! } },
         };
@@ -66,9 +53,7 @@ public sealed class OptionsTests
     [Fact]
     public async Task The_bounds_themselves_are_good()
     {
-        await using var cluster = new TestCluster();
-
-        cluster.Start(
+        Cluster.Start(
             Good with
             {
                 JoinRetryMin = TimeSpan.FromTicks(1),
@@ -81,7 +66,7 @@ public sealed class OptionsTests
             }
         );
 
-        cluster.Start(
+        Cluster.Start(
             Good with
             {
                 ReceiveQueueCapacity = 1 << 20,

@@ -1,10 +1,7 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>A member that listens at all addresses is known by the one that others can reach.</summary>
-public sealed class OwnAddressTests
+public sealed class OwnAddressTests : NodeTests
 {
     /// <summary>Behind an address, S marks the route to the seeds, R the default route, and D the bridge of Docker.</summary>
     [Theory]
@@ -58,8 +55,7 @@ public sealed class OwnAddressTests
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems choose the source.");
         using var seed = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(
+        var node = Cluster.Start(
             TestCluster.Options with
             {
                 BindEndPoint = new(IPAddress.Parse(any), 0),

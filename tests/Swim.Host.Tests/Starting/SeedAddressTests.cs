@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>How seeds are written.</summary>
@@ -12,55 +10,26 @@ public sealed class SeedAddressTests
     [InlineData("[fd00::1]:7946", "fd00::1", 7946)]
     [InlineData("[::1]:7946", "::1", 7946)]
     [InlineData("[::ffff:10.0.0.1]:7946", "::ffff:10.0.0.1", 7946)]
-    public void Addresses_stand_for_themselves(string text, string address, int port)
+    [InlineData("localhost:7946", "localhost", 7946)]
+    [InlineData("seed.example.org:80", "seed.example.org", 80)]
+    [InlineData("seed.example.org.:80", "seed.example.org.", 80)]
+    [InlineData("seed_1:80", "seed_1", 80)]
+    [InlineData("node-0.swim.default.svc:65535", "node-0.swim.default.svc", 65535)]
+    [InlineData("_swim._udp.example.org", "_swim._udp.example.org", 0)]
+    [InlineData("_swim._tcp.service.consul.", "_swim._tcp.service.consul.", 0)]
+    [InlineData("_s._u.local", "_s._u.local", 0)]
+    public void Addresses_stand_for_themselves_names_are_resolved_later_and_SRV_records_have_no_port(
+        string text,
+        string host,
+        int port
+    )
     {
         var seed = SeedAddress.Parse(text);
-        var endPoint = new IPEndPoint(IPAddress.Parse(address), port);
-
-        Assert.Equal(text, seed.ToString());
-        Assert.Equal(port, seed.Port);
-        Assert.Equal(endPoint, seed.Literal);
-        Assert.Equal(endPoint, seed.Literal);
-    }
-
-    [Theory]
-    [InlineData("localhost:7946", "localhost")]
-    [InlineData("seed.example.org:80", "seed.example.org")]
-    [InlineData("seed.example.org.:80", "seed.example.org.")]
-    [InlineData("seed_1:80", "seed_1")]
-    [InlineData("node-0.swim.default.svc:65535", "node-0.swim.default.svc")]
-    public void Names_are_resolved_later(string text, string host)
-    {
-        var seed = SeedAddress.Parse(text);
-        Assert.Equal(text, seed.ToString());
-        Assert.Equal(host, seed.Host);
-        Assert.Null(seed.Literal);
-    }
-
-    [Theory]
-    [InlineData("_swim._udp.example.org")]
-    [InlineData("_swim._tcp.service.consul.")]
-    [InlineData("_s._u.local")]
-    public void The_name_of_SRV_records_has_no_port(string text)
-    {
-        var seed = SeedAddress.Parse(text);
-        Assert.Equal(text, seed.ToString());
-        Assert.Equal(text, seed.Host);
-        Assert.Equal(0, seed.Port);
-        Assert.Null(seed.Literal);
-    }
-
-    [Theory]
-    [InlineData("_swim._udp.example.org:7946", "no port")]
-    [InlineData("_swim._udp.two words", "host name")]
-    [InlineData("_swim._udp", "HOST:PORT")]
-    [InlineData("_swim.example.org", "HOST:PORT")]
-    [InlineData("_._udp.example.org", "HOST:PORT")]
-    public void What_looks_like_the_name_of_SRV_records_is_refused_with_the_reason(string text, string reason)
-    {
-        var refused = Assert.Throws<FormatException>(() => SeedAddress.Parse(text));
-        Assert.Contains($"'{text}'", refused.Message);
-        Assert.Contains(reason, refused.Message);
+        var literal = IPAddress.TryParse(host, out var address) ? new IPEndPoint(address, port) : null;
+        Assert.Equal(
+            (text, host, port, literal),
+            ($"{seed}", seed.Host.Trim('[', ']'), seed.Port, seed.Literal)
+        );
     }
 
     [Theory]
@@ -81,46 +50,27 @@ public sealed class SeedAddressTests
     [InlineData("[fd00::1:7946")]
     [InlineData("[fd00::xyz]:7946")]
     [InlineData("[localhost]:7946")]
-    public void Anything_else_is_refused_with_the_text_and_what_it_should_be(string text)
+    [InlineData("_swim._udp.example.org:7946", "no port")]
+    [InlineData("_swim._udp.two words", "host name")]
+    [InlineData("_swim._udp", "HOST:PORT")]
+    [InlineData("_swim.example.org", "HOST:PORT")]
+    [InlineData("_._udp.example.org", "HOST:PORT")]
+    [InlineData("0.0.0.0:7946", "")]
+    [InlineData("[::]:7946", "")]
+    public void Anything_else_is_refused_with_the_text_and_what_it_should_be(
+        string text,
+        string reason = "HOST:PORT|host name"
+    )
     {
         var refused = Assert.Throws<FormatException>(() => SeedAddress.Parse(text));
         Assert.Contains($"'{text}'", refused.Message);
-        Assert.Matches("HOST:PORT|host name", refused.Message);
-    }
-
-    /// <summary>No member can be reached there, so the address is refused before joining.</summary>
-    [Theory]
-    [InlineData("0.0.0.0:7946")]
-    [InlineData("[::]:7946")]
-    public void The_any_address_is_refused(string text)
-    {
-        var refused = Assert.Throws<FormatException>(() => SeedAddress.Parse(text));
-        Assert.Contains(text, refused.Message);
-    }
-
-    /// <summary>The resolver throws at such a name, instead of not finding it.</summary>
-    [Fact]
-    public void A_name_that_is_too_long_to_be_resolved_is_refused()
-    {
-        var refused = Assert.Throws<FormatException>(() => SeedAddress.Parse($"{Names.TooLong}:7946"));
-        Assert.Contains(Names.TooLong, refused.Message);
+        Assert.Matches(reason, refused.Message);
     }
 
     [Fact]
-    public void Nothing_is_no_seed() => Assert.Throws<ArgumentNullException>(() => SeedAddress.Parse(null!));
-
-    [Fact]
-    public async Task A_name_that_is_known_resolves()
+    public void Nothing_and_a_name_that_is_too_long_to_be_resolved_are_refused()
     {
-        var endPoints =
-            (IReadOnlyList<IPEndPoint>)
-                (
-                    await Errands.RunAsync(
-                        new LookUp(SeedAddress.Parse("localhost:7946")),
-                        TestCluster.Options,
-                        Deadline.Token
-                    )
-                )!;
-        Assert.Contains(new IPEndPoint(IPAddress.Loopback, 7946), endPoints);
+        Assert.Throws<ArgumentNullException>(() => SeedAddress.Parse(null!));
+        Anything_else_is_refused_with_the_text_and_what_it_should_be($"{Names.TooLong}:7946", "");
     }
 }

@@ -1,6 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>What keeps a node from starting is said at once, with what to change.</summary>

@@ -7,19 +7,9 @@ internal sealed class CountingPool : ArrayPool<byte>
 {
     private readonly Lock _lock = new();
     private readonly HashSet<byte[]> _rented = new(ReferenceEqualityComparer.Instance);
-    private long _bytes;
 
     /// <summary>The bytes that are rented now.</summary>
-    public long Rented
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _bytes;
-            }
-        }
-    }
+    public long Rented { get; private set; }
 
     /// <summary>The most bytes that were rented at one time.</summary>
     public long Peak { get; private set; }
@@ -34,8 +24,8 @@ internal sealed class CountingPool : ArrayPool<byte>
         lock (_lock)
         {
             _rented.Add(buffer);
-            _bytes += buffer.Length;
-            Peak = Math.Max(Peak, _bytes);
+            Rented += buffer.Length;
+            Peak = Math.Max(Peak, Rented);
         }
 
         return buffer;
@@ -51,7 +41,7 @@ internal sealed class CountingPool : ArrayPool<byte>
                 return;
             }
 
-            _bytes -= array.Length;
+            Rented -= array.Length;
         }
 
         // What is read after its return is not what arrived.

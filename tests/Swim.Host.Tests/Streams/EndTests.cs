@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>What is open when the streams end, or when the network is down. Disposing checks the buffers.</summary>

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
-
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>A frame is written, or its destination is reported.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>Frames between members that do as they should.</summary>

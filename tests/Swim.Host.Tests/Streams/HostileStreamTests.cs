@@ -1,6 +1,3 @@
-using System.Text;
-using Microsoft.Extensions.Time.Testing;
-
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>Connections that do harm, by intention or not. After each the member still serves its friends.</summary>

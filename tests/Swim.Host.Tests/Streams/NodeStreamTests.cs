@@ -1,17 +1,13 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>The streams of a whole node: its ports, its end, and what it reports.</summary>
-public sealed class NodeStreamTests
+public sealed class NodeStreamTests : NodeTests
 {
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     public async Task A_port_that_is_taken_for_tcp_is_named_with_what_to_do(string address)
     {
-        await using var cluster = new TestCluster();
         using var other = new TcpListener(IPAddress.Parse(address), 0);
         other.Start();
         var taken = TestCluster.Options with { BindEndPoint = (IPEndPoint)other.LocalEndpoint };
@@ -23,7 +19,7 @@ public sealed class NodeStreamTests
         Assert.Contains("turn Streams off", refused.Message);
 
         // The UDP port is free again, and enough for a node without streams.
-        cluster.Start(taken with { Streams = false });
+        Cluster.Start(taken with { Streams = false });
     }
 
     /// <summary>The port that the system gives for UDP is taken for TCP three times.</summary>
@@ -69,8 +65,7 @@ public sealed class NodeStreamTests
     public async Task A_node_reports_its_streams_and_closes_one_of_junk()
     {
         using var collected = new Collected("streaming");
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(
+        var node = Cluster.Start(
             TestCluster.Options with
             {
                 MeterFactory = collected,
@@ -99,8 +94,7 @@ public sealed class NodeStreamTests
     [Fact]
     public async Task A_node_without_streams_does_not_listen()
     {
-        await using var cluster = new TestCluster();
-        var node = cluster.Start(TestCluster.Options with { Streams = false });
+        var node = Cluster.Start(TestCluster.Options with { Streams = false });
         using var other = new TcpListener(node.LocalEndPoint);
         other.Start();
     }

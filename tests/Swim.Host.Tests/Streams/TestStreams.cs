@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>The streams of one member, without the member. When it is disposed, all buffers must be returned.</summary>

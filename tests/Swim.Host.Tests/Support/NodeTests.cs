@@ -1,16 +1,19 @@
 namespace Swim.Host.Tests.Support;
 
-/// <summary>Tests with nodes on real sockets, and a peer that sends what they say.</summary>
+/// <summary>Tests with nodes on real sockets, a peer that sends what they say, and a folder for their files.</summary>
 public abstract class NodeTests : IAsyncDisposable
 {
     private protected TestCluster Cluster { get; } = new();
 
     private protected RawPeer Peer { get; } = new();
 
-    public ValueTask DisposeAsync()
+    private protected Folder Folder { get; } = new();
+
+    public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         Peer.Dispose();
-        return Cluster.DisposeAsync();
+        await Cluster.DisposeAsync();
+        Folder.Dispose();
     }
 }

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 
 namespace Swim.Host.Tests.Support;
 
@@ -42,43 +40,31 @@ internal sealed class RawPeer : IDisposable
     }
 
     /// <summary>Tells a node of other members.</summary>
-    public void Gossip(SwimNode to, params IReadOnlyCollection<MemberRecord<NodeIdentity>> updates) =>
+    public void Gossip(SwimNode to, params MemberRecord<NodeIdentity>[] updates) =>
         Send(Packet(MessageKind.Gossip, to, updates), to);
 
     /// <summary>Says that it is alive, with a higher incarnation than anyone suspects.</summary>
     public void Refute(SwimNode to, ushort incarnation) =>
-        Send(Packet(MessageKind.Gossip, to, incarnation: incarnation), to);
+        Send(
+            RawPacket.Encode(Header(MessageKind.Gossip, Identity, to.Identity, incarnation: incarnation)),
+            to
+        );
 
     /// <summary>Gives a node custom broadcasts.</summary>
-    public void Broadcast(SwimNode to, params IReadOnlyCollection<byte[]> items) =>
-        Send(Packet(MessageKind.Gossip, to, broadcasts: items), to);
+    public void Broadcast(SwimNode to, byte[] item, MessageKind kind = MessageKind.Gossip) =>
+        Send(Packet(kind, to, null, item), to);
 
     /// <summary>A packet from this peer.</summary>
     public byte[] Packet(
         MessageKind kind,
         SwimNode to,
-        IReadOnlyCollection<MemberRecord<NodeIdentity>>? updates = null,
-        IReadOnlyCollection<byte[]>? broadcasts = null,
-        ushort incarnation = 0
+        MemberRecord<NodeIdentity>[]? updates = null,
+        params byte[][] broadcasts
     )
     {
-        var header = new PacketHeader<NodeIdentity>(
-            Identity,
-            incarnation,
-            to.Identity,
-            kind,
-            default,
-            probeNumber: 0,
-            0
-        );
-
         // A question says who asks, so that there is room for the answer (R18.4).
-        if (updates is null && kind is MessageKind.Ping or MessageKind.Announce)
-        {
-            updates = [new MemberRecord<NodeIdentity>(Identity, incarnation, MemberStatus.Alive, null)];
-        }
-
-        return RawPacket.Encode(header, updates, broadcasts);
+        updates ??= kind is MessageKind.Ping or MessageKind.Announce ? [Alive(Identity)] : [];
+        return RawPacket.Encode(Header(kind, Identity, to.Identity), updates, broadcasts);
     }
 
     /// <summary>Waits for a packet of that kind; what came before it is returned too.</summary>

@@ -1,4 +1,3 @@
-using Swim.Recording;
 using Swim.Recording.Format;
 
 namespace Swim.Host.Tests.Support;

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host.Tests.Support;
 
 /// <summary>
@@ -15,11 +13,7 @@ internal sealed class TestCluster : IAsyncDisposable
         new()
         {
             BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-            Config = SwimConfig.Local() with
-            {
-                SuspectToDownAfter = TimeSpan.FromMinutes(10),
-                AccountableAccusers = false,
-            },
+            Config = Patient,
             LeaveTimeout = Deadline.Generous,
             JoinRetryMin = TimeSpan.FromMilliseconds(100),
             JoinRetryMax = TimeSpan.FromSeconds(1),
@@ -49,19 +43,14 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>A cluster of that many members, where each knows all others.</summary>
     public async Task<SwimNode[]> FormAsync(int size, SwimNodeOptions? options = null)
     {
-        var nodes = new List<SwimNode>();
-
-        for (var index = 0; index < size; index++)
-        {
-            nodes.Add(Start(options ?? Options, [.. nodes.Take(1)]));
-        }
-
-        foreach (var node in nodes)
-        {
-            await node.SeesAsync(nodes.Where(other => other != node));
-        }
-
-        return [.. nodes];
+        var first = Start(options ?? Options);
+        SwimNode[] nodes =
+        [
+            first,
+            .. Enumerable.Range(1, size - 1).Select(_ => Start(options ?? Options, first)),
+        ];
+        await Task.WhenAll(nodes.Select(node => node.SeesAsync(nodes.Except([node]))));
+        return nodes;
     }
 
     public async ValueTask DisposeAsync()

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.Host.Tests.Support;
 
@@ -42,9 +41,7 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     public const int KeysUnreadable = 74;
     public const int KeyProviderFailed = 75;
 
-    private readonly Lock _lock = new();
-    private readonly List<LogEntry> _entries = [];
-    private TaskCompletionSource _logged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentQueue<LogEntry> _entries = [];
 
     /// <summary>How many packets were refused, by what the log said of the reason.</summary>
     public ConcurrentDictionary<string, long> RefusedByReason { get; } = new();
@@ -55,35 +52,17 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     /// <summary>Called for each refused packet, on the node's loop; may throw.</summary>
     public Action OnRefused { get; set; } = () => { };
 
-    public List<LogEntry> Entries(int? id = null)
-    {
-        lock (_lock)
-        {
-            return [.. _entries.Where(entry => id is null || entry.Id == id)];
-        }
-    }
+    public List<LogEntry> Entries(int? id = null) =>
+        [.. _entries.Where(entry => id is null || entry.Id == id)];
 
     /// <summary>Waits until so many entries with that id are there.</summary>
     public async Task<List<LogEntry>> UntilAsync(int id, int count, string what)
     {
-        while (true)
-        {
-            Task logged;
-
-            lock (_lock)
-            {
-                logged = _logged.Task;
-            }
-
-            var entries = Entries(id);
-
-            if (entries.Count >= count)
-            {
-                return entries;
-            }
-
-            await logged.Within($"{what}: {count} entries with id {id}, but there are {entries.Count}");
-        }
+        await Deadline.UntilAsync(
+            () => Entries(id).Count >= count,
+            () => $"{what}: {count} entries with id {id}"
+        );
+        return Entries(id);
     }
 
     public ILogger CreateLogger(string categoryName) => this;
@@ -114,16 +93,7 @@ internal sealed class TestLog : ILoggerFactory, ILogger
         }
 
         var entry = new LogEntry(eventId.Id, logLevel, formatter(state, exception), exception);
-        TaskCompletionSource logged;
-
-        lock (_lock)
-        {
-            _entries.Add(entry);
-            logged = _logged;
-            _logged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        }
-
-        logged.SetResult();
+        _entries.Enqueue(entry);
         OnLog(entry);
     }
 

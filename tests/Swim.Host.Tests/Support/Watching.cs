@@ -90,8 +90,33 @@ internal static class Watching
         throw new InvalidOperationException($"the stream ended after {string.Join(", ", seen)}");
     }
 
+    public static async Task<SwimHint> HintAsync(this ISwimCluster node, SwimHintKind kind)
+    {
+        SwimHint? found = null;
+        await Deadline.UntilAsync(
+            () => (found = node.Hints.FirstOrDefault(hint => hint.Kind == kind)) is not null,
+            () => $"{node.Identity} gives a hint of {kind}, and not only [{string.Join(" ", node.Hints)}]"
+        );
+        return found!;
+    }
+
+    /// <summary>Reads by hand, until the test ends.</summary>
+    public static IAsyncEnumerator<T> Read<T>(this IAsyncEnumerable<T> all) =>
+        all.GetAsyncEnumerator(Deadline.Token);
+
+    /// <summary>The events from now on: the first resynchronization has been read.</summary>
+    public static async Task<IAsyncEnumerator<WatchedEvent>> FollowAsync(this ISwimCluster node)
+    {
+        var events = node.WatchAsync(Deadline.Token).Read();
+        await events.ResynchronizedAsync();
+        return events;
+    }
+
+    public static async Task EndsAsync<T>(this IAsyncEnumerator<T> events) =>
+        Assert.False(await events.MoveNextAsync().AsTask().Within("the stream ends"));
+
     /// <summary>The next that comes, an event or a resynchronization.</summary>
-    public static async Task<WatchedEvent> NextAsync(this IAsyncEnumerator<WatchedEvent> events)
+    public static async Task<T> NextAsync<T>(this IAsyncEnumerator<T> events)
     {
         Assert.True(await events.MoveNextAsync().AsTask().Within("another event comes"), "the stream ended");
         return events.Current;

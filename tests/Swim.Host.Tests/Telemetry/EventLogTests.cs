@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Logging;
-using Swim.Host.Tests.Simulated;
-
 namespace Swim.Host.Tests.Telemetry;
 
 /// <summary>What the log says of events.</summary>
@@ -11,7 +8,7 @@ public sealed class EventLogTests
     {
         var cluster = new VirtualCluster();
         var config = SwimConfig.Lan() with { RemoveDownAfter = TimeSpan.FromSeconds(1) };
-        var (one, teller) = (cluster.Start(VirtualCluster.Defaults with { Config = config }), cluster.Add());
+        var (one, teller) = (cluster.Start(Defaults with { Config = config }), cluster.Add());
         var other = new NodeIdentity(cluster.Add().EndPoint, 1);
         Tell(other, 0, MemberStatus.Alive);
         Tell(other, 0, MemberStatus.Suspect);

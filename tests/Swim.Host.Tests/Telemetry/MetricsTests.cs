@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
-using Swim.Host.Tests.Simulated;
 
 namespace Swim.Host.Tests.Telemetry;
 

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Runs the checks of the core after each step of a member.</summary>

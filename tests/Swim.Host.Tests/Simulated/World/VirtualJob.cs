@@ -1,6 +1,3 @@
-using System.Text;
-using Swim.Partitioning;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>A job of a virtual cluster, and its runs at all members.</summary>

@@ -1,6 +1,3 @@
-using System.Net;
-using Swim.Partitioning;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>What outlasts a process: its address, its disk and its clock. And what a test does to the member there, or asks it.</summary>
@@ -96,6 +93,16 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
 
     public void Receive(byte[] datagram, VirtualMachine from) =>
         Process.Call(now => Member.ReceiveDatagram(now, datagram, NodeIdentity.Unknown(from.EndPoint)));
+
+    /// <summary>It receives gossip in the name of a machine, which need not run a member.</summary>
+    public void Hears(VirtualMachine from, params MemberRecord<NodeIdentity>[] updates) =>
+        Receive(
+            RawPacket.Encode(
+                Header(MessageKind.Gossip, from.IsRunning ? from.Identity : new(from.EndPoint, 1), Identity),
+                updates
+            ),
+            from
+        );
 
     public bool Sees(params IEnumerable<VirtualMachine> others) =>
         Member

@@ -1,6 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-using Swim.Recording;
 using Swim.ServiceDiscovery;
 
 namespace Swim.Host.Tests.Simulated;
@@ -94,14 +91,11 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     private HostedMember Member => Parts.Member;
 
     private Moment Now =>
-        new(
-            _cluster.Ticks - _startedAt,
-            VirtualCluster.Midnight.AddTicks(_cluster.Ticks) + _machine.ClockError
-        );
+        new(_cluster.Ticks - _startedAt, Midnight.AddTicks(_cluster.Ticks) + _machine.ClockError);
 
     public void Kill() => _isKilled = true;
 
-    public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + VirtualCluster.TicksOf(seconds);
+    public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
     public void Call(Action<Moment> call)
     {

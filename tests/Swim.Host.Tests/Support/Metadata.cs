@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests.Support;
 
 /// <summary>Options and waits for what members say of themselves.</summary>
 internal static class Metadata
