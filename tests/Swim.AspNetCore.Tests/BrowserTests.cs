@@ -1,8 +1,5 @@
-using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
-using System.Text.Json;
-using Microsoft.Playwright;
 
 namespace Swim.AspNetCore.Tests;
 
@@ -170,7 +167,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
                     .GetResult()
                     .EnumerateArray()
                     .Any(probe =>
-                        probe.GetProperty("target").GetString()!.StartsWith($"{member.EndPoint}#")
+                        probe.Text("target")!.StartsWith($"{member.EndPoint}#")
                         && probe.GetProperty("roundTripMilliseconds").ValueKind == JsonValueKind.Number
                     ),
             () => "it answers a probe"
@@ -192,7 +189,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
             "it serves its dashboard",
             entry => entry.Name == "dashboard"
         );
-        return new RunningAgent(process, listening.EndPoint, listening.Line.GetProperty("url").GetString()!);
+        return new RunningAgent(process, listening.EndPoint, listening.Line.Text("url")!);
     }
 
     private static int FreePort()

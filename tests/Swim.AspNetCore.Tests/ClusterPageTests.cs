@@ -1,5 +1,3 @@
-using System.Net;
-using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.AspNetCore.Tests;
@@ -40,7 +38,7 @@ public sealed class ClusterPageTests(Chromium browser) : PageTests(browser)
         var beliefs = await server.GetAsync("beliefs");
 
         var difference = Assert.Single(beliefs.GetProperty("members").EnumerateArray());
-        Assert.Equal("db-4", difference.GetProperty("name").GetString());
+        Assert.Equal("db-4", difference.Text("name"));
         Assert.Equal(
             ["alive", "down", "alive", null],
             difference.GetProperty("beliefs").EnumerateArray().Select(status => status.GetString())

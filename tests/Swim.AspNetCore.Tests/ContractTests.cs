@@ -1,5 +1,3 @@
-using System.Net;
-using System.Text.Json;
 using Swim.Host;
 
 namespace Swim.AspNetCore.Tests;

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -11,6 +9,7 @@ namespace Swim.AspNetCore.Tests;
 public sealed class EndpointTests : TwoMembers
 {
     private static readonly (string, string) Control = ("X-Swim-Control", "1");
+    private const string Token = "correct horse battery";
 
     [Fact]
     public async Task The_json_has_all_members_this_one_first()
@@ -20,12 +19,12 @@ public sealed class EndpointTests : TwoMembers
 
         Assert.Equal(
             Nodes.Select(node => node.Identity.ToString()),
-            members.Select(member => member.GetProperty("identity").GetString())
+            members.Select(member => member.Text("identity"))
         );
         var second = members[1];
-        Assert.Equal(Nodes[1].Identity.EndPoint.ToString(), second.GetProperty("endpoint").GetString());
+        Assert.Equal(Nodes[1].Identity.EndPoint.ToString(), second.Text("endpoint"));
         Assert.Equal(Nodes[1].Identity.Generation, second.GetProperty("generation").GetUInt64());
-        Assert.Equal("alive", second.GetProperty("status").GetString());
+        Assert.Equal("alive", second.Text("status"));
         Assert.Equal(0, second.GetProperty("incarnation").GetInt32());
         Assert.InRange(
             DateTime.UtcNow - second.GetProperty("changedAt").GetDateTime(),
@@ -34,8 +33,8 @@ public sealed class EndpointTests : TwoMembers
         );
 
         var status = await server.GetAsync("status");
-        Assert.Equal(Nodes[0].Identity.ToString(), status.GetProperty("identity").GetString());
-        Assert.Equal("active", status.GetProperty("connection").GetString());
+        Assert.Equal(Nodes[0].Identity.ToString(), status.Text("identity"));
+        Assert.Equal("active", status.Text("connection"));
         Assert.Equal(2, status.GetProperty("alive").GetInt32());
         Assert.False(status.GetProperty("allowsControl").GetBoolean());
     }
@@ -44,7 +43,7 @@ public sealed class EndpointTests : TwoMembers
     [Trait("Tier", "Long")]
     public async Task The_json_has_events_probes_and_messages()
     {
-        Config = Probing;
+        Config = TestKit.Nodes.Patient;
         var first = Start();
         await using var server = await DashboardServer.StartAsync(first);
         await server.GetAsync("members");
@@ -63,7 +62,7 @@ public sealed class EndpointTests : TwoMembers
 
         Assert.Contains(
             (await server.GetAsync("events")).EnumerateArray(),
-            occurred => occurred.GetProperty("identity").GetString() == second.Identity.ToString()
+            occurred => occurred.Text("identity") == second.Identity.ToString()
         );
 
         var probe = (await server.GetAsync("probes"))
@@ -80,7 +79,7 @@ public sealed class EndpointTests : TwoMembers
 
         var ping = Assert.Single(
             (await server.GetAsync("messages")).EnumerateArray(),
-            kind => kind.GetProperty("kind").GetString() == "ping"
+            kind => kind.Text("kind") == "ping"
         );
         Assert.InRange(ping.GetProperty("packetsSent").GetInt64(), 1, long.MaxValue);
     }
@@ -89,16 +88,13 @@ public sealed class EndpointTests : TwoMembers
     public async Task It_is_read_only_unless_the_host_opts_in()
     {
         await using var server = await DashboardServer.StartAsync(Nodes[0]);
-        using var response = await server.LeaveAsync(Control);
-        Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
-        Assert.Contains("AllowControl", await ErrorOf(response));
+        (await server.LeaveAsync(Control)).AssertError(HttpStatusCode.Forbidden, "AllowControl");
         Assert.Equal(ConnectionState.Active, Nodes[0].ConnectionState);
     }
 
     [Fact]
     public async Task Where_there_is_a_token_only_who_has_it_can_control()
     {
-        const string Token = "correct horse battery";
         await using var server = await DashboardServer.StartAsync(
             Nodes[0],
             new() { AllowControl = true, ControlToken = Token }
@@ -106,20 +102,20 @@ public sealed class EndpointTests : TwoMembers
 
         foreach (var given in new[] { "", "Bearer correct horse batter", $"Basic {Token}", Token })
         {
-            using var response = await server.LeaveAsync(Control, ("Authorization", given));
-            Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
-            Assert.Contains("SWIM_CONTROL_TOKEN", await ErrorOf(response));
+            (await server.LeaveAsync(Control, ("Authorization", given))).AssertError(
+                HttpStatusCode.Unauthorized,
+                "SWIM_CONTROL_TOKEN"
+            );
         }
 
         Assert.Equal(ConnectionState.Active, Nodes[0].ConnectionState);
-        using var left = await server.LeaveAsync(Control, ("Authorization", $"Bearer {Token}"));
+        var left = await server.LeaveAsync(Control, ("Authorization", $"Bearer {Token}"));
         Assert.Equal(HttpStatusCode.OK, left.StatusCode);
     }
 
     [Fact]
     public async Task Who_guesses_tokens_is_soon_not_listened_to_for_a_minute()
     {
-        const string Token = "correct horse battery";
         await using var server = await DashboardServer.StartAsync(
             Nodes[0],
             new() { AllowControl = true, ControlToken = Token }
@@ -127,13 +123,14 @@ public sealed class EndpointTests : TwoMembers
 
         for (var attempt = 1; attempt <= 11; attempt++)
         {
-            using var refused = await server.LeaveAsync(Control, ("Authorization", $"Bearer {attempt}"));
+            var refused = await server.LeaveAsync(Control, ("Authorization", $"Bearer {attempt}"));
             Assert.Equal(attempt <= 10 ? 401 : 429, (int)refused.StatusCode);
         }
 
-        using var right = await server.LeaveAsync(Control, ("Authorization", $"Bearer {Token}"));
-        Assert.Equal(HttpStatusCode.TooManyRequests, right.StatusCode);
-        Assert.Contains("in a minute", await ErrorOf(right));
+        (await server.LeaveAsync(Control, ("Authorization", $"Bearer {Token}"))).AssertError(
+            HttpStatusCode.TooManyRequests,
+            "in a minute"
+        );
     }
 
     [Fact]
@@ -173,16 +170,14 @@ public sealed class EndpointTests : TwoMembers
 
         foreach (var headers in refused)
         {
-            using var response = await server.LeaveAsync(headers);
-            Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
-            Assert.Contains("X-Swim-Control", await ErrorOf(response));
+            (await server.LeaveAsync(headers)).AssertError(HttpStatusCode.Forbidden, "X-Swim-Control");
         }
 
         Assert.Equal(ConnectionState.Active, Nodes[0].ConnectionState);
-        using var left = await server.LeaveAsync(Control, ("Origin", own), ("Sec-Fetch-Site", "same-origin"));
+        var left = await server.LeaveAsync(Control, ("Origin", own), ("Sec-Fetch-Site", "same-origin"));
         Assert.Equal(HttpStatusCode.OK, left.StatusCode);
         Assert.True(Nodes[0].Snapshot.HasLeft);
-        Assert.Equal("left", (await server.GetAsync("members"))[0].GetProperty("status").GetString());
+        Assert.Equal("left", (await server.GetAsync("members"))[0].Text("status"));
     }
 
     [Theory]
@@ -205,10 +200,10 @@ public sealed class EndpointTests : TwoMembers
 
         foreach (var path in new[] { "", "members", "app.js" })
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, path);
-            request.Headers.Host = host;
-            using var response = await server.Client.SendAsync(request, Deadline.Token);
-            Assert.Equal(status, response.StatusCode);
+            Assert.Equal(
+                status,
+                (await server.SendAsync(HttpMethod.Get, path, null, ("Host", host))).StatusCode
+            );
         }
     }
 
@@ -242,11 +237,9 @@ public sealed class EndpointTests : TwoMembers
     public async Task The_page_answers_head_without_a_body()
     {
         await using var server = await DashboardServer.StartAsync(Nodes[0]);
-        using var request = new HttpRequestMessage(HttpMethod.Head, "");
-        using var response = await server.Client.SendAsync(request, Deadline.Token);
-        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        Assert.True(response.Content.Headers.ContentLength > 0);
-        Assert.Empty(await response.Content.ReadAsByteArrayAsync(Deadline.Token));
+        var head = await server.SendAsync(HttpMethod.Head, "");
+        Assert.Equal((HttpStatusCode.OK, ""), (head.StatusCode, head.Body));
+        Assert.True(head.Response.Content.Headers.ContentLength > 0);
     }
 
     [Fact]
@@ -275,19 +268,17 @@ public sealed class EndpointTests : TwoMembers
             "that it left",
             (_, data) => data.GetProperty("status").GetProperty("hasLeft").GetBoolean()
         );
-        Assert.Equal("defunct", last.GetProperty("status").GetProperty("connection").GetString());
+        Assert.Equal("defunct", last.GetProperty("status").Text("connection"));
 
         while (await events.NextAsync() is not null)
         {
             // What is left in the stream.
         }
 
-        using var left = await server.LeaveAsync(Control);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, left.StatusCode);
-        Assert.Contains("has ended", await ErrorOf(left));
+        (await server.LeaveAsync(Control)).AssertError(HttpStatusCode.ServiceUnavailable, "has ended");
         using var more = await server.Client.GetAsync("stream", Deadline.Token);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, more.StatusCode);
-        Assert.Equal("left", (await server.GetAsync("members"))[0].GetProperty("status").GetString());
+        Assert.Equal("left", (await server.GetAsync("members"))[0].Text("status"));
     }
 
     [Fact]
@@ -319,13 +310,6 @@ public sealed class EndpointTests : TwoMembers
         data.GetProperty("events")
             .EnumerateArray()
             .Any(occurred =>
-                occurred.GetProperty("kind").GetString() == kind
-                && occurred.GetProperty("identity").GetString() == about.Identity.ToString()
+                occurred.Text("kind") == kind && occurred.Text("identity") == about.Identity.ToString()
             );
-
-    private static async Task<string> ErrorOf(HttpResponseMessage response)
-    {
-        using var json = JsonDocument.Parse(await response.Content.ReadAsStringAsync(Deadline.Token));
-        return json.RootElement.GetProperty("error").GetString()!;
-    }
 }

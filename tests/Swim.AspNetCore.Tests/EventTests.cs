@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
@@ -26,7 +25,7 @@ public sealed class EventTests
             (name, data) => name == "update" && data.GetProperty("events").GetArrayLength() > 0
         );
         var row = Assert.Single(update.GetProperty("members").EnumerateArray());
-        Assert.Equal("10.1.0.3:7946", row.GetProperty("endpoint").GetString());
+        Assert.Equal("10.1.0.3:7946", row.Text("endpoint"));
         Assert.Equal(3, update.GetProperty("status").GetProperty("alive").GetInt32());
     }
 
@@ -55,11 +54,11 @@ public sealed class EventTests
                 $"{kind} comes",
                 (_, data) => data.GetProperty("members").GetArrayLength() > 0
             );
-            Assert.Equal(status, update.GetProperty("members")[0].GetProperty("status").GetString());
+            Assert.Equal(status, update.GetProperty("members")[0].Text("status"));
             var occurred = Assert.Single(update.GetProperty("events").EnumerateArray());
-            Assert.Equal(kind, occurred.GetProperty("kind").GetString());
-            Assert.Equal(cause, occurred.GetProperty("cause").GetString());
-            Assert.Equal(member.ToString(), occurred.GetProperty("identity").GetString());
+            Assert.Equal(kind, occurred.Text("kind"));
+            Assert.Equal(cause, occurred.Text("cause"));
+            Assert.Equal(member.ToString(), occurred.Text("identity"));
         }
     }
 
@@ -78,7 +77,7 @@ public sealed class EventTests
 
         _cluster.Publish(member, MemberStatus.Suspect);
         var (_, update) = (await events.NextAsync())!.Value;
-        Assert.Equal("suspect", update.GetProperty("members")[0].GetProperty("status").GetString());
+        Assert.Equal("suspect", update.GetProperty("members")[0].Text("status"));
     }
 
     [Fact]

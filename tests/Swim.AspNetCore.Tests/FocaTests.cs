@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>The dashboard of a member that speaks the protocol of foca, which has no events and no queries (R19.3).</summary>
@@ -20,7 +18,7 @@ public sealed class FocaTests()
         var observer = Assert.Single(beliefs.GetProperty("observers").EnumerateArray());
         Assert.True(observer.GetProperty("isSelf").GetBoolean());
         var member = Assert.Single(beliefs.GetProperty("members").EnumerateArray());
-        Assert.Equal(about, member.GetProperty("endpoint").GetString());
+        Assert.Equal(about, member.Text("endpoint"));
         Assert.Equal("alive", member.GetProperty("beliefs")[0].GetString());
     }
 
@@ -30,14 +28,6 @@ public sealed class FocaTests()
     public async Task What_the_protocol_cannot_do_is_explained(string path)
     {
         await using var server = await DashboardServer.StartAsync(Nodes[0], new() { AllowControl = true });
-        using var request = new HttpRequestMessage(HttpMethod.Post, path);
-        request.Headers.Add(Protection.ControlHeader, "1");
-        using var refused = await server.Client.SendAsync(request, Deadline.Token).Within("it answers");
-        Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);
-        Assert.Contains(
-            "wire protocol",
-            await refused.Content.ReadAsStringAsync(Deadline.Token),
-            StringComparison.Ordinal
-        );
+        (await server.PostAsync(path)).AssertError(HttpStatusCode.Conflict, "wire protocol");
     }
 }

@@ -1,10 +1,10 @@
-using System.Net;
 using System.Text;
 
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>R18.3: the keys of a cluster, over HTTP.</summary>
-public sealed class KeyTests() : TwoMembers(options => options with { Keys = [First], Config = Probing })
+public sealed class KeyTests()
+    : TwoMembers(options => options with { Keys = [First], Config = TestKit.Nodes.Patient })
 {
     private const int Requests = 1000;
 
@@ -58,14 +58,9 @@ public sealed class KeyTests() : TwoMembers(options => options with { Keys = [Fi
         for (var number = 0; number < Requests; number++)
         {
             var path = Path(random);
-            using var request = new HttpRequestMessage(HttpMethod.Post, path);
-            request.Headers.Add("X-Swim-Control", "1");
-            using var answer = await server
-                .Client.SendAsync(request, Deadline.Token)
-                .Within($"POST {path} answers");
-            var text = await answer.Content.ReadAsStringAsync(Deadline.Token);
+            var answer = await server.PostAsync(path);
             answers[answer.StatusCode] = answers.GetValueOrDefault(answer.StatusCode) + 1;
-            Assert.True(IsNoStep(answer.StatusCode) || text.StartsWith('{'), $"{path}: {text}");
+            Assert.True(IsNoStep(answer.StatusCode) || answer.Body.StartsWith('{'), $"{path}: {answer.Body}");
         }
 
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join(", ", answers));

@@ -1,4 +1,3 @@
-using System.Net;
 using Swim.Core;
 
 namespace Swim.AspNetCore.Tests;

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Names and tags on the page, in a real browser.</summary>

@@ -1,5 +1,3 @@
-using Microsoft.Playwright;
-
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Screenshots for people to look at. What a machine can tell is that they have content, and that nothing sticks out.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Requests as proxies and other clients send them.</summary>
@@ -32,7 +30,7 @@ public sealed class ProxyTests
             node,
             new() { AllowControl = true, ControlToken = Token + "\n" }
         );
-        using var response = await server.LeaveAsync(
+        var response = await server.LeaveAsync(
             ("X-Swim-Control", "1"),
             ("Origin", "https://shop.example"),
             ("Host", host),
@@ -43,7 +41,7 @@ public sealed class ProxyTests
         Assert.Equal(status, (int)response.StatusCode);
         Assert.Equal(
             status == 401 ? "Bearer" : null,
-            response.Headers.WwwAuthenticate.SingleOrDefault()?.Scheme
+            response.Response.Headers.WwwAuthenticate.SingleOrDefault()?.Scheme
         );
     }
 
@@ -63,9 +61,12 @@ public sealed class ProxyTests
             new() { RequireLoopbackHost = true }
         );
         using var first = await server.Client.GetAsync("app.js", Deadline.Token);
-        using var request = new HttpRequestMessage(HttpMethod.Get, "app.js");
-        request.Headers.TryAddWithoutValidation(name, value.Replace("TAG", first.Headers.ETag!.Tag));
-        using var response = await server.Client.SendAsync(request, Deadline.Token);
+        var response = await server.SendAsync(
+            HttpMethod.Get,
+            "app.js",
+            null,
+            (name, value.Replace("TAG", first.Headers.ETag!.Tag))
+        );
         Assert.Equal(status, (int)response.StatusCode);
     }
 

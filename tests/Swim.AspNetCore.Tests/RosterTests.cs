@@ -13,7 +13,10 @@ public sealed class RosterTests
 
     public RosterTests()
     {
-        _roster = new Roster(TimeProvider.System, Tell);
+        _roster = new Roster(
+            TimeProvider.System,
+            update => _events.AddRange(update.Event is { } told ? [told] : [])
+        );
         _roster.Apply(_cluster.Resynchronization);
     }
 
@@ -256,19 +259,5 @@ public sealed class RosterTests
     private void Learn(NodeIdentity identity, MemberStatus status, ushort incarnation = 0) =>
         Apply(_cluster.Learn(identity, status, incarnation));
 
-    private void Apply(List<WatchedEvent> events)
-    {
-        foreach (var watched in events)
-        {
-            _roster.Apply(watched);
-        }
-    }
-
-    private void Tell(RosterUpdate update)
-    {
-        if (update.Event is { } occurred)
-        {
-            _events.Add(occurred);
-        }
-    }
+    private void Apply(List<WatchedEvent> events) => events.ForEach(watched => _roster.Apply(watched));
 }

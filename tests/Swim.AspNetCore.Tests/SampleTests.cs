@@ -1,6 +1,4 @@
-using System.Net;
 using System.Net.Http.Json;
-using System.Text.Json;
 
 namespace Swim.AspNetCore.Tests;
 
@@ -33,11 +31,7 @@ public sealed class SampleTests
         await PeersAsync(firstClient, other);
         await PeersAsync(secondClient, seed);
         Assert.Equal("Healthy", await firstClient.GetStringAsync("/health", Deadline.Token));
-        Assert.Contains(
-            "<html",
-            await firstClient.GetStringAsync("/swim", Deadline.Token),
-            StringComparison.Ordinal
-        );
+        Assert.Contains("<html", await firstClient.GetStringAsync("/swim", Deadline.Token));
 
         await second.KillAsync();
         await PeersAsync(firstClient);
@@ -58,7 +52,7 @@ public sealed class SampleTests
     private static async Task<string> EndPointAsync(HttpClient client)
     {
         var status = await client.GetFromJsonAsync<JsonElement>("/swim/status", Deadline.Token);
-        return status.GetProperty("endpoint").GetString()!;
+        return status.Text("endpoint")!;
     }
 
     private static Task PeersAsync(HttpClient client, params string[] expected) =>

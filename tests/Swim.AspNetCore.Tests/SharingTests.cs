@@ -1,11 +1,9 @@
-using System.Net;
 using System.Text;
-using System.Text.Json;
 
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Names and tags in the JSON, and events and queries through the dashboard.</summary>
-public sealed class SharingTests : IAsyncLifetime
+public sealed class SharingTests : IAsyncDisposable
 {
     private readonly SwimNode _node = SwimNode.Start(
         new SwimNodeOptions
@@ -17,8 +15,6 @@ public sealed class SharingTests : IAsyncLifetime
         }
     );
 
-    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
@@ -26,8 +22,8 @@ public sealed class SharingTests : IAsyncLifetime
     {
         await using var server = await DashboardServer.StartAsync(_node);
         var member = (await server.GetAsync("members"))[0];
-        Assert.Equal("web-1", member.GetProperty("name").GetString());
-        Assert.Equal("eu", member.GetProperty("tags").GetProperty("zone").GetString());
+        Assert.Equal("web-1", member.Text("name"));
+        Assert.Equal("eu", member.GetProperty("tags").Text("zone"));
 
         using var events = await EventReader.OpenAsync(server);
         await _node.UpdateTagsAsync(new Dictionary<string, string> { ["zone"] = "us" }, Deadline.Token);
@@ -36,7 +32,7 @@ public sealed class SharingTests : IAsyncLifetime
             (_, data) =>
                 data.GetProperty("members")
                     .EnumerateArray()
-                    .Any(row => row.GetProperty("tags").GetProperty("zone").GetString() == "us")
+                    .Any(row => row.GetProperty("tags").Text("zone") == "us")
         );
     }
 
@@ -48,15 +44,14 @@ public sealed class SharingTests : IAsyncLifetime
             .SubscribeAsync(cancellationToken: Deadline.Token)
             .GetAsyncEnumerator(Deadline.Token);
 
-        using var published = await PostAsync(server, "publish?name=deploy", "v2");
+        var published = await server.PostAsync("publish?name=deploy", "v2");
         Assert.Equal(HttpStatusCode.OK, published.StatusCode);
         Assert.True(await events.MoveNextAsync().AsTask().Within("the event arrives"));
         Assert.Equal("v2", Encoding.UTF8.GetString(events.Current.Payload.Span));
 
-        using var asked = await PostAsync(server, "query?name=ping&tag=zone%3Deu", "");
-        using var answers = JsonDocument.Parse(await asked.Content.ReadAsStringAsync(Deadline.Token));
-        var answer = Assert.Single(answers.RootElement.EnumerateArray());
-        Assert.Equal("web-1", answer.GetProperty("name").GetString());
+        var asked = await server.PostAsync("query?name=ping&tag=zone%3Deu", "");
+        var answer = Assert.Single(JsonElement.Parse(asked.Body).EnumerateArray());
+        Assert.Equal("web-1", answer.Text("name"));
     }
 
     [Theory]
@@ -67,9 +62,9 @@ public sealed class SharingTests : IAsyncLifetime
     public async Task What_cannot_be_used_is_explained(string path, int length, string reason)
     {
         await using var server = await DashboardServer.StartAsync(_node, new() { AllowControl = true });
-        using var refused = await PostAsync(server, path, new string('x', length));
+        var refused = await server.PostAsync(path, new string('x', length));
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
-        Assert.Contains(reason, await refused.Content.ReadAsStringAsync(Deadline.Token));
+        Assert.Contains(reason, refused.Body);
     }
 
     [Fact]
@@ -79,15 +74,8 @@ public sealed class SharingTests : IAsyncLifetime
 
         foreach (var path in new[] { "publish?name=deploy", "query?name=ping" })
         {
-            using var refused = await PostAsync(server, path, "");
+            var refused = await server.PostAsync(path, "");
             Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
         }
-    }
-
-    private static Task<HttpResponseMessage> PostAsync(DashboardServer server, string path, string text)
-    {
-        var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(text) };
-        request.Headers.Add("X-Swim-Control", "1");
-        return server.Client.SendAsync(request, Deadline.Token).Within($"POST {path} answers");
     }
 }

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.Foca.Tests;
 
 /// <summary>R19: what holds for every codec of foca, with every identity.</summary>

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.Foca.Tests;
 
 /// <summary>Reads packets that were damaged on their way.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Foca.Tests;
 
 /// <summary>
@@ -10,20 +8,13 @@ public sealed class EchoTests
 {
     private static readonly FocaIdentity Self = new(new IPEndPoint(IPAddress.Parse("10.0.0.2"), 7946), 1);
 
-    /// <summary>The address, and how Rust writes it as a <c>SocketAddr</c> without the tag and the port.</summary>
-    public static TheoryData<string, string> Addresses =>
-        new()
-        {
-            { "10.0.0.1", "0a000001" },
-            { "0.0.0.0", "00000000" },
-            { "::", "00000000000000000000000000000000" },
-            { "::1", "00000000000000000000000000000001" },
-            { "::ffff:10.0.0.1", "00000000000000000000ffff0a000001" },
-            { "2001:db8::6", "20010db8000000000000000000000006" },
-        };
-
     [Theory]
-    [MemberData(nameof(Addresses))]
+    [InlineData("10.0.0.1", "0a000001")]
+    [InlineData("0.0.0.0", "00000000")]
+    [InlineData("::", "00000000000000000000000000000000")]
+    [InlineData("::1", "00000000000000000000000000000001")]
+    [InlineData("::ffff:10.0.0.1", "00000000000000000000ffff0a000001")]
+    [InlineData("2001:db8::6", "20010db8000000000000000000000006")]
     public void An_answer_names_the_address_of_the_sender_as_it_does(string address, string octets)
     {
         var identity = new FocaIdentity(new IPEndPoint(IPAddress.Parse(address), 7946), 300);
@@ -52,35 +43,25 @@ public sealed class EchoTests
         );
 
     /// <summary>Takes a Ping from the sender, whose name is written by hand, and reads the answer as bytes.</summary>
-    private static void Check<TIdentity>(
-        WireProtocol<TIdentity> protocol,
-        TIdentity sender,
-        TIdentity self,
-        string name
-    )
-        where TIdentity : IIdentity<TIdentity>
+    private static void Check<T>(WireProtocol<T> protocol, T sender, T self, string name)
+        where T : IIdentity<T>
     {
         var ping = Encoded(protocol, sender, self, MessageKind.Ping);
-        Assert.StartsWith(name, Convert.ToHexStringLower(ping), StringComparison.Ordinal);
+        Assert.StartsWith(name, Convert.ToHexStringLower(ping));
 
-        var runtime = new AccumulatingRuntime<TIdentity>();
-        var instance = new SwimInstance<TIdentity>(self, SwimConfig.FocaLan(10), protocol, 1);
+        var runtime = new AccumulatingRuntime<T>();
+        var instance = new SwimInstance<T>(self, SwimConfig.FocaLan(10), protocol, 1);
         Assert.Equal(SwimError.None, instance.HandleData(ping, runtime));
         Assert.True(runtime.TryTakePacket(out var answer));
         var ack = Encoded(protocol, self, sender, MessageKind.Ack);
-        Assert.Contains(name, Convert.ToHexStringLower(ack), StringComparison.Ordinal);
+        Assert.Contains(name, Convert.ToHexStringLower(ack));
         Assert.Equal(ack, answer.Data[..ack.Length].ToArray());
     }
 
     /// <summary>The header of a message with the number 5.</summary>
-    private static byte[] Encoded<TIdentity>(
-        WireProtocol<TIdentity> protocol,
-        TIdentity from,
-        TIdentity to,
-        MessageKind kind
-    )
+    private static byte[] Encoded<T>(WireProtocol<T> protocol, T from, T to, MessageKind kind)
     {
-        var header = new PacketHeader<TIdentity>(from, 0, to, kind, default!, 5, 0);
+        var header = new PacketHeader<T>(from, 0, to, kind, default!, 5, 0);
         var bytes = new byte[protocol.Codec.GetHeaderSize(header)];
         protocol.Codec.EncodeHeader(header, bytes);
         return bytes;

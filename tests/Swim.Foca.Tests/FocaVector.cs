@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -46,6 +45,35 @@ public sealed record FocaVector
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(line => JsonSerializer.Deserialize<FocaVector>(line, Options)!),
         ];
+
+    /// <summary>Checks the chosen vectors of a file, names each that fails, and returns how many there were.</summary>
+    public static int Check(string file, Func<FocaVector, bool> isChosen, Action<FocaVector> check)
+    {
+        var vectors = Read(file).Where(isChosen).ToList();
+        Assert.NotEmpty(vectors);
+        Offenders.AssertNone(
+            from vector in vectors
+            let failure = Record.Exception(() => check(vector))
+            where failure is not null
+            select $"{vector}: {failure.Message}"
+        );
+        return vectors.Count;
+    }
+
+    /// <summary>A member answered as foca did. R5.3: ours also gossips a new identity, which those of the file could not take.</summary>
+    public void AssertAnswers(IEnumerable<PacketHeader<FocaIdentity>> sent) =>
+        Assert.Equal(
+            Foca!
+                .Answers.Select(answer =>
+                    $"{answer.Message.Kind} {answer.Message.ProbeNumber} to {answer.To.Value}"
+                )
+                .Order(),
+            sent.Where(header => !IsTurnUndead || header.Kind != MessageKind.Gossip)
+                .Select(header => $"{header.Kind} {(byte)header.ProbeNumber} to {header.Destination}")
+                .Order()
+        );
+
+    public bool IsTurnUndead => Name.StartsWith("turnundead", StringComparison.Ordinal);
 
     public override string ToString() => $"{Codec} {Name}";
 

@@ -1,5 +1,3 @@
-using Swim.Core;
-
 namespace Swim.Foca.Tests;
 
 /// <summary>R19: foca's packets, byte for byte.</summary>
@@ -9,17 +7,8 @@ public sealed class PacketVectorTests
     private const int MaxPacketSize = 1400;
 
     [Fact]
-    public void Every_packet_of_foca_is_read_and_written_as_it_is()
-    {
-        var vectors = FocaVector.Read("packets.jsonl");
-        Assert.Equal(365, vectors.Count);
-        Offenders.AssertNone(
-            vectors
-                .Select(vector => (vector, Fault: FaultOf(vector)))
-                .Where(pair => pair.Fault is not null)
-                .Select(pair => $"{pair.vector}: {pair.Fault}")
-        );
-    }
+    public void Every_packet_of_foca_is_read_and_written_as_it_is() =>
+        Assert.Equal(365, FocaVector.Check("packets.jsonl", _ => true, AssertPacket));
 
     /// <summary>With the identities of nodes too, which are stricter.</summary>
     [Fact]
@@ -61,88 +50,55 @@ public sealed class PacketVectorTests
     [Theory]
     [InlineData("packets.jsonl")]
     [InlineData("edges.jsonl")]
-    public void Every_answer_of_foca_is_read_and_written_as_it_is(string file)
+    public void Every_answer_of_foca_is_read_and_written_as_it_is(string file) =>
+        FocaVector.Check(
+            file,
+            vector => vector.Foca?.Answers.Count > 0,
+            vector =>
+                Assert.All(
+                    vector.Foca!.Answers,
+                    answer => Read(vector.Format, answer.Hex, answer.To, answer.Message)
+                )
+        );
+
+    private static void AssertPacket(FocaVector vector)
     {
-        var answers = FocaVector
-            .Read(file)
-            .Where(vector => vector.Foca is not null)
-            .SelectMany(vector => vector.Foca!.Answers.Select(answer => (vector, answer)))
-            .ToList();
-        Assert.NotEmpty(answers);
-        Offenders.AssertNone(
-            from pair in answers
-            let fault = FaultOf(pair.vector.Format, pair.answer)
-            where fault is not null
-            select $"{pair.vector}: {fault}"
+        var expected = vector.Description!;
+        var packet = Read(vector.Format, vector.Hex, expected.Dst, expected.Message);
+        Assert.Equal(
+            (expected.Src.Value, expected.SrcIncarnation),
+            (packet.Header.Source, packet.Header.SourceIncarnation)
+        );
+        Assert.Equal(vector.Updates.Select(update => update.Value), packet.Updates.ToList());
+        Assert.Equal(
+            vector.Broadcasts,
+            packet.Broadcasts.Select(item => Convert.ToHexStringLower(item.Span))
         );
     }
 
-    private static string? FaultOf(FocaFormat codec, FocaVector.AnswerText answer)
-    {
-        var format = FocaProtocol.Create(codec).CreateFormat();
-        var bytes = Convert.FromHexString(answer.Hex);
-        var error = format.Decode(bytes, PacketChannel.Datagram, out var packet);
-        var header = packet.Header;
-
-        return error != SwimError.None ? $"{error}"
-            : header.Destination != answer.To.Value
-            || header.Kind != answer.Message.Value
-            || (byte)header.ProbeNumber != answer.Message.ProbeNumber
-            || header.Named != answer.Message.Named
-                ? $"{header} in place of {answer}"
-            : WrittenFault(format, packet, answer.Hex);
-    }
-
-    private static string? FaultOf(FocaVector vector)
-    {
-        var format = FocaProtocol.Create(vector.Format).CreateFormat();
-        var error = format.Decode(vector.Bytes, PacketChannel.Datagram, out var packet);
-
-        if (error != SwimError.None)
-        {
-            return $"{error}";
-        }
-
-        var (header, expected) = (packet.Header, vector.Description!);
-
-        if (
-            header.Source != expected.Src.Value
-            || header.SourceIncarnation != expected.SrcIncarnation
-            || header.Destination != expected.Dst.Value
-            || header.Kind != expected.Message.Value
-            || header.Named != expected.Message.Named
-            || (byte)header.ProbeNumber != expected.Message.ProbeNumber
-        )
-        {
-            return $"{header} in place of {expected}";
-        }
-
-        if (!packet.Updates.SequenceEqual(vector.Updates.Select(update => update.Value)))
-        {
-            return $"other updates: {string.Join(", ", packet.Updates)}";
-        }
-
-        if (
-            !packet
-                .Broadcasts.Select(item => Convert.ToHexStringLower(item.Span))
-                .SequenceEqual(vector.Broadcasts)
-        )
-        {
-            return "other broadcasts";
-        }
-
-        return WrittenFault(format, packet, vector.Hex);
-    }
-
-    private static string? WrittenFault(
-        IPacketFormat<FocaIdentity> format,
-        in Packet<FocaIdentity> packet,
-        string hex
+    /// <summary>The packet of these bytes, which must have this message and be written as they are.</summary>
+    private static Packet<FocaIdentity> Read(
+        FocaFormat codec,
+        string hex,
+        FocaVector.IdentityText to,
+        FocaVector.MessageText message
     )
     {
-        var written = new byte[Math.Max(MaxPacketSize, hex.Length)];
-        var isWritten = format.TryEncode(packet, written, out var length);
-        var text = Convert.ToHexStringLower(written.AsSpan(0, length));
-        return isWritten && text == hex ? null : $"written as {text} and not {hex}";
+        var (format, written) = (
+            FocaProtocol.Create(codec).CreateFormat(),
+            new byte[Math.Max(MaxPacketSize, hex.Length)]
+        );
+        Assert.Equal(
+            SwimError.None,
+            format.Decode(Convert.FromHexString(hex), PacketChannel.Datagram, out var packet)
+        );
+        var header = packet.Header;
+        Assert.Equal(
+            (to.Value, message.Value, message.ProbeNumber, message.Named),
+            (header.Destination, header.Kind, (byte)header.ProbeNumber, header.Named)
+        );
+        Assert.True(format.TryEncode(packet, written, out var length));
+        Assert.Equal(hex, Convert.ToHexStringLower(written[..length]));
+        return packet;
     }
 }

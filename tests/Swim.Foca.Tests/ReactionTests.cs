@@ -7,19 +7,14 @@ public sealed class ReactionTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void A_packet_has_the_effect_that_it_has_on_foca(string file)
-    {
-        var vectors = FocaVector.Read(file).Where(vector => vector.Foca is not null).ToList();
-        Assert.True(vectors.Count > 200, $"{vectors.Count}");
-        Offenders.AssertNone(
-            from vector in vectors
-            let difference = DifferenceOf(vector)
-            where difference is not null
-            select $"{vector}: {difference}"
+    public void A_packet_has_the_effect_that_it_has_on_foca(string file) =>
+        Assert.InRange(
+            FocaVector.Check(file, vector => vector.Foca is not null, AssertEffect),
+            201,
+            int.MaxValue
         );
-    }
 
-    private static string? DifferenceOf(FocaVector vector)
+    private static void AssertEffect(FocaVector vector)
     {
         var identity = (vector.Receiver ?? vector.Description!.Dst).Value;
         var runtime = new AccumulatingRuntime<FocaIdentity>();
@@ -42,48 +37,33 @@ public sealed class ReactionTests
             ? $"{SwimError.IndirectForOurselves}"
             : foca.Result.Split('(')[0];
 
-        if ((error == SwimError.None ? "Ok" : $"{error}") != result)
-        {
-            return $"{error} in place of {result}";
-        }
-
+        Assert.Equal(result, error == SwimError.None ? "Ok" : $"{error}");
         if (error != SwimError.None)
         {
             // foca applies what stands before the fault, and we apply nothing.
-            return instance.MembershipState.Count + runtime.Backlog == 0
-                ? null
-                : "a refused packet has an effect";
+            Assert.Equal(0, instance.MembershipState.Count + runtime.Backlog);
+            return;
         }
 
-        if (foca.Known is { } known && !known.Select(Normal).ToHashSet().SetEquals(instance.MembershipState))
-        {
-            return $"knows {string.Join(", ", instance.MembershipState)} in place of {string.Join(", ", known)}";
-        }
-
-        if (items.Received != foca.Items)
-        {
-            return $"offers {items.Received} items in place of {foca.Items}";
-        }
-
-        var answers = AnswersOf(runtime, vector);
-        var expected = foca.Answers.Select(answer =>
-            $"{answer.Message.Kind} {answer.Message.ProbeNumber} to {answer.To.Value}"
+        Assert.Equal(
+            (foca.Known?.Select(Normal) ?? instance.MembershipState).ToHashSet(),
+            instance.MembershipState.ToHashSet()
         );
-
-        // R5.3: a member that is declared Down tells others its new identity. Those of the file could not renew theirs.
-        if (vector.Name.StartsWith("turnundead", StringComparison.Ordinal))
+        Assert.Equal(foca.Items, items.Received);
+        List<PacketHeader<FocaIdentity>> sent = [];
+        while (runtime.TryTakePacket(out var packet))
         {
-            Assert.NotEqual(
-                0,
-                answers.RemoveAll(answer =>
-                    answer.StartsWith($"{MessageKind.Gossip} 0", StringComparison.Ordinal)
-                )
+            Assert.True(
+                FocaProtocol
+                    .Create(vector.Format)
+                    .Codec.TryDecodeHeader(packet.Data.Span, out var header, out _)
             );
+            Assert.Equal(packet.Destination, header.Destination);
+            sent.Add(header);
         }
 
-        return answers.Order().SequenceEqual(expected.Order())
-            ? null
-            : $"answers {string.Join(", ", answers)} in place of {string.Join(", ", expected)}";
+        vector.AssertAnswers(sent);
+        Assert.True(!vector.IsTurnUndead || sent.Exists(header => header.Kind == MessageKind.Gossip));
     }
 
     /// <summary>R12.8: a Down has no incarnation.</summary>
@@ -91,20 +71,6 @@ public sealed class ReactionTests
         record.IsActive
             ? record
             : new MemberRecord<FocaIdentity>(record.Identity, 0, MemberStatus.Down, null);
-
-    private static List<string> AnswersOf(AccumulatingRuntime<FocaIdentity> runtime, FocaVector vector)
-    {
-        var answers = new List<string>();
-        var codec = FocaProtocol.Create(vector.Format).Codec;
-
-        while (runtime.TryTakePacket(out var packet))
-        {
-            Assert.True(codec.TryDecodeHeader(packet.Data.Span, out var header, out _));
-            answers.Add($"{header.Kind} {header.ProbeNumber} to {packet.Destination}");
-        }
-
-        return answers;
-    }
 
     private readonly record struct Key(string Content) : IInvalidates<Key>
     {

@@ -1,6 +1,3 @@
-using System.Net;
-using Swim.Core;
-
 namespace Swim.Foca.Tests;
 
 /// <summary>R19.3: what foca says of a member that refuted in time.</summary>

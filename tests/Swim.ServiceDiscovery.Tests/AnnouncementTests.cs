@@ -1,9 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Swim.ServiceDiscovery.Tests;
@@ -31,7 +29,7 @@ public sealed class AnnouncementTests
             string.Join(' ', listening.Select(address => address.Replace("0.0.0.0", "*"))),
             TagsOf(app)["service.catalog"]
         );
-        Assert.DoesNotContain(":0", TagsOf(app)["service.catalog"], StringComparison.Ordinal);
+        Assert.DoesNotContain(":0", TagsOf(app)["service.catalog"]);
         await app.StopAsync(Deadline.Token);
     }
 
@@ -75,7 +73,7 @@ public sealed class AnnouncementTests
         var exception = await Assert.ThrowsAsync<InvalidOperationException>(() =>
             host.StartAsync(Deadline.Token)
         );
-        Assert.Contains("Give AnnounceService its addresses", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("Give AnnounceService its addresses", exception.Message);
     }
 
     [Theory]
@@ -113,7 +111,7 @@ public sealed class AnnouncementTests
     {
         var builder = new ServiceCollection().AddSwim();
         var exception = Assert.Throws<ArgumentException>(() => builder.AnnounceService(name, address));
-        Assert.Contains(expected, exception.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, exception.Message);
     }
 
     private static IReadOnlyDictionary<string, string> TagsOf(IHost host)

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.ServiceDiscovery.Tests;
 
@@ -13,8 +12,7 @@ public sealed class TestingPageTests
         var code = RepositoryFiles.Read("docs", "testing.md").Split("```")[1];
         Assert.EndsWith(
             code[code.IndexOf("public ", StringComparison.Ordinal)..],
-            RepositoryFiles.Read("tests", "Swim.ServiceDiscovery.Tests", "CatalogTests.cs"),
-            StringComparison.Ordinal
+            RepositoryFiles.Read("tests", "Swim.ServiceDiscovery.Tests", "CatalogTests.cs")
         );
     }
 }

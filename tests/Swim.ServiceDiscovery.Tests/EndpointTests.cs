@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Swim.ServiceDiscovery.Tests;
@@ -149,7 +147,7 @@ public sealed class EndpointTests
         await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
         await Deadline.UntilAsync(() => !log.Of("Swim.ServiceDiscovery").IsEmpty, () => "it is named");
         var warning = Assert.Single(log.Of("Swim.ServiceDiscovery"));
-        Assert.Contains("service.catalog, 'http://10.0.0.1:80 8080'", warning, StringComparison.Ordinal);
+        Assert.Contains("service.catalog, 'http://10.0.0.1:80 8080'", warning);
     }
 
     /// <summary>YARP keeps the token, and the library disposes a provider that is not asked for some seconds.</summary>
@@ -197,6 +195,6 @@ public sealed class EndpointTests
         var exception = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
             await resolver.GetEndpointsAsync("http://catalog", Deadline.Token)
         );
-        Assert.Contains("AddSwim(\"blue\")", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("AddSwim(\"blue\")", exception.Message);
     }
 }

@@ -21,7 +21,7 @@ public sealed class RotationTests
         await stopped.TerminateAsync();
         await shop.FindsAsync([.. shop.Servers.Skip(1)]);
         await shop.PassesToAsync([.. shop.Servers.Skip(1)]);
-        Assert.Contains("process", await shop.AskAsync(stopped), StringComparison.Ordinal);
+        Assert.Contains("process", await shop.AskAsync(stopped));
         await stopped.EndsAsync();
         await Task.WhenAll(named.MoreAsync(200), proxied.MoreAsync(200));
         Write($"stopped: {named}; {proxied}");

@@ -1,5 +1,3 @@
-using Microsoft.Playwright;
-
 namespace Swim.AspNetCore.Tests.Support;
 
 /// <summary>A real browser, started once for all tests of a class.</summary>

@@ -1,6 +1,4 @@
-using System.Net;
 using System.Net.Http.Json;
-using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -68,16 +66,29 @@ internal sealed class DashboardServer : IAsyncDisposable
         Client.GetFromJsonAsync<JsonElement>(path, Deadline.Token).Within($"GET {path} answers");
 
     /// <summary>Asks to leave, with these headers.</summary>
-    public Task<HttpResponseMessage> LeaveAsync(params (string Name, string Value)[] headers)
+    public Task<Reply> LeaveAsync(params (string, string)[] headers) =>
+        SendAsync(HttpMethod.Post, "leave", null, headers);
+
+    /// <summary>Posts as the page does.</summary>
+    public Task<Reply> PostAsync(string path, string text = "") =>
+        SendAsync(HttpMethod.Post, path, text, ("X-Swim-Control", "1"));
+
+    public async Task<Reply> SendAsync(
+        HttpMethod method,
+        string path,
+        string? text = null,
+        params (string Name, string Value)[] headers
+    )
     {
-        var request = new HttpRequestMessage(HttpMethod.Post, "leave");
-
-        foreach (var (name, value) in headers)
+        using var request = new HttpRequestMessage(method, path)
         {
-            request.Headers.TryAddWithoutValidation(name, value);
-        }
-
-        return Client.SendAsync(request, Deadline.Token).Within("POST leave answers");
+            Content = text is null ? null : new StringContent(text),
+        };
+        Array.ForEach(headers, header => request.Headers.TryAddWithoutValidation(header.Name, header.Value));
+        using var response = await Client
+            .SendAsync(request, Deadline.Token)
+            .Within($"{method} {path} answers");
+        return new(response, await response.Content.ReadAsStringAsync(Deadline.Token));
     }
 
     public async ValueTask DisposeAsync()

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Swim.AspNetCore.Tests.Support;
 
 /// <summary>Reads server-sent events.</summary>

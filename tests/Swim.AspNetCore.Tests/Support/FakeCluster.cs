@@ -1,4 +1,3 @@
-using System.Net;
 using System.Threading.Channels;
 
 namespace Swim.AspNetCore.Tests.Support;
@@ -123,13 +122,8 @@ internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
     }
 
     /// <summary>Learns that of a member, and gives the events of it to those who watch.</summary>
-    public void Publish(NodeIdentity identity, MemberStatus status, ushort incarnation = 0)
-    {
-        foreach (var watched in Learn(identity, status, incarnation))
-        {
-            _published.Writer.TryWrite(watched);
-        }
-    }
+    public void Publish(NodeIdentity identity, MemberStatus status, ushort incarnation = 0) =>
+        Learn(identity, status, incarnation).ForEach(watched => _published.Writer.TryWrite(watched));
 
     /// <summary>Learns that a member is up, and gives the event of it to those who watch.</summary>
     public void Join(NodeIdentity identity) => Publish(identity, MemberStatus.Alive);
@@ -155,48 +149,36 @@ internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
         return Task.CompletedTask;
     }
 
-    public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+    public Task WaitUntilActiveAsync(CancellationToken _) => Task.CompletedTask;
 
-    public Task<bool> BroadcastAsync(
-        ReadOnlyMemory<byte> data,
-        CancellationToken cancellationToken = default
-    ) => Task.FromResult(false);
+    public Task<bool> BroadcastAsync(ReadOnlyMemory<byte> data, CancellationToken _) =>
+        Task.FromResult(false);
 
-    public Task RejoinAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+    public Task RejoinAsync(CancellationToken _) => Task.CompletedTask;
 
     public MemberMetadata GetMetadata(NodeIdentity member) => Snapshot.GetMetadata(member);
 
-    public Task UpdateTagsAsync(
-        IReadOnlyDictionary<string, string> tags,
-        CancellationToken cancellationToken = default
-    ) => Task.CompletedTask;
+    public Task UpdateTagsAsync(IReadOnlyDictionary<string, string> tags, CancellationToken _) =>
+        Task.CompletedTask;
 
-    public Task PublishAsync(
-        string name,
-        ReadOnlyMemory<byte> payload = default,
-        CancellationToken cancellationToken = default
-    ) => Task.CompletedTask;
+    public Task PublishAsync(string name, ReadOnlyMemory<byte> payload, CancellationToken _) =>
+        Task.CompletedTask;
 
-    public IAsyncEnumerable<ClusterEvent> SubscribeAsync(
-        string? name = null,
-        CancellationToken cancellationToken = default
-    ) => AsyncEnumerable.Empty<ClusterEvent>();
+    public IAsyncEnumerable<ClusterEvent> SubscribeAsync(string? name, CancellationToken _) =>
+        AsyncEnumerable.Empty<ClusterEvent>();
 
-    public Task SetStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        CancellationToken cancellationToken = default
-    ) => Task.CompletedTask;
+    public Task SetStateAsync(string key, ReadOnlyMemory<byte> value, CancellationToken _) =>
+        Task.CompletedTask;
 
     public bool TryGetState(string key, out ReadOnlyMemory<byte> value) =>
         Snapshot.TryGetState(key, out value);
 
     public IAsyncEnumerable<QueryAnswer> QueryAsync(
         string name,
-        ReadOnlyMemory<byte> payload = default,
-        TimeSpan? timeout = null,
-        MemberFilter? filter = null,
-        CancellationToken cancellationToken = default
+        ReadOnlyMemory<byte> payload,
+        TimeSpan? timeout,
+        MemberFilter? filter,
+        CancellationToken _
     )
     {
         Questions++;

@@ -1,5 +1,3 @@
-using Microsoft.Playwright;
-
 namespace Swim.AspNetCore.Tests.Support;
 
 /// <summary>Tests in a real browser. Each fails if one of its pages complains.</summary>

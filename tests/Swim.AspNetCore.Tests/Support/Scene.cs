@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Swim.Core;
 
@@ -76,7 +75,7 @@ internal sealed class Scene(FakeCluster cluster, DashboardServer server, FakeTim
         await BecomeAsync(MemberStatus.Alive, [number]);
         Describe(cluster, number);
         cluster.Resynchronize();
-        await UntilAsync("members", row => row.GetProperty("name").GetString() == $"web-{number}");
+        await UntilAsync("members", row => row.Text("name") == $"web-{number}");
     }
 
     /// <summary>These members miss a probe, are suspected, and are down four seconds later.</summary>
@@ -109,8 +108,8 @@ internal sealed class Scene(FakeCluster cluster, DashboardServer server, FakeTim
         return UntilAsync(
             "members",
             row =>
-                row.GetProperty("identity").GetString() == last.Identity.ToString()
-                && row.GetProperty("status").GetString() == ViewConversion.StatusOf(last)
+                row.Text("identity") == last.Identity.ToString()
+                && row.Text("status") == ViewConversion.StatusOf(last)
         );
     }
 

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.AspNetCore.Tests;
 
 /// <summary>Tests with two members on real sockets that know each other.</summary>
@@ -17,14 +15,6 @@ public abstract class TwoMembers(Func<SwimNodeOptions, SwimNodeOptions>? configu
         {
             ProbePeriod = 2 * Deadline.Generous,
             ProbeRtt = Deadline.Generous,
-        };
-
-    /// <summary>For tests that need probe periods to pass. A member may be suspected, but is not declared down.</summary>
-    protected static SwimConfig Probing =>
-        SwimConfig.Local() with
-        {
-            SuspectToDownAfter = TimeSpan.FromMinutes(10),
-            AccountableAccusers = false,
         };
 
     public async ValueTask InitializeAsync()

@@ -1,6 +1,3 @@
-using System.Net;
-using Swim.Core;
-
 namespace Swim.Foca.Tests.Mixed;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Foca.Tests.Mixed;
 
 /// <summary>Members of both kinds on one virtual clock. They speak in foca's bytes, and a packet takes a millisecond.</summary>

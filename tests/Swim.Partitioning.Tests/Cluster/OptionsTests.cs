@@ -38,7 +38,7 @@ public sealed class OptionsTests
         set(options);
         await using var cluster = TestHost.StartNode();
         var refused = Assert.Throws<ArgumentException>(() => ClusterOwnership.Start(cluster, options));
-        Assert.StartsWith(message, refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith(message, refused.Message);
     }
 
     [Theory]
@@ -51,6 +51,6 @@ public sealed class OptionsTests
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             ClusterJob.RunAsync(cluster, _ => Task.CompletedTask, options, cancellationToken: Deadline.Token)
         );
-        Assert.StartsWith(message, refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith(message, refused.Message);
     }
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Swim.Host;
 
 namespace Swim.Partitioning.Tests.Hosting;
 
@@ -84,7 +83,7 @@ public sealed class HostingTests
                 builder.Services.AddSwim().AddOwnership(options => options.LoadBound = 0)
             )
         );
-        Assert.StartsWith("LoadBound must be", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("LoadBound must be", refused.Message);
     }
 
     [Fact]

@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swim.Host;
 
 namespace Swim.Partitioning.Tests.Jobs;
 

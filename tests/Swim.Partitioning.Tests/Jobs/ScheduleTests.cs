@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swim.Host;
 
 namespace Swim.Partitioning.Tests.Jobs;
 

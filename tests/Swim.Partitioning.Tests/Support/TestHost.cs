@@ -2,27 +2,19 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swim.Host;
 
 namespace Swim.Partitioning.Tests.Support;
 
 /// <summary>A service that is a member, on a free port of this machine.</summary>
 internal static class TestHost
 {
-    /// <summary>No member is declared down, however busy the machine is.</summary>
-    private static readonly SwimConfig Patient = SwimConfig.Local() with
-    {
-        SuspectToDownAfter = TimeSpan.FromMinutes(10),
-        AccountableAccusers = false,
-    };
-
     /// <summary>A member without a service.</summary>
     public static SwimNode StartNode(params SwimNode[] seeds) =>
         SwimNode.Start(
             new()
             {
                 BindEndPoint = new(System.Net.IPAddress.Loopback, 0),
-                Config = Patient,
+                Config = Nodes.Patient,
                 Seeds = [.. seeds.Select(seed => SeedAddress.Parse($"{seed.LocalEndPoint}"))],
             }
         );
@@ -42,7 +34,7 @@ internal static class TestHost
             new("Swim:Seeds", string.Join(',', seeds.Select(seed => seed.Cluster().LocalEndPoint))),
         ]);
         builder.Services.Configure<SwimOptions>(options =>
-            options.ConfigureNode = node => node with { Config = Patient }
+            options.ConfigureNode = node => node with { Config = Nodes.Patient }
         );
         configure(builder);
         var host = builder.Build();

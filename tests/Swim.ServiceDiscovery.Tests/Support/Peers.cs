@@ -7,20 +7,13 @@ internal sealed class Peers : IAsyncDisposable
 {
     private readonly List<SwimNode> _nodes = [];
 
-    /// <summary>Neither probes nor a roll call (R14.7) declare a member down, however busy the machine is.</summary>
-    private static readonly SwimConfig Config = SwimConfig.Local() with
-    {
-        SuspectToDownAfter = TimeSpan.FromMinutes(10),
-        AccountableAccusers = false,
-    };
-
     public SwimNode Start(params (string Key, string Value)[] tags)
     {
         var node = SwimNode.Start(
             new SwimNodeOptions
             {
                 BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-                Config = Config,
+                Config = Nodes.Patient,
                 JoinRetryMax = TimeSpan.FromSeconds(1),
                 Seeds =
                 [
@@ -38,7 +31,7 @@ internal sealed class Peers : IAsyncDisposable
     public void Quicken(SwimOptions options)
     {
         options.Bind = "127.0.0.1:0";
-        options.ConfigureNode = node => node with { Config = Config };
+        options.ConfigureNode = node => node with { Config = Nodes.Patient };
         options.JoinRetryMax = TimeSpan.FromMilliseconds(200);
         options.DrainTime = TimeSpan.Zero;
 
