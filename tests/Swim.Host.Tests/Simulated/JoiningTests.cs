@@ -241,5 +241,17 @@ public sealed class JoiningTests
         _cluster.Within(30, () => one.Hint(SwimHintKind.NoAnswer) is not null);
     }
 
+    [Fact]
+    public void Members_whose_datagrams_stop_use_streams_after_eight_periods_and_so_end_a_split()
+    {
+        var all = _cluster.Form(4, Defaults with { SeedRefreshPeriod = null });
+        _cluster.BlocksDatagrams = true;
+        Assert.InRange(_cluster.Within(10, () => all[0].Member.HearsNoDatagrams), 7, 9);
+        _cluster.Split(all[2..]);
+        _cluster.Within(400, () => all.All(one => one.Member.Snapshot.Members.Count == 1));
+        _cluster.Network.Heal();
+        _cluster.Within(120, () => _cluster.IsWhole);
+    }
+
     private SwimNodeOptions Provided => Defaults with { SeedProviders = [_provider] };
 }

@@ -197,6 +197,26 @@ public sealed class RemovalTests
         Assert.Equal(TicksOf(waited), removed.WaitsUntil);
     }
 
+    [Fact]
+    public void R17_5_the_hint_of_a_filling_state_begins_at_80_percent_and_ends_below_70()
+    {
+        var (one, filled) = (_cluster.Start(), 0);
+        foreach (
+            var (percent, stands) in new[] { (79, false), (81, true), (71, true), (69, false), (79, false) }
+        )
+        {
+            // The room is that of 1,024 such values.
+            while (filled != percent * 1024 / 100)
+            {
+                var grows = filled < percent * 1024 / 100;
+                one.SetState($"{(grows ? filled++ : --filled)}", new byte[grows ? SharedItem.MaxLength : 0]);
+            }
+
+            _cluster.Run(6);
+            Assert.Equal(stands, one.Hint(SwimHintKind.StateFills) is not null);
+        }
+    }
+
     internal static void Remove(VirtualMachine one, string key) =>
         one.Do(() => one.Parts.Lifetimes.Remove(key));
 
