@@ -9,7 +9,7 @@ public sealed class TestingPageTests
     [Fact]
     public void The_page_on_testing_shows_the_tests_that_run()
     {
-        var code = RepositoryFiles.Read("docs", "testing.md").Split("```")[1];
+        var code = RepositoryFiles.Read("docs", "testing.md").Split("```")[^2];
         Assert.EndsWith(
             code[code.IndexOf("public ", StringComparison.Ordinal)..],
             RepositoryFiles.Read("tests", "Swim.ServiceDiscovery.Tests", "CatalogTests.cs")
@@ -19,6 +19,8 @@ public sealed class TestingPageTests
 
 public sealed class Catalog(Catalog? seed = null) : WebApplicationFactory<Program>
 {
+    private static readonly string Key = SwimKey.Create().Reveal();
+
     public ISwimCluster Cluster => Services.GetRequiredService<ISwimCluster>();
 
     protected override void ConfigureWebHost(IWebHostBuilder builder) =>
@@ -28,6 +30,9 @@ public sealed class Catalog(Catalog? seed = null) : WebApplicationFactory<Progra
     {
         options.Bind = "127.0.0.1:0";
         options.Advertise = options.SeedsFile = options.MembersFile = null;
+        options.KeysFile = options.RecordingPath = null;
+        options.Keys.Clear();
+        options.Keys.Add(Key);
         options.JoinTimeout = null;
         options.DrainTime = TimeSpan.Zero;
         options.Seeds.Clear();
@@ -46,7 +51,8 @@ public sealed class CatalogTests
     {
         await using var catalog = new Catalog();
         using var client = catalog.CreateClient();
-        using var response = await client.GetAsync("/", TestContext.Current.CancellationToken);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var response = await client.GetAsync("/", limit.Token);
         response.EnsureSuccessStatusCode();
     }
 
