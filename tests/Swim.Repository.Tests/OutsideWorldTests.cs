@@ -15,7 +15,6 @@ public sealed class OutsideWorldTests
             "Swim.Aspire.Hosting/.",
             "Swim.CSharp/Identity",
             "Swim.Cli/Agent",
-            "Swim.Host/Options",
             "Swim.Host/Sockets",
         ],
         ["DnsClient"] = ["Swim.Host/Sockets"],

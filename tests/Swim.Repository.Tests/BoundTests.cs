@@ -1,0 +1,133 @@
+using System.Net;
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Swim.Repository.Tests;
+
+/// <summary>Every setting has a check and every wait a bound, or it is listed here with its reason.</summary>
+public sealed class BoundTests
+{
+    private static readonly string[] Unchecked =
+    [
+        // Only the log has it, unless there is a schedule.
+        "ClusterJobOptions.Name",
+        // Any value will do.
+        "SwimNodeOptions.NodeName",
+        // Checked together with the keys.
+        "SwimOptions.Encryption",
+        // The first call says that there is no such member.
+        "SwimServiceEndpointProviderOptions.Cluster",
+    ];
+
+    private static readonly string[] Unbounded =
+    [
+        // They end with a token that was cancelled, or with the member.
+        "BackplaneService.cs: first",
+        "BackplaneService.cs: Task.WhenAll(parts)",
+        "BackplaneService.cs: Task.WhenAny(parts)",
+        "ClusterOwnership.cs: _following",
+        "JobRunner.cs: _changed.Reader.WaitToReadAsync(CancellationToken.None)",
+        "JobRunner.cs: following",
+        "SwimNode.cs: _readers.FirstActive",
+        "SwimService.Sharing.cs: _started.Task",
+        // The loop answers each request that it took, also when it stops.
+        "JobRunner.cs: _sharing",
+        "NodeLoop.cs: result.Task",
+        // What is waited for has a token or a timeout of its own.
+        "ClusterHybridCache.cs: change(levels.Cache)",
+        "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
+        // No run begins beside one that does not end. That is logged, and the host does not wait for it.
+        "JobRunner.cs: work",
+    ];
+
+    [Fact]
+    public void Every_number_duration_choice_and_text_among_the_options_has_a_value_that_is_refused() =>
+        Assert.Equal(
+            Unchecked,
+            (
+                from project in Project.Production
+                from type in project.Assembly.ExportedTypes
+                where
+                    type.Name.EndsWith("Options", StringComparison.Ordinal)
+                    && project.File.EndsWith(".csproj", StringComparison.Ordinal)
+                from option in type.GetProperties()
+                from value in Absurd(Nullable.GetUnderlyingType(option.PropertyType) ?? option.PropertyType)
+                where option.CanWrite && !IsRefused(option, value)
+                select $"{type.Name}.{option.Name}"
+            ).Order(StringComparer.Ordinal)
+        );
+
+    /// <summary>A wait is bounded by a token or a time, or is a call of a method whose own waits are looked at.</summary>
+    [Fact]
+    public void Every_wait_of_a_running_member_has_a_bound()
+    {
+        var nodes = RepositoryTexts
+            .All.Where(file =>
+                Regex.IsMatch(file, @"^Swim\.(Caching|Host|Partitioning|ServiceDiscovery)/.*\.cs$")
+            )
+            .SelectMany(file =>
+                CSharpSyntaxTree.ParseText(RepositoryFiles.Read(file), path: file).GetRoot().DescendantNodes()
+            )
+            .ToList();
+        var own = nodes
+            .Select(node =>
+                (node as MethodDeclarationSyntax)?.Identifier
+                ?? (node as LocalFunctionStatementSyntax)?.Identifier
+            )
+            .Select(name => name?.Text)
+            .ToHashSet();
+
+        Offenders.AssertNone(
+            from node in nodes
+            let wait = Waited(node)
+            where
+                wait is not null
+                && !Regex.IsMatch(wait, @"[tT]oken\b(?!\.None)|\bstop\b|WaitAsync\(|Delay\(|CancelAsync")
+            where !own.Contains(Regex.Match(wait, @"(\w+)\(").Groups[1].Value)
+            let entry = $"{Path.GetFileName(node.SyntaxTree.FilePath)}: {wait}"
+            where !Unbounded.Contains(entry)
+            select entry
+        );
+    }
+
+    private static string? Waited(SyntaxNode node) =>
+        node switch
+        {
+            AwaitExpressionSyntax { Expression: var task } => Regex.Replace(
+                $"{task}",
+                @"\s|\.ConfigureAwait\([\w.\s]+\)",
+                ""
+            ),
+            InvocationExpressionSyntax
+                when Regex.IsMatch(
+                    $"{node}",
+                    @"\.(Wait|WaitOne|Join|GetResult)\(\)$|^Monitor\.Wait\(\w+\)$"
+                ) => $"{node}",
+            _ => null,
+        };
+
+    private static object[] Absurd(Type type) =>
+        type.IsEnum ? [Enum.ToObject(type, 99)]
+        : type == typeof(TimeSpan) ? [TimeSpan.FromDays(-1), TimeSpan.FromDays(60)]
+        : Array.FindAll<object>([-1, -1L, -1m, -1d, ""], type.IsInstanceOfType);
+
+    private static bool IsRefused(PropertyInfo option, object value)
+    {
+        const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
+        var type = option.DeclaringType!;
+        var options = Activator.CreateInstance(type);
+        type.GetProperty("BindEndPoint")?.SetValue(options, new IPEndPoint(IPAddress.Any, 0));
+        var check =
+            type.GetMethod("Validate", Any)
+            ?? type.GetMethod("Checked", Any)
+            ?? type.Assembly.GetType($"{type.FullName}Reading")?.GetMethod("ToNodeOptions");
+        Check();
+        option.SetValue(options, value);
+        return Record.Exception(Check)?.InnerException is ArgumentException;
+
+        void Check() => check?.Invoke(options, check.IsStatic ? [options] : []);
+    }
+}
