@@ -14,7 +14,7 @@ internal static class SettingsBinder
         ["Advertise"] = (from, to) => to.Advertise = from.Text(),
         ["ClusterName"] = (from, to) => to.ClusterName = from.Raw() ?? to.ClusterName,
         ["AcceptedClusterNames"] = (from, to) => from.AddTo(to.AcceptedClusterNames, SettingValues.AtCommas),
-        ["Keys"] = (from, to) => from.AddTo(to.Keys, AddressText.Entries),
+        ["Keys"] = ReadKeys,
         ["KeysFile"] = (from, to) => to.KeysFile = from.Raw()?.Trim(),
         ["Encryption"] = ReadEncryption,
         ["Signing"] = (from, to) => to.Signing = from.Choice<SwimSigning>() ?? to.Signing,
@@ -100,6 +100,12 @@ internal static class SettingsBinder
 
     private static bool IsComment(IConfigurationSection setting) =>
         setting.Key is ['/' or '#' or '_' or '$', ..] || !setting.HasValue();
+
+    private static void ReadKeys(IConfigurationSection from, SwimOptions to)
+    {
+        from.AddTo(to.Keys, AddressText.Entries);
+        to.NamesKeys = true;
+    }
 
     private static void ReadEncryption(IConfigurationSection from, SwimOptions to)
     {

@@ -153,6 +153,9 @@ public sealed class SwimOptions
     /// <summary>Whether <see cref="Encryption"/> was set, if only to its default.</summary>
     internal bool WantsEncryption { get; set; }
 
+    /// <summary>Whether the configuration has <see cref="Keys"/>, if only without a value.</summary>
+    internal bool NamesKeys { get; set; }
+
     /// <summary>The settings that could not be read.</summary>
     internal List<(string Name, string Message)> Faults { get; } = [];
 }

@@ -187,6 +187,15 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             node = node with { KeyProvider = provider, Encryption = options.Encryption };
         }
 
+        // A secret that is missing looks like an empty list, which is no mistake.
+        if (options.NamesKeys && !node.HasKeys)
+        {
+            Log.DoubtfulSetting(
+                Logger,
+                "Keys is empty, so packets are plain. Give it a key, or leave it out."
+            );
+        }
+
         return node with
         {
             Tags = _tags.With(node.Tags),

@@ -35,6 +35,7 @@ public sealed class SlipTests : IDisposable
 
     [Theory]
     [InlineData("Swim_Seeds=a", "No member reads Swim_Seeds. Did you mean Swim:Seeds")]
+    [InlineData("Swim:Keys=", "Keys is empty")]
     [InlineData("Swimm:KeysFile=FILE", "No member reads Swimm:KeysFile")]
     [InlineData("SWIM_SEEDS=a|Swim:IgnoredSettings=SWIM_SEEDS|SWIM_API_KEYS=b|Vault:Keys=c", null)]
     [InlineData("Swim:Keys=" + Key + " # as keygen prints it", null)]
