@@ -37,12 +37,10 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     {
         (_options, _startedAt) = (options, options.TimeProvider.GetTimestamp());
         var settings = new StreamSettings { Clock = options.TimeProvider };
-        (Packets, Streams) = NodeSockets.Bind(
-            options,
-            telemetry,
-            endPoint => new StreamTransport(endPoint, settings, telemetry, options.CreateLogger())
-        );
+        (Packets, Streams) = NodeSockets.Bind(options, telemetry, Listen);
         _alarm = new Alarm(options.TimeProvider);
+
+        StreamTransport Listen(IPEndPoint at) => new(at, settings, telemetry, options.CreateLogger());
     }
 
     public UdpTransport Packets { get; }
@@ -293,18 +291,14 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     // Each of these returns whether more may wait.
     private bool TakeRequests()
     {
-        var taken = 0;
+        var room = RequestBatch;
 
-        for (
-            ;
-            taken < RequestBatch && (_posted.TryDequeue(out var next) || _requests.Reader.TryRead(out next));
-            taken++
-        )
+        for (; room > 0 && (_posted.TryDequeue(out var next) || _requests.Reader.TryRead(out next)); room--)
         {
             _member.Request(Now, next);
         }
 
-        return taken == RequestBatch;
+        return room == 0;
     }
 
     private bool TakePackets()

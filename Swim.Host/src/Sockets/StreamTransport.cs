@@ -225,13 +225,8 @@ internal sealed class StreamTransport(
     {
         if (link is { ConnectBy: not null, Connection.IsClosed: false })
         {
-            link.Connect(
-                Source is { } source && source.AddressFamily == link.Remote.AddressFamily
-                    ? source
-                    : endPoint.Address,
-                isReady,
-                now
-            );
+            var source = Source is { } own && own.AddressFamily == link.Remote.AddressFamily ? own : null;
+            link.Connect(source ?? endPoint.Address, isReady, now);
         }
 
         if (link.ConnectBy is not null)
@@ -260,15 +255,13 @@ internal sealed class StreamTransport(
             (socket.Blocking, socket.NoDelay) = (false, true);
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
             var incoming = _links.FindAll(link => link.IsIncoming);
+            var fromThere = incoming.Count(link => link.Remote.Address.Equals(remote.Address));
 
             if (incoming.Count >= settings.MaxIncoming)
             {
                 telemetry.StreamRefused(StreamRefusal.TooManyConnections);
             }
-            else if (
-                incoming.Count(link => link.Remote.Address.Equals(remote.Address))
-                >= settings.MaxIncomingPerAddress
-            )
+            else if (fromThere >= settings.MaxIncomingPerAddress)
             {
                 telemetry.StreamRefused(StreamRefusal.TooManyFromAddress);
             }
@@ -304,11 +297,7 @@ internal sealed class StreamTransport(
         {
             telemetry.StreamRefused(StreamRefusal.SendQueueFull);
         }
-        else if (
-            open is null
-            && !_isCutOff
-            && !(purpose == StreamPurpose.Exchange && _unreachable.Contains(member))
-        )
+        else if (open is null && !_isCutOff && !IsGivenUp())
         {
             open = new TcpLink(new StreamConnection(settings, isIncoming: false, Now), remote, telemetry);
             open.ConnectBy = Now + settings.ConnectTimeout;
@@ -317,6 +306,8 @@ internal sealed class StreamTransport(
 
         open?.Expected ??= purpose == StreamPurpose.Announce ? null : member;
         return open?.Connection;
+
+        bool IsGivenUp() => purpose == StreamPurpose.Exchange && _unreachable.Contains(member);
     }
 
     private void End(TcpLink link)

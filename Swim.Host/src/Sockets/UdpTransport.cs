@@ -5,10 +5,7 @@ using System.Threading.Channels;
 
 namespace Swim.Host;
 
-/// <summary>A datagram in a rented buffer.</summary>
-/// <param name="Buffer">The buffer; the datagram begins at its start.</param>
-/// <param name="Length">The bytes of the datagram.</param>
-/// <param name="Source">The endpoint that it came from, as the system says.</param>
+/// <summary>A datagram at the start of a rented buffer, and the endpoint that it came from, as the system says.</summary>
 internal readonly record struct Datagram(byte[] Buffer, int Length, NodeIdentity Source)
 {
     public ReadOnlySpan<byte> Data => Buffer.AsSpan(0, Length);
@@ -41,12 +38,7 @@ internal sealed class UdpTransport : IDisposable
         _bufferSize = longest + Envelope.MaxAdded + 1;
 
         _received = Channel.CreateBounded<Datagram>(
-            new BoundedChannelOptions(options.ReceiveQueueCapacity)
-            {
-                FullMode = BoundedChannelFullMode.DropWrite,
-                SingleReader = true,
-                SingleWriter = true,
-            },
+            new(options.ReceiveQueueCapacity) { FullMode = BoundedChannelFullMode.DropWrite },
             dropped =>
             {
                 dropped.Return();
@@ -59,10 +51,8 @@ internal sealed class UdpTransport : IDisposable
         _destination = new DestinationAddress(_socket.AddressFamily);
     }
 
-    /// <summary>The endpoint at which the socket listens.</summary>
     public IPEndPoint LocalEndPoint { get; }
 
-    /// <summary>The number of datagrams that wait in the queue.</summary>
     public int QueueLength => _received.Reader.Count;
 
     /// <summary>Whether the system has datagrams that were not queued yet.</summary>
@@ -148,10 +138,9 @@ internal sealed class UdpTransport : IDisposable
             }
             else if (!IsCutOff)
             {
-                if (
-                    _source?.IsIPv4 != destination.IsIPv4
-                    || !Linux.TrySend(_socket, data, address, _source.Value.Message)
-                )
+                var from = _source?.IsIPv4 == destination.IsIPv4 ? _source.Value.Message : null;
+
+                if (from is null || !Linux.TrySend(_socket, data, address, from))
                 {
                     _socket.SendTo(data, SocketFlags.None, address);
                 }

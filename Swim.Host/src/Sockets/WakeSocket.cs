@@ -13,11 +13,8 @@ internal static class WakeSocket
         try
         {
             // Such a name is no file, and needs neither a loopback interface nor a firewall that lets UDP through.
-            return Open(
-                OperatingSystem.IsLinux()
-                    ? new UnixDomainSocketEndPoint($"\0swim-{Guid.NewGuid()}")
-                    : loopback
-            );
+            var name = $"\0swim-{Guid.NewGuid()}";
+            return Open(OperatingSystem.IsLinux() ? new UnixDomainSocketEndPoint(name) : loopback);
         }
         catch (SocketException)
         {
