@@ -62,6 +62,7 @@ internal static class ClusterMode
                 4
             ),
             settings = SmallRuntime.IsThis ? "small" : "default",
+            residentMegabytes = resident >> 20,
             residentKilobytesPerMember = (resident - bare) / 1024 / nodes,
             liveKilobytesPerMember = GC.GetTotalMemory(true) / 1024 / (nodes - 1),
             allocatedBytesPerMemberSecond = Math.Round(allocated / (nodes * steady.TotalSeconds)),

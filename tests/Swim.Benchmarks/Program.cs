@@ -13,7 +13,7 @@ const string Usage = """
                                                       real members on loopback sockets; with --small, in a
                                                       runtime that is told to keep little garbage
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
-                                                      the memory of `swim agent` in a cluster; Linux only
+                                                      processor time and memory of `swim agent` in a cluster; Linux only
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
