@@ -31,7 +31,11 @@ internal sealed class Dashboard
         _control = new Control(options, ClockOf(services));
         _stopping = lifetime.ApplicationStopping;
         _streams = new EventStreams(options.MaxEventStreams, _stopping);
-        _monitor = new Lazy<DashboardMonitor>(() => Start(services, resolve(services)));
+
+        // The agent of the tool has a monitor that is older than its server.
+        _monitor = new Lazy<DashboardMonitor>(() =>
+            services.GetService<DashboardMonitor>() ?? Start(services, resolve(services))
+        );
         _beliefs = new Lazy<BeliefGathering>(() =>
             new BeliefGathering(_monitor.Value.Cluster, ClockOf(services))
         );

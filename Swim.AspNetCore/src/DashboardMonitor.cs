@@ -32,6 +32,8 @@ internal sealed partial class DashboardMonitor(
     private TaskCompletionSource _updated = NewSignal();
     private bool _isOver;
 
+    public static TimeSpan CountPeriod => TimeSpan.FromSeconds(1);
+
     public ISwimCluster Cluster => cluster;
 
     /// <summary>Completes when the members are known here.</summary>
@@ -73,28 +75,34 @@ internal sealed partial class DashboardMonitor(
         _ready.TrySetResult();
     }
 
-    /// <summary>Reads the counters each second until cancelled, or until the member ends.</summary>
+    /// <summary>Adds the counters of this moment to their history. Due once in each <see cref="CountPeriod"/>.</summary>
+    public void Count()
+    {
+        var figures = cluster.Statistics;
+
+        lock (_lock)
+        {
+            _counters.Add(
+                new CounterView(
+                    clock.GetUtcNow().UtcDateTime,
+                    figures.Messages.Sum(kind => kind.PacketsSent),
+                    figures.Messages.Sum(kind => kind.PacketsReceived),
+                    AlarmCounters.Read(figures, _suspicions, _linkFaults)
+                )
+            );
+        }
+    }
+
+    /// <summary>Counts until cancelled, or until the member ends.</summary>
     public async Task CountAsync(CancellationToken cancellationToken)
     {
         try
         {
-            using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), clock);
+            using var timer = new PeriodicTimer(CountPeriod, clock);
 
             do
             {
-                var figures = cluster.Statistics;
-
-                lock (_lock)
-                {
-                    _counters.Add(
-                        new CounterView(
-                            clock.GetUtcNow().UtcDateTime,
-                            figures.Messages.Sum(kind => kind.PacketsSent),
-                            figures.Messages.Sum(kind => kind.PacketsReceived),
-                            AlarmCounters.Read(figures, _suspicions, _linkFaults)
-                        )
-                    );
-                }
+                Count();
             } while (!IsOver && await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
         }
         catch (OperationCanceledException)

@@ -1,9 +1,12 @@
 /// The agent among other programs: ports, signals and the environment.
 module Swim.Cli.Tests.SurroundingsTests
 
+open System
 open System.IO
 open System.Net
+open System.Net.Http
 open System.Net.Sockets
+open System.Text.Json.Nodes
 open Expecto
 open Swim.Cli.Tests.SwimProcess
 
@@ -32,6 +35,21 @@ let private all: Test list =
                 (List.exactlyOne (complaints ()))
                 "type --dashboard 127.0.0.1:0"
                 "what to type"
+
+        testCase "the first client of the dashboard starts its server, and sees what happened before"
+        <| fun () ->
+            use agent = new Agent("--stats 1 --log-level information")
+            let hasServer () = agent.Run.Errors |> List.exists _.Contains("Microsoft.Hosting")
+            use other = new Agent($"--join {agent.EndPoint}")
+            let seconds () = agent.Run.Lines |> List.filter _.Contains(" statistics ") |> List.length
+            eventually "three seconds have passed" (fun () -> seconds () >= 3)
+            Expect.isFalse (hasServer ()) "no server yet"
+            use client = new HttpClient(BaseAddress = Uri agent.Url)
+            let counters = JsonNode.Parse(client.GetStringAsync("counters").Result) |> nonNull
+            Expect.isGreaterThan (counters.AsArray().Count) 1 "the counters of earlier seconds"
+            eventually "the server logs its start" hasServer
+            Expect.stringContains (client.GetStringAsync("events").Result) other.Identity "the earlier join"
+            Expect.isMatch agent.Run.Errors.Head @"^\S+Z info: Swim\S*\[\d+\] \S" "an entry in one line"
 
         Tool.testInFolder "SIGHUP makes an agent read its keys again"
         <| fun folder ->

@@ -8,7 +8,7 @@ public sealed class OutsideWorldTests
     // A type, or a namespace and all below it, and exactly the rooms that use it.
     private static readonly Dictionary<string, string[]> UsedBy = new()
     {
-        ["System.Net.Sockets.Socket"] = ["Swim.Host/Sockets"],
+        ["System.Net.Sockets.Socket"] = ["Swim.Cli/Agent", "Swim.Host/Sockets"],
         // The others only name families of addresses, and causes of failures.
         ["System.Net.Sockets"] =
         [

@@ -8,7 +8,6 @@ open System.Threading
 open System.Threading.Tasks
 open Argu
 open Microsoft.Extensions.Logging
-open Microsoft.Extensions.Logging.Console
 open Swim
 open Swim.Cli
 open Swim.Host
@@ -16,21 +15,6 @@ open Swim.Host
 /// `swim agent`: one member of a cluster, until a signal or its dashboard makes it leave.
 [<RequireQualifiedAccess>]
 module AgentCommand =
-
-    /// Logs to stderr, in single lines: stdout is for events.
-    let private logging (level: LogLevel) =
-        LoggerFactory.Create(fun builder ->
-            builder
-                .SetMinimumLevel(level)
-                // The agent itself reports that the dashboard could not start.
-                .AddFilter("Microsoft.Extensions.Hosting", LogLevel.None)
-                .AddSimpleConsole(fun options ->
-                    options.SingleLine <- true
-                    options.UseUtcTimestamp <- true
-                    options.TimestampFormat <- Timestamp.Format + " "
-                    options.ColorBehavior <- LoggerColorBehavior.Disabled)
-                .AddConsole(fun options -> options.LogToStandardErrorThreshold <- LogLevel.Trace)
-            |> ignore)
 
     /// Why the agent could not start, in terms of the command line.
     let private explain (options: Options) (error: SwimStartException) =
@@ -131,12 +115,6 @@ module AgentCommand =
                     lines.WriteLine(output.Published(reader.Current, node.Snapshot))
             })
 
-    /// The dashboard of an agent without one.
-    let private noDashboard =
-        { new IAsyncDisposable with
-            member _.DisposeAsync() = ValueTask.CompletedTask
-        }
-
     /// Waits for the signal, or until the node fails or its dashboard made it leave.
     let private waitAsync (node: SwimNode) (stop: CancellationToken) : Task<unit> =
         task {
@@ -162,25 +140,23 @@ module AgentCommand =
         (node: SwimNode)
         (loggers: ILoggerFactory)
         (tell: string -> unit)
-        : Task<Result<Dashboard option, string>> =
-        task {
-            let mutable outcome = Ok None
+        : Result<Dashboard option, string> =
+        let mutable outcome = Ok None
 
-            for endPoint in options.Dashboard do
-                if not (Result.exists Option.isSome outcome) then
-                    let! started = Dashboard.StartAsync(endPoint, options.ControlToken, node, loggers)
-                    started |> Result.iter (fun dashboard -> tell dashboard.Url)
-                    outcome <- Result.map Some started
+        for endPoint in options.Dashboard do
+            if not (Result.exists Option.isSome outcome) then
+                let started = Dashboard.Start(endPoint, options.ControlToken, node, loggers)
+                started |> Result.iter (fun dashboard -> tell dashboard.Url)
+                outcome <- Result.map Some started
 
-            return outcome
-        }
+        outcome
 
     /// Says once why there is no dashboard, and tries again until there is one or the agent stops.
     let private retry
         (first: Result<Dashboard option, string>)
-        (again: unit -> Task<Result<Dashboard option, string>>)
+        (again: unit -> Result<Dashboard option, string>)
         (stop: CancellationToken)
-        : Task<IAsyncDisposable> =
+        : Task<Dashboard option> =
         task {
             match first with
             | Error reason -> Console.Error.WriteLine $"swim: {reason}"
@@ -193,14 +169,11 @@ module AgentCommand =
                 while Result.isError outcome do
                     do! Task.Delay(TimeSpan.FromSeconds seconds, stop)
                     seconds <- min 10.0 (2.0 * seconds)
-                    let! next = again ()
-                    outcome <- next
+                    outcome <- again ()
             with :? OperationCanceledException ->
                 ()
 
-            match outcome with
-            | Ok(Some dashboard) -> return dashboard :> IAsyncDisposable
-            | _ -> return noDashboard
+            return Result.defaultValue None outcome
         }
 
     /// Runs the agent until a signal or its dashboard makes it leave, and returns the exit code.
@@ -208,9 +181,10 @@ module AgentCommand =
         task {
             use reload = new Reload()
             let options = Options.read arguments
+            Garbage.keepSmall ()
             let output = if options.Json then Output.json else Output.text
             use _errors = StandardStreams.replaceError ()
-            use loggers = logging options.LogLevel
+            use loggers = ErrorLog.factory options.LogLevel
             let keys = options.Keys |> Option.map readKeys
             use _keys = Option.toObj keys
             keys |> Option.iter reload.Add
@@ -227,8 +201,7 @@ module AgentCommand =
                 serve options node loggers (fun url -> lines.WriteLine(output.Dashboard(url, node.Snapshot)))
 
             // Scripts read the URL from the second line, so events wait for the first attempt.
-            let! first = attempt ()
-            let serving = retry first attempt stop.Token
+            let serving = retry (attempt ()) attempt stop.Token
             let following = NodeEvents.follow node (fun event -> lines.WriteLine(output.Event event))
             let telling = printPublished node output lines
 
@@ -239,7 +212,8 @@ module AgentCommand =
 
             do! waitAsync node stop.Token
             stop.Cancel()
-            use! _dashboard = serving
+            let! dashboard = serving
+            use _dashboard = Option.toObj dashboard
             do! printing
             do! node.DisposeAsync()
             // All events are printed before the last line.

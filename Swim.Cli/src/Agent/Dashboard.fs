@@ -8,10 +8,12 @@ open System.Threading
 open System.Threading.Tasks
 open Microsoft.AspNetCore.Builder
 open Microsoft.AspNetCore.Hosting
+open Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets
 open Microsoft.Extensions.DependencyInjection
 open Microsoft.Extensions.Hosting
 open Microsoft.Extensions.Logging
 open Swim.AspNetCore
+open Swim.Cli
 open Swim.Host
 
 /// Leaves signals to the agent: the server stops when the agent stops it.
@@ -20,14 +22,15 @@ type private NoLifetime() =
         member _.WaitForStartAsync _ = Task.CompletedTask
         member _.StopAsync _ = Task.CompletedTask
 
-/// The dashboard of an agent, on a server of its own.
-type Dashboard private (app: WebApplication) =
+/// The dashboard of an agent, on a server of its own. The server takes more memory than the member, and most dashboards are never
+/// opened. So it is built for the first client, whose connection the system holds meanwhile. The history is kept from the start.
+[<Sealed>]
+type Dashboard private (listener: Socket, token: string option, node: SwimNode, loggers: ILoggerFactory) =
 
-    /// How long the server waits for connected browsers when it stops.
-    static let stopWithin = TimeSpan.FromSeconds 2.0
+    let endPoint: IPEndPoint = nonNull listener.LocalEndPoint :?> IPEndPoint
 
     /// Clients on this machine may make the member leave; clients elsewhere may only read, unless they have the token.
-    static let optionsFor (endPoint: IPEndPoint) (token: string option) =
+    let options: SwimDashboardOptions =
         let isLocal = IPAddress.IsLoopback endPoint.Address
 
         SwimDashboardOptions(
@@ -36,50 +39,86 @@ type Dashboard private (app: WebApplication) =
             RequireLoopbackHost = isLocal
         )
 
-    /// Why it cannot listen, in terms of the command line.
-    static let explain (endPoint: IPEndPoint) (error: exn) =
-        let reason = error.Message.TrimEnd '.'
-        $"the dashboard cannot listen on {endPoint} ({reason}); the member runs without it and tries again. Free that address, or type --dashboard 127.0.0.1:0 for a free port, or --no-dashboard"
+    let monitor: DashboardMonitor =
+        DashboardMonitor(node, options, TimeProvider.System, loggers.CreateLogger "Swim.AspNetCore")
+
+    // Also the lock of the server, which must not start after the stop.
+    let stop: CancellationTokenSource = new CancellationTokenSource()
+    let mutable server: WebApplication option = None
+
+    let serve () : unit =
+        // Empty: neither the environment nor files configure it, and it prints nothing. The current folder, and that of the
+        // tool, may be deleted by now.
+        let builder =
+            WebApplication.CreateEmptyBuilder(
+                WebApplicationOptions(ContentRootPath = Path.GetPathRoot AppContext.BaseDirectory)
+            )
+
+        builder.WebHost
+            .UseKestrelCore()
+            .ConfigureKestrel(fun kestrel -> kestrel.Listen endPoint)
+            .UseSockets(fun sockets -> sockets.CreateBoundListenSocket <- fun _ -> listener)
+        |> ignore
+
+        builder.Services.AddRoutingCore().AddSingleton<ILoggerFactory>(loggers).AddSingleton(monitor)
+        |> ignore
+
+        builder.Services.AddSingleton<IHostLifetime, NoLifetime>() |> ignore
+        let app = builder.Build()
+        app.MapSwim("/", node, options) |> ignore
+        app.StartAsync().GetAwaiter().GetResult()
+        server <- Some app
+
+    /// Reads the counters each second, and waits for the first client in between. A timer would wake three threads for that.
+    let watch () : unit =
+        try
+            while not stop.IsCancellationRequested do
+                monitor.Count()
+                let nextAt = Environment.TickCount64 + int64 DashboardMonitor.CountPeriod.TotalMilliseconds
+
+                if server.IsNone && listener.Poll(DashboardMonitor.CountPeriod, SelectMode.SelectRead) then
+                    lock stop (fun () ->
+                        if not stop.IsCancellationRequested then
+                            serve ())
+
+                Thread.Sleep(int (max 0L (nextAt - Environment.TickCount64)))
+        with
+        | _ when stop.IsCancellationRequested -> ()
+        | error ->
+            // Clients are refused, and do not wait for an answer that never comes.
+            listener.Dispose()
+
+            Console.Error.WriteLine
+                $"swim: the dashboard failed, and the member runs without it: {Fail.reason error}"
+
+    do
+        monitor.FollowAsync stop.Token |> ignore
+        Thread(watch, IsBackground = true, Name = "Swim dashboard").Start()
 
     /// The URL that it is served at.
-    member _.Url = Seq.head app.Urls + "/"
+    member _.Url: string = "http://" + string endPoint + "/"
 
     /// Serves it until disposed, or says why it cannot listen there.
-    static member StartAsync
+    static member Start
         (endPoint: IPEndPoint, token: string option, node: SwimNode, loggers: ILoggerFactory)
-        : Task<Result<Dashboard, string>> =
-        task {
-            // Empty: neither the environment nor files in the current folder configure it, and it prints nothing.
-            // The current folder may even be deleted, or closed to this user.
-            let builder =
-                WebApplication.CreateEmptyBuilder(
-                    WebApplicationOptions(ContentRootPath = AppContext.BaseDirectory)
-                )
+        : Result<Dashboard, string> =
+        try
+            let listener = NodeSockets.Listen(endPoint, SocketType.Stream)
+            Ok(new Dashboard(listener, token, node, loggers))
+        with :? SwimStartException as error ->
+            let reason = error.GetBaseException().Message.TrimEnd '.'
 
-            builder.WebHost.UseKestrelCore().ConfigureKestrel(fun options -> options.Listen endPoint)
-            |> ignore
+            Error
+                $"the dashboard cannot listen on {endPoint} ({reason}); the member runs without it and tries again. Free that address, or type --dashboard 127.0.0.1:0 for a free port, or --no-dashboard"
 
-            builder.Services.AddRoutingCore().AddSingleton<ILoggerFactory>(loggers) |> ignore
-            builder.Services.AddSingleton<IHostLifetime, NoLifetime>() |> ignore
-            let app = builder.Build()
-            app.MapSwim("/", node, optionsFor endPoint token) |> ignore
+    interface IDisposable with
+        member _.Dispose() =
+            lock stop (fun () -> stop.Cancel())
 
-            try
-                do! app.StartAsync()
-                return Ok(new Dashboard(app))
-            // That a port is taken comes as an IOException, all else as it is.
-            with error when (error :? IOException || error :? SocketException) ->
-                do! app.DisposeAsync()
-                return Error(explain endPoint error)
-        }
+            for app in Option.toList server do
+                // How long the server waits for connected browsers.
+                use limit = new CancellationTokenSource(TimeSpan.FromSeconds 2.0)
+                app.StopAsync(limit.Token).GetAwaiter().GetResult()
+                (app :> IDisposable).Dispose()
 
-    interface IAsyncDisposable with
-        member _.DisposeAsync() =
-            ValueTask(
-                task {
-                    use limit = new CancellationTokenSource(stopWithin)
-                    do! app.StopAsync limit.Token
-                    do! app.DisposeAsync()
-                }
-                :> Task
-            )
+            listener.Dispose()

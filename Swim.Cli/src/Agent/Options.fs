@@ -56,6 +56,8 @@ module Options =
         | Some _, name :: _ when not (name.StartsWith("foca-", StringComparison.OrdinalIgnoreCase)) ->
             Fail.usage
                 $"--nodes is for --config foca-lan and foca-wan, as {name} needs no size; leave --nodes out"
+        // Reading a configuration takes regular expressions and the tables of the simulator.
+        | None, [ "lan" ] -> SwimConfig.Lan()
         | _ -> Values.config "--config" (Option.defaultValue 16 nodes) words
 
     /// What becomes of the recording of an earlier start is up to the member.
