@@ -124,7 +124,7 @@ Publish(n) ==
     /\ st' = [st EXCEPT ![n] = Offer(@, n, @.had[n] + 1)]
     /\ UNCHANGED <<turn, net, fuel, sent, packets, flaw>>
 
-(* R8.6: a packet of this kind with items.  Sending.sendAbout *)
+(* R8.6: a packet of this kind with items.  Sending.load *)
 Send(from, to, kind) ==
     \E c \in Takes(st[from], to) :
         /\ c # {}

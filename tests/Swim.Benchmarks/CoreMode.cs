@@ -1,125 +1,169 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json;
 
 namespace Swim.Benchmarks;
 
-/// <summary>The quick mode: every work at every size in less than two minutes; or the works of ownership.</summary>
-internal static class CoreMode
+/// <summary>
+/// Every work of a list at every size. All sizes of a work, of this build and of another, take turns of 2 ms, so a busy machine
+/// slows them alike and their ratios hold.
+/// </summary>
+/// <param name="List">The property of <see cref="Catalog"/> that has the works.</param>
+/// <param name="Sizes">The numbers of members.</param>
+/// <param name="Against">The folder of another build of the benchmarks, if any.</param>
+/// <param name="CountsInstructions">Whether each work is also run under valgrind.</param>
+internal sealed record CoreMode(
+    string List,
+    IReadOnlyList<int> Sizes,
+    string? Against,
+    bool CountsInstructions
+)
 {
     private const int Rounds = 11;
-    private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(40);
+    private const int SlicesPerRound = 8;
 
     // The first size of a work compiles its code, at first without and then with optimisation.
     private static readonly TimeSpan FirstWarmUp = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WarmUp = TimeSpan.FromMilliseconds(200);
 
-    public static void Run(bool isJson, string? only, int? size, string? plot) =>
-        Run(Catalog.Works, isJson, only, size is { } one ? [one] : Catalog.Sizes, plot);
-
-    public static void Run(
-        IReadOnlyDictionary<string, Func<int, Workload>> works,
-        bool isJson,
-        string? only,
-        IReadOnlyList<int> sizes,
-        string? plot
-    )
+    public void Run(string? only, bool isJson, string? plot)
     {
-        var points = new List<(string, int, double)>();
+        var (ours, theirs) = (
+            Contender.WorksOf(null, List),
+            Against is null ? null : Contender.WorksOf(Against, List)
+        );
+        var rows = new List<Row>();
 
-        foreach (var (name, make) in works)
+        if (!isJson)
         {
-            if (only is not null && name != only)
-            {
-                continue;
-            }
+            Console.WriteLine(
+                Line(
+                    "work",
+                    "members",
+                    "ns",
+                    "bytes",
+                    "growth",
+                    "instructions",
+                    "other: ns",
+                    "bytes",
+                    "growth",
+                    "ours/other"
+                )
+            );
+        }
 
-            var warmUp = FirstWarmUp;
+        foreach (var work in ours.Keys.Cast<string>().Where(work => work == (only ?? work)))
+        {
+            Console.Error.Write($"{work} ...\r");
 
-            foreach (var members in sizes)
+            foreach (var row in Measure(work, ours, theirs?.Contains(work) == true ? theirs : null))
             {
-                Console.Error.Write($"\r{name} at {members:N0} members ...          ");
-                var (nanoseconds, bytes) = Measure(make(members), warmUp);
-                Console.Error.Write("\r                                          \r");
-                Console.WriteLine(Describe(isJson, name, members, nanoseconds, bytes));
-                points.Add((name, members, nanoseconds));
-                warmUp = WarmUp;
+                rows.Add(row);
+                Console.WriteLine(
+                    isJson
+                        ? JsonSerializer.Serialize(row, JsonSerializerOptions.Web)
+                        : Line(
+                            work,
+                            row.Members,
+                            row.Ns,
+                            row.Bytes,
+                            row.Growth,
+                            row.Instructions,
+                            row.OtherNs,
+                            row.OtherBytes,
+                            row.OtherGrowth,
+                            row.Ratio
+                        )
+                );
             }
         }
 
         if (plot is not null)
         {
-            Curves.Draw(plot, points);
+            Curves.Draw(plot, rows.Select(row => (row.Work, row.Members, row.Ns)));
         }
     }
 
-    private static string Describe(bool isJson, string work, int members, double ns, double bytes)
+    private IEnumerable<Row> Measure(
+        string work,
+        System.Collections.IDictionary ours,
+        System.Collections.IDictionary? theirs
+    )
     {
-        ns = Math.Round(ns, 1);
-        bytes = Math.Round(bytes);
+        var all = (
+            from works in new[] { ours, theirs }
+            where works is not null
+            from size in Sizes
+            select Contender.Of(works, work, size)
+        ).ToArray();
+        var times = all.Select(_ => new double[Rounds]).ToArray();
 
-        return isJson
-            ? JsonSerializer.Serialize(
-                new
-                {
-                    work,
-                    members,
-                    ns,
-                    bytes,
-                }
-            )
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"{work, -14} {members, 7:N0} {ns, 14:N1} ns {bytes, 12:N0} B"
-            );
-    }
-
-    /// <summary>The median time of an operation, and the bytes that it allocates.</summary>
-    private static (double Nanoseconds, double Bytes) Measure(Workload workload, TimeSpan warmUp)
-    {
-        var operations = 1;
-        var warm = Stopwatch.StartNew();
-        var last = Time(workload, 1).Elapsed;
-
-        while (warm.Elapsed < warmUp || (last < RoundTime / 2 && warm.Elapsed < 20 * warmUp))
+        foreach (var (index, contender) in all.Index())
         {
-            // So many that a round takes long enough to be timed.
-            var factor = Math.Clamp(RoundTime / Max(last, TimeSpan.FromTicks(1)), 0.5, 4);
-            operations = Math.Max(1, (int)(operations * factor));
-            last = Time(workload, operations).Elapsed;
+            contender.WarmUp(index % Sizes.Count == 0 ? FirstWarmUp : WarmUp);
         }
 
         // What setting up left behind is old by then, and no concern of a collection.
         GC.Collect();
         GC.Collect();
-        var times = new double[Rounds];
-        long bytes = 0;
 
-        for (var round = 0; round < Rounds; round++)
+        for (var slice = 0; slice < Rounds * SlicesPerRound; slice++)
         {
-            var (elapsed, allocated) = Time(workload, operations);
-            times[round] = elapsed.TotalNanoseconds / operations;
-            bytes = allocated;
+            foreach (var (index, contender) in all.Index())
+            {
+                times[index][slice / SlicesPerRound] += contender.Slice() / SlicesPerRound;
+            }
         }
 
-        Array.Sort(times);
-        return (times[Rounds / 2], (double)bytes / operations);
+        foreach (var (own, members) in Sizes.Index())
+        {
+            var other = own + Sizes.Count;
+            var row = new Row(
+                work,
+                members,
+                Median(times[own], 1),
+                Math.Round(all[own].Bytes),
+                Ratio(own, 0),
+                CountsInstructions ? Instructions.Count(List, work, members) : null
+            );
+            yield return theirs is null
+                ? row
+                : row with
+                {
+                    OtherNs = Median(times[other], 1),
+                    OtherBytes = Math.Round(all[other].Bytes),
+                    OtherGrowth = Ratio(other, Sizes.Count),
+                    Ratio = Ratio(own, other),
+                };
+        }
+
+        double Ratio(int one, int to) =>
+            Median(times[one].Zip(times[to], (above, below) => above / below), 2);
     }
 
-    private static (TimeSpan Elapsed, long Allocated) Time(Workload workload, int operations)
+    private static double Median(IEnumerable<double> rounds, int digits) =>
+        Math.Round(rounds.Order().ElementAt(Rounds / 2), digits);
+
+    private string Line(string work, params object?[] cells) =>
+        work.PadRight(25)
+        + string.Concat(
+            cells
+                .Take(Against is null ? 5 : 9)
+                .Where((_, column) => column != 4 || CountsInstructions)
+                .Select(cell => FormattableString.Invariant($"{cell, 15:#,0.##}"))
+        );
+
+    /// <summary>Growth is the time as a multiple of that at the first size.</summary>
+    private sealed record Row(
+        string Work,
+        int Members,
+        double Ns,
+        double Bytes,
+        double Growth,
+        long? Instructions
+    )
     {
-        workload.Prepare(operations);
-        var allocated = GC.GetAllocatedBytesForCurrentThread();
-        var started = Stopwatch.GetTimestamp();
-
-        for (var count = 0; count < operations; count++)
-        {
-            workload.Run();
-        }
-
-        var elapsed = Stopwatch.GetElapsedTime(started);
-        return (elapsed, GC.GetAllocatedBytesForCurrentThread() - allocated);
+        public double? OtherNs { get; init; }
+        public double? OtherBytes { get; init; }
+        public double? OtherGrowth { get; init; }
+        public double? Ratio { get; init; }
     }
-
-    private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
 }

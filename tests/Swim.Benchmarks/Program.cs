@@ -5,8 +5,10 @@ using Swim.Benchmarks;
 using Swim.Host;
 
 const string Usage = """
-    core [--work NAME] [--members N] [--json] [--plot FILE.svg]
-                                                      every work at every size, in two minutes
+    core [--work NAME] [--members N] [--against DIR] [--instructions] [--json] [--plot FILE.svg]
+                                                      every work at every size, in two minutes; beside the build
+                                                      of these benchmarks in DIR; counted by valgrind too, which
+                                                      takes a minute for each line
     ownership [--json]                                who owns a key, at 10 to 1,000 members
     load [--members N] [--json]                       one member that is told of a million others
     cluster [--nodes N] [--seconds N] [--no-streams] [--encrypted] [--small] [--json]
@@ -23,13 +25,17 @@ switch (args.FirstOrDefault())
 {
     case "core"
         when (Text("--work") is not { } work || Catalog.Works.ContainsKey(work))
-            && Number("--members", 1) is >= 1 and <= 10_000_000:
-        CoreMode.Run(
-            isJson,
-            Text("--work"),
-            Text("--members") is null ? null : Number("--members", 0),
-            Text("--plot")
-        );
+            && Number("--members", 1) is >= 1 and <= 10_000_000 and var size
+            && (Text("--against") is not { } other || File.Exists($"{other}/Swim.Benchmarks.dll")):
+        new CoreMode(
+            nameof(Catalog.Works),
+            Text("--members") is null ? Catalog.Sizes : [size],
+            Text("--against"),
+            args.Contains("--instructions")
+        ).Run(Text("--work"), isJson, Text("--plot"));
+        return 0;
+    case Instructions.Mode:
+        Instructions.Run(args[1], args[2], int.Parse(args[3], CultureInfo.InvariantCulture));
         return 0;
     case "cluster"
         when Number("--nodes", 200) is >= 3 and <= 1000 and var nodes
@@ -49,7 +55,7 @@ switch (args.FirstOrDefault())
                 isJson
             );
     case "ownership":
-        CoreMode.Run(Catalog.OwnershipWorks, isJson, only: null, sizes: [10, 100, 1_000], plot: null);
+        new CoreMode(nameof(Catalog.OwnershipWorks), [10, 100, 1_000], null, false).Run(null, isJson, null);
         return 0;
     case "load" when Number("--members", 1_000_000) is >= 1 and <= 10_000_000 and var members:
         LoadMode.Run(members, isJson);

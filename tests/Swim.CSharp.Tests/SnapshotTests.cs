@@ -87,36 +87,45 @@ public sealed class SnapshotTests
     public async Task Other_threads_see_whole_states_only()
     {
         var driver = new Driver();
-        using var finished = new CancellationTokenSource();
+        var crowd = Crowd(first: 2, count: 30).ToArray();
+        var looks = 0;
+        driver.Knowing(crowd);
 
-        var reader = Task.Run(
+        // Each packet raises all incarnations, so a snapshot with two of them has seen half of a step.
+        var writer = Task.Factory.StartNew(
             () =>
             {
-                var seen = 0;
-
-                while (!finished.IsCancellationRequested || seen == 0)
+                for (ushort next = 1; next < 60_000 && Volatile.Read(ref looks) < 3000; next++)
                 {
-                    var snapshot = driver.Instance.Snapshot;
-                    var members = snapshot.Members;
-                    Assert.Equal(members.Count, members.Select(member => member.Identity).Distinct().Count());
-                    Assert.All(members, member => Assert.True(member.IsActive));
-                    Assert.True(snapshot.MembershipState.Count >= members.Count);
-                    seen++;
+                    var updates = Array.ConvertAll(
+                        crowd,
+                        one => new MemberRecord<NodeIdentity>(one.Identity, next, MemberStatus.Alive, null)
+                    );
+                    driver.Receive(
+                        Wire.Of(
+                            Header(MessageKind.Gossip, crowd[0].Identity, driver.Instance.Identity),
+                            updates,
+                            []
+                        )
+                    );
+                    driver.Forget();
                 }
-
-                return seen;
             },
-            TestContext.Current.CancellationToken
+            TestContext.Current.CancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
         );
 
-        for (var number = 2; number < 400; number++)
+        for (var earlier = driver.Instance.Members; !writer.IsCompleted; Interlocked.Increment(ref looks))
         {
-            var newcomer = Alive(At(number));
-            var victim = Down(At((number / 2) + 1));
-            driver.Instance.ApplyMany([newcomer, victim], disseminate: true, driver.Runtime);
+            var incarnation = earlier[0].Incarnation;
+            // Time for steps that change the state in place.
+            Thread.SpinWait(looks % 4000);
+            var later = driver.Instance.Members;
+            Assert.All(earlier, member => Assert.Equal(incarnation, member.Incarnation));
+            earlier = later;
         }
 
-        await finished.CancelAsync();
-        Assert.True(await reader > 0);
+        await writer;
     }
 }

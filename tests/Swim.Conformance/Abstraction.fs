@@ -236,7 +236,13 @@ let private ofTable rules (probed: int) (records: ModelRecords) =
         |> List.sortBy (fun record -> not (MemberRecord.isActive record), record.Identity.Address = probed)
 
     for record in order do
-        table <- MemberTable.insert rules.Identities (Owner()) &random (Row.create record -1 null) table
+        table <-
+            MemberTable.insert
+                (IdentityComparer.Of rules.Identities)
+                (Owner())
+                &random
+                (Row.create record -1 null)
+                table
 
     let cursor = if probed = 0 then 0 else table.ActiveCount - 1
     MemberTable(Owner(), table.Rows, table.Index, cursor, table.ActiveCount, table.Digest)

@@ -101,7 +101,8 @@ let private stateOf (step: ConfirmedStep) : State<ModelId> =
     let mutable random = RandomGenerator.create 1UL
     let mutable table = MemberTable.empty ()
 
-    let insert row = table <- MemberTable.insert rules.Identities (Owner()) &random row table
+    let insert row =
+        table <- MemberTable.insert (IdentityComparer.Of rules.Identities) (Owner()) &random row table
 
     let record =
         Abstraction.ofRecord

@@ -63,9 +63,9 @@ let private expectSound (backlog: Backlog<string>) =
         Expect.equal ((entry.TransmissionsLeft <<< 16) ||| entry.Size) bucket.Key "of its key"
 
 let private fill room overhead leading backlog =
-    let chosen = ResizeArray()
-    let struct (after, used) = Backlog.fill (Owner()) room overhead leading chosen backlog
-    struct (after, List.ofSeq chosen, used)
+    let mutable chosen = Buffer.Empty
+    let struct (after, used) = Backlog.fill (Owner()) room overhead leading &chosen backlog
+    struct (after, List.ofSeq (chosen.From 0), used)
 
 let private sendOne room overhead (backlog: Backlog<string>, model: Model) =
     let struct (after, chosen, used) = fill room overhead -1 backlog
@@ -118,6 +118,28 @@ let tests =
 
                 for backlog, before in versions do
                     Expect.equal (Digest.ofBacklog id backlog) before "unchanged"
+
+            testCase "finds each entry while it grows to thousands, and shrinks again"
+            <| fun () ->
+                let mutable backlog = Backlog.empty ()
+
+                let expectFound () =
+                    for slot in 0 .. backlog.Count - 1 do
+                        Expect.equal
+                            (SlotIndex.findWhere backlog.Entries[slot].Hash ((=) slot) backlog.Index)
+                            slot
+                            "by its hash"
+
+                for item in 1..3000 do
+                    backlog <- Backlog.add (Owner()) item (item / 3) 1 1 backlog
+
+                for left in 3000..-1..1 do
+                    backlog <- Backlog.removeAt (Owner()) (left * 7 / 9) backlog
+
+                    if left % 100 = 0 then
+                        expectFound ()
+
+                Expect.equal backlog.Index.Count 512 "places that are kept"
 
             testCase "R12.14 a leading entry goes first, charged as any other"
             <| fun () ->

@@ -25,6 +25,7 @@ type Digest =
         Broadcasts: (string * int list) list
         Buckets: (int * int list) list
         Indexes: uint64 list
+        Sums: uint64 list
     }
 
 [<RequireQualifiedAccess>]
@@ -55,14 +56,16 @@ module Digest =
     let private payloadText (item: BroadcastItem) = Convert.ToHexString item.Payload.Span
 
     let internal ofTable (table: MemberTable<TestId>) =
-        let slots = List.init table.Count (fun position -> table.Rows[position].Slot)
+        let slots =
+            items table.Rows.Cells |> List.collect (fun row -> [ row.Slot; int row.Remarks.Bits ])
+
         let records = List.init table.Count (fun position -> table[position])
         records, table.Cursor :: table.ActiveCount :: slots, index table.Index
 
     let internal ofIndex (root: IndexNode) = index root
 
     let internal ofBacklog (describe: 'Item -> 'Text) (backlog: Backlog<'Item>) =
-        entries describe backlog, buckets backlog, index backlog.Index
+        entries describe backlog, buckets backlog, items backlog.Index
 
     let ofState (state: State<TestId>) : Digest =
         let records, bounds, memberIndex = ofTable state.Members
@@ -89,9 +92,10 @@ module Digest =
             Updates = entries id state.Updates
             Broadcasts = entries payloadText state.Broadcasts
             Buckets = buckets state.Updates @ buckets state.Broadcasts
+            Sums = state.Members.Digest.Total :: items state.Members.Digest.Sums
             Indexes =
                 memberIndex
                 @ index state.Tombstones.Index
-                @ index state.Updates.Index
-                @ index state.Broadcasts.Index
+                @ items state.Updates.Index
+                @ items state.Broadcasts.Index
         }

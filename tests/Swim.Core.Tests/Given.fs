@@ -28,7 +28,12 @@ let left address = MemberRecord.left (peer address)
 
 /// The event of a record that took the place of another.
 let changed isSame (before: MemberRecord<TestId>) (after: MemberRecord<TestId>) cause =
-    SwimEvent.changed isSame &before &after cause
+    let mutable event = SwimEvent.renamed &before &after
+
+    if isSame then
+        SwimEvent.revise &event before.Incarnation before.Status before.Accuser &after cause
+
+    event
 
 /// The order of records that ships: a Down can be refuted (R13). Tests switch on the other options that they need.
 let simple = { SwimConfig.Simple() with DownIsFinal = false }

@@ -5,6 +5,8 @@ open Expecto
 open Swim
 open Swim.Core
 
+let private comparer = IdentityComparer.Of TestId.operations
+
 /// A step in which all is well: a core with a member of each status and a full backlog gossips.
 let private sane () : Observation<TestId> =
     let core = Given.knowingWith Given.final [ Given.alive 2; Given.suspect 3; Given.down 4 ]
@@ -50,15 +52,25 @@ let private knowing (record: MemberRecord<TestId>) (state: State<TestId>) =
 
     state.Members <-
         if position < 0 then
-            MemberTable.insert identities (Owner()) &random row state.Members
+            MemberTable.insert comparer (Owner()) &random row state.Members
         else
-            MemberTable.replace identities (Owner()) &random position (isSame position) &row state.Members
+            MemberTable.replace
+                comparer
+                (Owner())
+                &random
+                position
+                (isSame position)
+                &record
+                -1
+                row.Remarks
+                null
+                state.Members
 
 let private twice (record: MemberRecord<TestId>) (state: State<TestId>) =
     let mutable random = state.Random
 
     let row = Row.create record -1 null
-    state.Members <- MemberTable.insert TestId.operations (Owner()) &random row state.Members
+    state.Members <- MemberTable.insert comparer (Owner()) &random row state.Members
 
 let private waiting (record: MemberRecord<TestId>) (state: State<TestId>) =
     state.Updates <- Backlog.add (Owner()) record record.Identity.Address 8 10 state.Updates
@@ -218,7 +230,7 @@ let private untrueEvents: (string * (Observation<TestId> -> Observation<TestId>)
 
     let removed (state: State<TestId>) =
         let position = MemberTable.find TestId.operations two state.Members
-        state.Members <- MemberTable.remove TestId.operations (Owner()) position state.Members
+        state.Members <- MemberTable.remove comparer (Owner()) position state.Members
 
     [
         "a change without an event", after (knowing suspicion)

@@ -32,6 +32,7 @@ let private all =
             SharingBoundRules.tests
             StrangerRules.tests
             DriverRules.tests
+            OwningProperties.tests
             JoinPolicyRules.tests
             RandomGeneratorTests.tests
             VectorTests.tests

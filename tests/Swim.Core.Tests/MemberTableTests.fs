@@ -6,6 +6,7 @@ open Swim
 open Swim.Core
 
 let private identities = TestId.colliding
+let private comparer = IdentityComparer.Of identities
 
 /// A table, the map that it should be, and which members were probed since the pass began. A step, which owns the
 /// table and changes it in place, takes so many operations.
@@ -53,9 +54,9 @@ type private Run(randomSeed: uint64, operationsPerStep: int) =
 
         table <-
             if position < 0 then
-                MemberTable.insert identities owner &random row table
+                MemberTable.insert comparer owner &random row table
             else
-                MemberTable.replace identities owner &random position isSame &row table
+                MemberTable.replace comparer owner &random position isSame &record -1 row.Remarks null table
 
         model <- Map.add address record model
 
@@ -63,7 +64,7 @@ type private Run(randomSeed: uint64, operationsPerStep: int) =
         let position = MemberTable.find identities (Given.peer address) table
 
         if position >= 0 then
-            table <- MemberTable.remove identities (step ()) position table
+            table <- MemberTable.remove comparer (step ()) position table
 
         model <- Map.remove address model
         probed <- Set.remove address probed
@@ -74,7 +75,7 @@ type private Run(randomSeed: uint64, operationsPerStep: int) =
         if table.Cursor >= table.ActiveCount then
             probed <- Set.empty
 
-        let struct (after, position) = MemberTable.next identities owner &random table
+        let struct (after, position) = MemberTable.next comparer owner &random table
 
         table <- after
         let record = after[position]

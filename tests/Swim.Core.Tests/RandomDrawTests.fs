@@ -18,7 +18,7 @@ let private chosen first count randomSeed many =
     List.ofSeq drawn
 
 /// Below, at and above the size from which on a draw is kept in another way.
-let private sizes = [ 1; 2; 3; 63; 64; 65; 200; 1000 ]
+let private sizes = [ 1; 2; 3; 255; 256; 257; 1000 ]
 
 let tests =
     testList
@@ -30,6 +30,32 @@ let tests =
                     let drawn = chosen 7 size 3UL (size + 2)
                     Expect.equal (List.sort (List.take size drawn)) [ 7 .. 6 + size ] $"of {size}"
                     Expect.equal (List.skip size drawn) [ -1; -1 ] "over"
+
+            testProperty
+                "gives several positions as it gives each, and leaves the generator where the last one used did"
+            <| fun (randomSeed: uint64) (count: uint16) (many: byte) ->
+                let count = int count % 600 + 1
+                let many = 1 + int many % count
+
+                let mutable single, batched =
+                    RandomGenerator.create randomSeed, RandomGenerator.create randomSeed
+
+                let draw, drawn = RandomDraw(), ResizeArray()
+                draw.Begin(3, count, 4)
+
+                for _ in 1..many do
+                    draw.Next &single |> ignore
+
+                draw.Begin(3, count, 4)
+
+                while not draw.IsOver do
+                    let several = (draw.Several &batched).ToArray() |> Array.truncate (many - drawn.Count)
+                    drawn.AddRange several
+
+                    if drawn.Count = many then
+                        draw.EndAfter(several.Length, &batched)
+
+                Expect.equal (List.ofSeq drawn, batched) (chosen 3 count randomSeed many, single) "the same"
 
             testCase "of nothing there is no draw"
             <| fun () -> Expect.equal (chosen 5 0 1UL 1) [ -1 ] "over at once"

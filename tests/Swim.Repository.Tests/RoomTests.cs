@@ -9,8 +9,8 @@ public sealed class RoomTests
         ["Collections"] = [],
         ["Model"] = ["Collections"],
         ["Rules"] = ["Collections", "Model"],
-        ["Driving"] = ["Collections", "Model", "Rules"],
-        ["Explaining"] = ["Model", "Rules"],
+        ["Explaining"] = ["Collections", "Model", "Rules"],
+        ["Driving"] = ["Collections", "Explaining", "Model", "Rules"],
         ["Checks"] = ["Collections", "Model"],
     };
 
@@ -153,7 +153,7 @@ public sealed class RoomTests
     private static readonly Dictionary<string, string[]> MayUseOfCore = new()
     {
         ["Swim.AspNetCore"] = ["Explaining", "Model"],
-        ["Swim.CSharp"] = ["Collections", "Driving", "Model", "Rules"],
+        ["Swim.CSharp"] = ["Collections", "Driving", "Explaining", "Model", "Rules"],
         ["Swim.Caching"] = ["Model"],
         ["Swim.Cli"] = ["Checks", "Collections", "Driving", "Explaining", "Model"],
         ["Swim.Foca"] = ["Model"],

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Swim.Core;
 
 namespace Swim;
@@ -23,7 +24,7 @@ internal sealed class FocaPacketCodec<TIdentity>(ICodec<TIdentity> codec, bool i
     public bool TryEncode(in Packet<TIdentity> packet, Span<byte> destination, out int length)
     {
         length = 0;
-        var header = packet.Header;
+        ref readonly var header = ref Packet.header(packet);
 
         if (header.Kind > MessageKind.TurnUndead)
         {
@@ -74,11 +75,11 @@ internal sealed class FocaPacketCodec<TIdentity>(ICodec<TIdentity> codec, bool i
 
     public SwimError Decode(ReadOnlySpan<byte> source, PacketChannel channel, out Packet<TIdentity> packet)
     {
-        packet = default;
+        Unsafe.SkipInit(out packet);
 
         try
         {
-            return Decode(source, out packet);
+            return Decode(source, ref packet);
         }
 #pragma warning disable CA1031 // An exception of the codec at data from the network is the data's fault.
         catch (Exception)
@@ -88,12 +89,12 @@ internal sealed class FocaPacketCodec<TIdentity>(ICodec<TIdentity> codec, bool i
         }
     }
 
-    private SwimError Decode(ReadOnlySpan<byte> source, out Packet<TIdentity> packet)
+    private SwimError Decode(ReadOnlySpan<byte> source, ref Packet<TIdentity> packet)
     {
-        packet = default;
+        ref var header = ref Packet.headerToFill(ref packet);
 
         if (
-            !codec.TryDecodeHeader(source, out var header, out var headerSize)
+            !codec.TryDecodeHeader(source, out header, out var headerSize)
             || !PacketTail<TIdentity>.IsWithin(headerSize, source.Length)
             || header.Kind > MessageKind.TurnUndead
             || PacketTail<TIdentity>.IsMissing(header.Source)
@@ -138,7 +139,12 @@ internal sealed class FocaPacketCodec<TIdentity>(ICodec<TIdentity> codec, bool i
             _heard?.Answered(header.Source);
         }
 
-        packet = Packet.create(WithWholeNumber(header), _tail.Updates(updateCount), broadcasts);
+        if (header.Kind is MessageKind.Ack or MessageKind.ForwardedAck)
+        {
+            header = WithWholeNumber(header);
+        }
+
+        Packet.fill(ref packet, _tail.Updates(updateCount), broadcasts, 0, null, PacketChannel.Datagram);
         return SwimError.None;
     }
 
@@ -148,11 +154,6 @@ internal sealed class FocaPacketCodec<TIdentity>(ICodec<TIdentity> codec, bool i
     /// </summary>
     private PacketHeader<TIdentity> WithWholeNumber(in PacketHeader<TIdentity> header)
     {
-        if (header.Kind is not (MessageKind.Ack or MessageKind.ForwardedAck))
-        {
-            return header;
-        }
-
         var since = (byte)(_lastProbe - header.ProbeNumber);
         return new PacketHeader<TIdentity>(
             header.Source,

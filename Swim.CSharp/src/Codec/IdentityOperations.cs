@@ -1,19 +1,24 @@
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using Microsoft.FSharp.Core;
 using Swim.Core;
 
 namespace Swim;
 
 /// <summary>The identity operations of the core, answered by the identities themselves and by their codec.</summary>
-internal sealed class IdentityOperations<TIdentity>(ICodec<TIdentity> codec) : IIdentityOperations<TIdentity>
+internal sealed class IdentityOperations<TIdentity>(ICodec<TIdentity> codec)
+    : IdentityComparer<TIdentity>,
+        IIdentityOperations<TIdentity>
     where TIdentity : IIdentity<TIdentity>
 {
     private const int MostOnStack = 256;
 
-    // Most news is about few members, again and again, and a fingerprint costs as much as the rest of a merge.
-    private const int MostKnown = 64;
+    public override bool IsSame(in TIdentity left, in TIdentity right) => Unsafe.AsRef(in left).Equals(right);
 
-    private readonly Known?[] _known = new Known?[MostKnown];
+    public override bool HasSameAddress(in TIdentity left, in TIdentity right) =>
+        Unsafe.AsRef(in left).HasSameAddress(right);
+
+    public override int HashOf(in TIdentity identity) => Unsafe.AsRef(in identity).GetAddressHashCode();
 
     public bool SameIdentity(TIdentity left, TIdentity right) => left.Equals(right);
 
@@ -21,21 +26,10 @@ internal sealed class IdentityOperations<TIdentity>(ICodec<TIdentity> codec) : I
 
     public int AddressHash(TIdentity identity) => identity.GetAddressHashCode();
 
+    public ulong Fingerprint(TIdentity identity) => FingerprintOf(identity);
+
     /// <summary>XXH3 of the encoded record of the identity as Alive with incarnation 0.</summary>
-    public ulong Fingerprint(TIdentity identity)
-    {
-        ref var known = ref _known[(uint)identity.GetAddressHashCode() % MostKnown];
-
-        // One reference is read and written, so instances on several threads may share these operations.
-        if (known is not { } last || !last.Identity.Equals(identity))
-        {
-            known = last = new Known(identity, Compute(identity));
-        }
-
-        return last.Fingerprint;
-    }
-
-    private ulong Compute(TIdentity identity)
+    public override ulong FingerprintOf(in TIdentity identity)
     {
         try
         {
@@ -68,11 +62,4 @@ internal sealed class IdentityOperations<TIdentity>(ICodec<TIdentity> codec) : I
 
     public bool WinsAddressConflict(TIdentity identity, TIdentity other) =>
         identity.WinsAddressConflict(other);
-
-    private sealed class Known(TIdentity identity, ulong fingerprint)
-    {
-        public TIdentity Identity { get; } = identity;
-
-        public ulong Fingerprint { get; } = fingerprint;
-    }
 }

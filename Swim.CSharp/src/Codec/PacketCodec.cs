@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Swim.Core;
 
 namespace Swim;
@@ -24,7 +25,7 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
     public bool TryEncode(in Packet<TIdentity> packet, Span<byte> destination, out int length)
     {
         length = 0;
-        var header = packet.Header;
+        ref readonly var header = ref Packet.header(packet);
         var headerSize = codec.GetHeaderSize(header);
 
         if (PacketFrame.Size + headerSize > destination.Length)
@@ -33,7 +34,28 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
         }
 
         codec.EncodeHeader(header, destination.Slice(PacketFrame.Size, headerSize));
-        var at = PacketFrame.Size + headerSize;
+        length = PacketFrame.Size + headerSize;
+        var isBare =
+            header.Kind < MessageKind.SyncDigest
+            && packet.Digest == 0
+            && packet.Extras is null
+            && packet.Updates.Count + packet.Broadcasts.Count == 0;
+
+        if (!isBare && !TryEncodeRest(packet, destination, ref length))
+        {
+            return false;
+        }
+
+        PacketFrame.Write(destination[..length]);
+        return true;
+    }
+
+    // By itself, so that a packet which ends with its header clears no frame for the rest.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool TryEncodeRest(in Packet<TIdentity> packet, Span<byte> destination, ref int length)
+    {
+        ref readonly var header = ref Packet.header(packet);
+        var at = length;
 
         if (!SyncBytes.TryWrite(packet, destination[at..], out var written))
         {
@@ -42,7 +64,7 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
 
         at += written;
 
-        if (packet.Items.Count > 0 || header.Kind > MessageKind.SyncReply)
+        if (packet.Extras?.Items.Count > 0 || header.Kind > MessageKind.SyncReply)
         {
             if (!_items.TryWrite(packet.Items.AsSpan(), destination[at..], out written))
             {
@@ -68,9 +90,7 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
             return false;
         }
 
-        at += written;
-        PacketFrame.Write(destination[..at]);
-        length = at;
+        length = at + written;
         return true;
     }
 
@@ -84,7 +104,7 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
     /// <summary>The same, for a packet that came by this channel.</summary>
     public SwimError Decode(ReadOnlySpan<byte> source, PacketChannel channel, out Packet<TIdentity> packet)
     {
-        packet = default;
+        Unsafe.SkipInit(out packet);
 
         if (!PacketFrame.IsValid(source))
         {
@@ -93,7 +113,7 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
 
         try
         {
-            return DecodeBody(source[PacketFrame.Size..], channel, out packet);
+            return DecodeBody(source[PacketFrame.Size..], channel, ref packet);
         }
 #pragma warning disable CA1031 // An exception of the codec at data from the network is the data's fault.
         catch (Exception)
@@ -103,12 +123,12 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
         }
     }
 
-    private SwimError DecodeBody(ReadOnlySpan<byte> body, PacketChannel channel, out Packet<TIdentity> packet)
+    private SwimError DecodeBody(ReadOnlySpan<byte> body, PacketChannel channel, ref Packet<TIdentity> packet)
     {
-        packet = default;
+        ref var header = ref Packet.headerToFill(ref packet);
 
         if (
-            !codec.TryDecodeHeader(body, out var header, out var headerSize)
+            !codec.TryDecodeHeader(body, out header, out var headerSize)
             || !IsWithin(headerSize, body.Length)
             || header.Kind > MessageKind.ItemRequest
             || header.Health > LocalHealth.Worst
@@ -121,9 +141,24 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
             return SwimError.Decode;
         }
 
-        var rest = body[headerSize..];
+        if (headerSize == body.Length && header.Kind < MessageKind.SyncDigest)
+        {
+            Packet.fillNothing(ref packet, channel);
+            return SwimError.None;
+        }
 
-        if (!SyncBytes.TryRead(header.Kind, ref rest, out var digest, out var sync, out var hasItems))
+        return DecodeRest(header.Kind, body[headerSize..], channel, ref packet);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private SwimError DecodeRest(
+        MessageKind kind,
+        ReadOnlySpan<byte> rest,
+        PacketChannel channel,
+        ref Packet<TIdentity> packet
+    )
+    {
+        if (!SyncBytes.TryRead(kind, ref rest, out var digest, out var sync, out var hasItems))
         {
             return SwimError.MalformedPacket;
         }
@@ -135,7 +170,7 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
             return SwimError.MalformedPacket;
         }
 
-        var error = DecodeUpdatesOf(header.Kind, ref rest, out var updateCount);
+        var error = DecodeUpdatesOf(kind, ref rest, out var updateCount);
 
         if (error != SwimError.None)
         {
@@ -147,8 +182,8 @@ internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<
             return SwimError.MalformedPacket;
         }
 
-        packet = new Packet<TIdentity>(
-            header,
+        Packet.fill(
+            ref packet,
             _tail.Updates(updateCount),
             broadcasts,
             digest,

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Swim.Core;
 
 namespace Swim;
@@ -15,30 +16,32 @@ internal sealed class PacketTail<TIdentity>(ICodec<TIdentity> codec)
     public ArraySegment<MemberRecord<TIdentity>> Updates(int count) => new(_updates, 0, count);
 
     /// <summary>Writes the updates without their count, and the custom broadcasts; false if there is no room.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public bool TryWrite(in Packet<TIdentity> packet, Span<byte> destination, out int written)
     {
         written = 0;
-        var at = 0;
+        var left = destination;
+        var writer = codec;
 
         foreach (ref readonly var record in packet.Updates.AsSpan())
         {
-            var size = codec.GetMemberSize(record);
+            var size = writer.GetMemberSize(record);
 
-            if (size > destination.Length - at)
+            if (size > left.Length)
             {
                 return false;
             }
 
-            codec.EncodeMember(record, destination.Slice(at, size));
-            at += size;
+            writer.EncodeMember(record, left[..size]);
+            left = left[size..];
         }
 
-        if (!TryWriteBroadcasts(packet.Broadcasts.AsSpan(), destination[at..], out var length))
+        if (packet.Broadcasts.Count > 0 && !TryWriteBroadcasts(packet.Broadcasts.AsSpan(), left, out written))
         {
             return false;
         }
 
-        written = at + length;
+        written += destination.Length - left.Length;
         return true;
     }
 
@@ -66,36 +69,42 @@ internal sealed class PacketTail<TIdentity>(ICodec<TIdentity> codec)
     }
 
     /// <summary>Takes a count and as many updates.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public SwimError ReadUpdates(ref ReadOnlySpan<byte> rest, out int decoded)
     {
         var count = BinaryPrimitives.ReadUInt16BigEndian(rest);
-        rest = rest[Rules.UpdatesOverhead..];
+        var left = rest[Rules.UpdatesOverhead..];
+        var (updates, reader) = (_updates, codec);
+        decoded = 0;
 
-        for (decoded = 0; decoded < count; decoded++)
+        for (var index = 0; index < count; index++)
         {
             // Grows by what was decoded, never by what the count claims.
-            if (decoded == _updates.Length)
+            if (index == updates.Length)
             {
-                Array.Resize(ref _updates, decoded * 2);
+                Array.Resize(ref _updates, index * 2);
+                updates = _updates;
             }
 
             // By reference: a copy right after the fields were written waits for them.
-            ref var record = ref _updates[decoded];
+            ref var record = ref updates[index];
 
             if (
-                !codec.TryDecodeMember(rest, out record, out var size)
-                || !IsWithin(size, rest.Length)
+                !reader.TryDecodeMember(left, out record, out var size)
+                || !IsWithin(size, left.Length)
                 || IsMissing(record.Identity)
                 || record.Status > MemberStatus.Down
-                || IsWrong(record.Accuser, record.Status)
+                || (record.Accuser is not null && IsWrong(record.Accuser, record.Status))
             )
             {
                 return SwimError.Decode;
             }
 
-            rest = rest[size..];
+            left = left[size..];
         }
 
+        rest = left;
+        decoded = count;
         return SwimError.None;
     }
 
@@ -140,8 +149,8 @@ internal sealed class PacketTail<TIdentity>(ICodec<TIdentity> codec)
     }
 
     // Only a Suspect record has an accuser (R14.2).
-    private static bool IsWrong(Accuser<TIdentity>? accuser, MemberStatus status) =>
-        accuser is not null && (status != MemberStatus.Suspect || IsMissing(accuser.Identity));
+    private static bool IsWrong(Accuser<TIdentity> accuser, MemberStatus status) =>
+        status != MemberStatus.Suspect || IsMissing(accuser.Identity);
 
     // To compare a struct with null would box it.
     public static bool IsMissing(TIdentity? identity) => default(TIdentity) is null && identity is null;

@@ -25,7 +25,7 @@ internal static class SyncBytes
     )
     {
         written = 0;
-        var kind = packet.Header.Kind;
+        var kind = Packet.header(packet).Kind;
 
         if (kind == MessageKind.Ack)
         {

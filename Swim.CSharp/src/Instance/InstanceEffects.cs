@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Swim.Core;
 
@@ -20,7 +21,6 @@ internal sealed class InstanceEffects<TIdentity>(
     private byte[]? _streamBuffer;
     private int _maxPacketSize = maxPacketSize;
     private ISwimRuntime<TIdentity>? _runtime;
-    private TIdentity? _asking;
     private ExceptionDispatchInfo? _thrown;
 
     /// <summary>Sees what is sent, if set.</summary>
@@ -29,14 +29,16 @@ internal sealed class InstanceEffects<TIdentity>(
     /// <summary>What the broadcast handler threw when it last failed on data from the network, if ever.</summary>
     public Exception? LastBroadcastException { get; private set; }
 
-    /// <summary>
-    /// The effects that follow are for this runtime. <paramref name="asking"/> is the member whose packet over a stream
-    /// causes them, if it was one.
-    /// </summary>
-    public void Begin(ISwimRuntime<TIdentity> runtime, TIdentity? asking)
+    /// <summary>The member whose packet over a stream causes the effects, while it is one.</summary>
+    public TIdentity? Asking { get; set; }
+
+    /// <summary>Whether there is a member to which no stream led.</summary>
+    public bool HasUnreachable => _unreachable.Count > 0;
+
+    /// <summary>The effects that follow are for this runtime.</summary>
+    public void Begin(ISwimRuntime<TIdentity> runtime)
     {
         _runtime = runtime;
-        _asking = asking;
         _thrown = null;
     }
 
@@ -68,6 +70,7 @@ internal sealed class InstanceEffects<TIdentity>(
     public SwimError Send(in Packet<TIdentity> packet)
     {
         int length;
+        ref readonly var header = ref Packet.header(packet);
         var isStream = packet.Channel == PacketChannel.Stream;
 
         var buffer = isStream
@@ -88,23 +91,17 @@ internal sealed class InstanceEffects<TIdentity>(
             return SwimError.Encode;
         }
 
-        Watcher?.Sent(packet.Header.Kind, length);
+        Watcher?.Sent(header.Kind, length);
 
         try
         {
             if (!isStream)
             {
-                _runtime!.SendTo(packet.Header.Destination, buffer[..length]);
+                _runtime!.SendTo(header.Destination, buffer[..length]);
             }
-            else if (
-                !_runtime!.TrySendOverStream(
-                    packet.Header.Destination,
-                    buffer[..length],
-                    _asking is { } asking && asking.Equals(packet.Header.Destination)
-                )
-            )
+            else
             {
-                _unreachable.Enqueue(packet.Header.Destination);
+                SendOverStream(header.Destination, buffer[..length]);
             }
         }
 #pragma warning disable CA1031 // Thrown by End.
@@ -115,6 +112,21 @@ internal sealed class InstanceEffects<TIdentity>(
         }
 
         return SwimError.None;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void SendOverStream(in TIdentity destination, ReadOnlySpan<byte> data)
+    {
+        if (
+            !_runtime!.TrySendOverStream(
+                destination,
+                data,
+                Asking is { } asking && asking.Equals(destination)
+            )
+        )
+        {
+            _unreachable.Enqueue(destination);
+        }
     }
 
     public void Schedule(Swim.Core.Timer<TIdentity> timer, TimeSpan after)

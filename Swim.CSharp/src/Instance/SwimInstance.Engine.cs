@@ -61,24 +61,33 @@ public sealed partial class SwimInstance<TIdentity>
         }
     }
 
-    /// <summary>Takes the steps of an event; of a packet that came over a stream, <paramref name="streaming"/> sent it.</summary>
-    private SwimError Handle(
-        in Event<TIdentity> happened,
-        ISwimRuntime<TIdentity> runtime,
-        TIdentity? streaming = default
-    )
+    /// <summary>Takes the steps of an event.</summary>
+    private SwimError Handle(in Event<TIdentity> happened, ISwimRuntime<TIdentity> runtime)
     {
-        _effects.Begin(runtime, streaming);
-        var error = _driver.Handle(happened);
+        _effects.Begin(runtime);
+        return Finish(_driver.Handle(happened));
+    }
 
+    private SwimError Finish(SwimError error)
+    {
+        if (_effects.HasUnreachable)
+        {
+            TellUnreachable();
+        }
+
+        _effects.End();
+        return error;
+    }
+
+    // By itself, as an event takes a frame that every packet would clear.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void TellUnreachable()
+    {
         // The core answers with datagrams, so this comes to an end.
         while (_effects.TryTakeUnreachable(out var peer))
         {
             _driver.Handle(Event<TIdentity>.NewStreamFailed(peer));
         }
-
-        _effects.End();
-        return error;
     }
 
     private static string Explain(SwimError error, in Event<TIdentity> request) =>
@@ -106,7 +115,15 @@ public sealed partial class SwimInstance<TIdentity>
     internal void Watch(IInstanceWatcher<TIdentity> watcher)
     {
         _effects.Watcher = watcher;
-        _driver.Observe(new ProbeObserver<TIdentity>(watcher));
+        _driver.Listen(_listener);
+        _listener.Watcher = watcher;
+    }
+
+    /// <summary>Has a reader told from now on what steps show of the troubles of members.</summary>
+    internal void Explain(IEvidenceReader<TIdentity> reader)
+    {
+        _driver.Listen(_listener);
+        _listener.Reader = reader;
     }
 
     private Exit Enter()
@@ -121,6 +138,15 @@ public sealed partial class SwimInstance<TIdentity>
 
         _busy = true;
         return new Exit(this);
+    }
+
+    private sealed class StateGate : IStateGate
+    {
+        private readonly Lock _lock = new();
+
+        public void Enter() => _lock.Enter();
+
+        public void Exit() => _lock.Exit();
     }
 
     private readonly ref struct Exit(SwimInstance<TIdentity> instance)

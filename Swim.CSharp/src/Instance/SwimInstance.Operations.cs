@@ -161,7 +161,7 @@ public sealed partial class SwimInstance<TIdentity>
         ArgumentNullException.ThrowIfNull(runtime);
         using var _ = Enter();
 
-        return data.Length > _protocol.MaxReceivedSize(Config.MaxPacketSize)
+        return data.Length > _maxReceivedSize
             ? SwimError.DataTooBig
             : Receive(data, PacketChannel.Datagram, runtime);
     }
@@ -178,9 +178,16 @@ public sealed partial class SwimInstance<TIdentity>
         ArgumentNullException.ThrowIfNull(runtime);
         using var _ = Enter();
 
-        return data.Length > MaxStreamPacketSize
-            ? SwimError.DataTooBig
-            : Receive(data, PacketChannel.Stream, runtime);
+        try
+        {
+            return data.Length > MaxStreamPacketSize
+                ? SwimError.DataTooBig
+                : Receive(data, PacketChannel.Stream, runtime);
+        }
+        finally
+        {
+            _effects.Asking = default;
+        }
     }
 
     /// <summary>
@@ -197,19 +204,23 @@ public sealed partial class SwimInstance<TIdentity>
 
     private SwimError Receive(ReadOnlySpan<byte> data, PacketChannel channel, ISwimRuntime<TIdentity> runtime)
     {
-        var error = _format.Decode(data, channel, out var packet);
+        var error = _format.Decode(data, channel, out _received);
 
         if (error != SwimError.None)
         {
             return error;
         }
 
-        _effects.Watcher?.Received(packet.Header.Kind, data.Length);
-        return Handle(
-            Event<TIdentity>.NewPacketReceived(packet),
-            runtime,
-            channel == PacketChannel.Stream ? packet.Header.Source : default
-        );
+        ref readonly var header = ref Packet.header(_received);
+        _listener.Received(header.Kind, data.Length);
+        _effects.Begin(runtime);
+
+        if (channel == PacketChannel.Stream)
+        {
+            _effects.Asking = header.Source;
+        }
+
+        return Finish(_driver.Receive(_received));
     }
 
     /// <summary>
@@ -252,5 +263,6 @@ public sealed partial class SwimInstance<TIdentity>
         }
 
         _effects.SetMaxPacketSize(config.MaxPacketSize);
+        _maxReceivedSize = _protocol.MaxReceivedSize(config.MaxPacketSize);
     }
 }

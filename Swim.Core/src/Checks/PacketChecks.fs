@@ -109,18 +109,14 @@ module PacketChecks =
         // Of the entries filed under one hash, no two are about one address.
         Observation.forAllUpdates seen.After (fun entry ->
             let hash = identities.AddressHash entry.Item.Identity
-            let mutable same = 0
-            let mutable ordinal = 0
-            let mutable slot = HashIndex.find hash 0 updates.Index
 
-            while slot >= 0 do
-                if identities.SameAddress(updates.Entries[slot].Item.Identity, entry.Item.Identity) then
-                    same <- same + 1
+            let isAbout (slot: int) =
+                identities.SameAddress(updates.Entries[slot].Item.Identity, entry.Item.Identity)
 
-                ordinal <- ordinal + 1
-                slot <- HashIndex.find hash ordinal updates.Index
+            let first = SlotIndex.findWhere hash isAbout updates.Index
 
-            same = 1)
+            first >= 0
+            && SlotIndex.findWhere hash (fun slot -> slot <> first && isAbout slot) updates.Index < 0)
 
     /// No packet is larger than `MaxPacketSize`.
     let packetsFit (seen: Observation<'Id>) =

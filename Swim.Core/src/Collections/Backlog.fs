@@ -1,26 +1,6 @@
 namespace Swim.Core
 
-/// An item that is being disseminated. After each transmission another entry takes its place. The step that made
-/// an entry lays it on one pile; from then on the entry never changes.
-[<Sealed; AllowNullLiteral>]
-type internal BacklogEntry<'Item>(item: 'Item, hash: int, size: int, transmissionsLeft: int, slot: int) =
-
-    member _.Item = item
-
-    /// Finds the entry again in the index.
-    member _.Hash = hash
-
-    /// The bytes of the item on the wire.
-    member _.Size = size
-
-    /// The number of packets that may still carry the item.
-    member _.TransmissionsLeft = transmissionsLeft
-
-    /// The slot of the table at which it was added. It is still there unless another entry was moved there.
-    member _.Slot = slot
-
-    /// The entry beneath it in its pile, if any.
-    member val Below: BacklogEntry<'Item> = null with get, set
+open System.Runtime.CompilerServices
 
 /// The pile of the entries with equally many transmissions left and of equal size; the one that was added last is
 /// on top. Some of them wait no more, as they were replaced, removed or sent since; they are skipped when they
@@ -37,12 +17,17 @@ type Backlog<'Item>
     (
         owner: Owner,
         entries: Vector<BacklogEntry<'Item>>,
-        index: IndexNode,
+        index: SlotIndex,
         buckets: Bucket<'Item>[],
-        piled: int
+        piled: int,
+        pool: EntryPool<'Item>
     ) =
 
     member internal _.Owner = owner
+
+    /// Null but for the updates of a running member.
+    member val internal Pool = pool with get, set
+
     member val internal Entries = entries with get, set
     member val internal Index = index with get, set
     member val internal Buckets = buckets with get, set
@@ -50,20 +35,32 @@ type Backlog<'Item>
     /// The number of entries in the piles, including those that wait no more.
     member val internal Piled = piled with get, set
 
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member internal backlog.Copy(next: Owner) : Backlog<'Item> =
+        Backlog(
+            next,
+            backlog.Entries,
+            backlog.Index,
+            Arrays.copy backlog.Buckets,
+            backlog.Piled,
+            backlog.Pool
+        )
+
     /// The number of entries that wait.
     member backlog.Count = backlog.Entries.Count
 
 [<RequireQualifiedAccess>]
 module internal Backlog =
 
-    let empty<'Item> () : Backlog<'Item> = Backlog(Owner(), Vector.empty (), HashIndex.empty (), [||], 0)
+    let empty<'Item> () : Backlog<'Item> =
+        Backlog(Owner(), Vector.empty (), SlotIndex.empty (), [||], 0, null)
 
     /// The backlog itself if this step made it, otherwise a copy that this step owns.
-    let private own (owner: Owner) (backlog: Backlog<'Item>) : Backlog<'Item> =
+    let inline own (owner: Owner) (backlog: Backlog<'Item>) : Backlog<'Item> =
         if obj.ReferenceEquals(backlog.Owner, owner) then
             backlog
         else
-            Backlog(owner, backlog.Entries, backlog.Index, Arrays.copy backlog.Buckets, backlog.Piled)
+            backlog.Copy owner
 
     /// The key of the bucket for a number of transmissions left and a size.
     let keyOf transmissionsLeft size = (transmissionsLeft <<< 16) ||| size
@@ -84,15 +81,29 @@ module internal Backlog =
 
         low
 
-    let private pile (owned: Backlog<'Item>) (entry: BacklogEntry<'Item>) : unit =
-        let key = keyOf entry.TransmissionsLeft entry.Size
+    /// The index of the bucket with this key, which is added if there is none.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private bucketOf (key: int) (owned: Backlog<'Item>) : int =
         let at = locate key owned.Buckets
 
         if at = owned.Buckets.Length || owned.Buckets[at].Key <> key then
             owned.Buckets <- Array.insertAt at { Key = key; Top = null } owned.Buckets
 
-        entry.Below <- owned.Buckets[at].Top
-        owned.Buckets[at].Top <- entry
+        at
+
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let private pile (owned: Backlog<'Item>) (entry: BacklogEntry<'Item>) : unit =
+        let key = keyOf entry.TransmissionsLeft entry.Size
+        // Most entries are fresh, and belong on the first pile.
+        let at =
+            if owned.Buckets.Length > 0 && owned.Buckets[0].Key = key then
+                0
+            else
+                bucketOf key owned
+
+        let bucket = &owned.Buckets[at]
+        entry.Below <- bucket.Top
+        bucket.Top <- entry
         owned.Piled <- owned.Piled + 1
 
     /// The slot of an entry, or -1 if it waits no more.
@@ -103,32 +114,101 @@ module internal Backlog =
             slot
         else
             backlog.Index
-            |> HashIndex.findWhere entry.Hash (fun slot -> obj.ReferenceEquals(backlog.Entries[slot], entry))
+            |> SlotIndex.findWhere entry.Hash (fun slot -> obj.ReferenceEquals(backlog.Entries[slot], entry))
+
+    /// An entry that is in no pile yet, and still needs its item.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let blank
+        (owner: Owner)
+        hash
+        size
+        transmissionsLeft
+        slot
+        (backlog: Backlog<'Item>)
+        : BacklogEntry<'Item> =
+        let entry =
+            if isNull owner.Lasting || isNull backlog.Pool then
+                BacklogEntry()
+            else
+                backlog.Pool.Take()
+
+        entry.Hash <- hash
+        entry.Size <- size
+        entry.TransmissionsLeft <- transmissionsLeft
+        entry.Slot <- slot
+        entry
+
+    /// An entry that is to take the place of this one.
+    let private successor
+        (owner: Owner)
+        (entry: BacklogEntry<'Item>)
+        transmissionsLeft
+        slot
+        (backlog: Backlog<'Item>)
+        : BacklogEntry<'Item> =
+        let next = blank owner entry.Hash entry.Size transmissionsLeft slot backlog
+        next.Item <- entry.Item
+        next
+
+    /// The entry has left the piles, and waits no more when the step ends.
+    let inline private retire (owner: Owner) (entry: BacklogEntry<'Item>) (backlog: Backlog<'Item>) : unit =
+        if not (isNull owner.Lasting || isNull backlog.Pool) then
+            backlog.Pool.Retire entry
+
+    /// Takes the entry from the top of a pile. Returns its slot, or -1 if it waited no more.
+    let private unpile (owner: Owner) (at: int) (owned: Backlog<'Item>) : int =
+        let top = owned.Buckets[at].Top
+        owned.Buckets[at].Top <- top.Below
+        owned.Piled <- owned.Piled - 1
+        retire owner top owned
+        slotOf top owned
+
+    let private setEntry
+        (owner: Owner)
+        (slot: int)
+        (entry: BacklogEntry<'Item>)
+        (owned: Backlog<'Item>)
+        : unit =
+        let entries = Vector.set owner slot entry owned.Entries
+
+        if not (obj.ReferenceEquals(entries, owned.Entries)) then
+            owned.Entries <- entries
+
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private rebuildPiles (owner: Owner) (owned: Backlog<'Item>) : unit =
+        for bucket in owned.Buckets do
+            let mutable entry = bucket.Top
+
+            while not (isNull entry) do
+                retire owner entry owned
+                entry <- entry.Below
+
+        owned.Buckets <- [||]
+        owned.Piled <- 0
+
+        for slot in 0 .. owned.Count - 1 do
+            // Earlier backlogs have the entry in their piles.
+            let entry = owned.Entries[slot]
+            let again = successor owner entry entry.TransmissionsLeft slot owned
+            setEntry owner slot again owned
+            pile owned again
 
     /// Rebuilds the piles when most of their entries wait no more, so that a change costs the same on average and
     /// the piles stay as small as the table.
     let private tidy owner (owned: Backlog<'Item>) : Backlog<'Item> =
         if owned.Piled > 2 * owned.Count + 32 then
-            owned.Buckets <- [||]
-            owned.Piled <- 0
-
-            for slot in 0 .. owned.Count - 1 do
-                // Earlier backlogs have the entry in their piles.
-                let entry = owned.Entries[slot]
-                let again = BacklogEntry(entry.Item, entry.Hash, entry.Size, entry.TransmissionsLeft, slot)
-                owned.Entries <- Vector.set owner slot again owned.Entries
-                pile owned again
+            rebuildPiles owner owned
 
         owned
 
     let private drop owner slot (owned: Backlog<'Item>) : unit =
         let last = owned.Count - 1
-        owned.Index <- HashIndex.remove owner owned.Entries[slot].Hash slot owned.Index
+        owned.Index <- SlotIndex.remove owner owned.Entries[slot].Hash slot last owned.Index
 
         if slot <> last then
             let moved = owned.Entries[last]
-            owned.Entries <- Vector.set owner slot moved owned.Entries
-            owned.Index <- HashIndex.move owner moved.Hash last slot owned.Index
+            setEntry owner slot moved owned
+            owned.Index <- SlotIndex.move owner moved.Hash last slot owned.Index
 
         owned.Entries <- Vector.pop owner owned.Entries
 
@@ -138,22 +218,31 @@ module internal Backlog =
         drop owner slot owned
         tidy owner owned
 
-    /// Adds an entry with a fresh budget.
-    let add owner (item: 'Item) hash size transmissions (backlog: Backlog<'Item>) : Backlog<'Item> =
+    /// Puts a new entry at its slot: in the place of one with the same hash, or behind the last.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let put (owner: Owner) (entry: BacklogEntry<'Item>) (backlog: Backlog<'Item>) : Backlog<'Item> =
         let owned = own owner backlog
-        let entry = BacklogEntry(item, hash, size, transmissions, owned.Count)
-        owned.Index <- HashIndex.add owner hash owned.Count owned.Index
-        owned.Entries <- Vector.push owner entry owned.Entries
+
+        if entry.Slot < owned.Count then
+            setEntry owner entry.Slot entry owned
+        else
+            owned.Index <- SlotIndex.add owner entry.Hash entry.Slot owned.Index
+            owned.Entries <- Vector.push owner entry owned.Entries
+
         pile owned entry
         tidy owner owned
 
+    /// Adds an entry with a fresh budget.
+    let add owner (item: 'Item) hash size transmissions (backlog: Backlog<'Item>) : Backlog<'Item> =
+        let entry = blank owner hash size transmissions backlog.Count backlog
+        entry.Item <- item
+        put owner entry backlog
+
     /// Puts another item, with the same hash and a fresh budget, in the place of the one at `slot`.
     let replaceAt owner slot (item: 'Item) size transmissions (backlog: Backlog<'Item>) : Backlog<'Item> =
-        let owned = own owner backlog
-        let entry = BacklogEntry(item, owned.Entries[slot].Hash, size, transmissions, slot)
-        owned.Entries <- Vector.set owner slot entry owned.Entries
-        pile owned entry
-        tidy owner owned
+        let entry = blank owner backlog.Entries[slot].Hash size transmissions slot backlog
+        entry.Item <- item
+        put owner entry backlog
 
     /// Charges the entry at `slot` one transmission. If it has any left, it is added to `spent`.
     let private charge owner slot (spent: ResizeArray<BacklogEntry<'Item>>) (owned: Backlog<'Item>) : unit =
@@ -162,12 +251,17 @@ module internal Backlog =
         if entry.TransmissionsLeft <= 1 then
             drop owner slot owned
         else
-            let next = BacklogEntry(entry.Item, entry.Hash, entry.Size, entry.TransmissionsLeft - 1, slot)
-            owned.Entries <- Vector.set owner slot next owned.Entries
+            let next = successor owner entry (entry.TransmissionsLeft - 1) slot owned
+            setEntry owner slot next owned
             spent.Add next
 
     let private withoutEmpty (buckets: Bucket<'Item>[]) =
-        if Array.exists (fun bucket -> isNull bucket.Top) buckets then
+        let mutable at = 0
+
+        while at < buckets.Length && not (isNull buckets[at].Top) do
+            at <- at + 1
+
+        if at < buckets.Length then
             Array.filter (fun bucket -> not (isNull bucket.Top)) buckets
         else
             buckets
@@ -178,14 +272,10 @@ module internal Backlog =
         let mutable at = owned.Buckets.Length - 1
 
         while at >= 0 do
-            let top = owned.Buckets[at].Top
-
-            if isNull top then
+            if isNull owned.Buckets[at].Top then
                 at <- at - 1
             else
-                owned.Buckets[at].Top <- top.Below
-                owned.Piled <- owned.Piled - 1
-                let slot = slotOf top owned
+                let slot = unpile owner at owned
 
                 if slot >= 0 then
                     drop owner slot owned
@@ -202,7 +292,7 @@ module internal Backlog =
         room
         overhead
         leading
-        (chosen: ResizeArray<'Item>)
+        (chosen: byref<Buffer<'Item>>)
         (backlog: Backlog<'Item>)
         : struct (Backlog<'Item> * int) =
         if backlog.Count = 0 then
@@ -228,9 +318,7 @@ module internal Backlog =
                 if isNull top then
                     at <- at + 1
                 elif size + overhead <= left then
-                    owned.Buckets[at].Top <- top.Below
-                    owned.Piled <- owned.Piled - 1
-                    let slot = slotOf top owned
+                    let slot = unpile owner at owned
 
                     if slot >= 0 then
                         left <- left - size - overhead

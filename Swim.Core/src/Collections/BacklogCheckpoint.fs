@@ -17,7 +17,7 @@ type internal BacklogCheckpoint<'Item> = { Items: 'Item[]; Piles: PileCheckpoint
 module internal BacklogCheckpoint =
 
     // Stands for an entry that waits no more.
-    let private stale<'Item> () = BacklogEntry<'Item>(Unchecked.defaultof<'Item>, 0, 0, 0, Int32.MaxValue)
+    let private stale<'Item> () = BacklogEntry<'Item>(Slot = Int32.MaxValue)
 
     let private slotsOf (backlog: Backlog<'Item>) (bucket: Bucket<'Item>) : int[] =
         let slots = ResizeArray<int>()
@@ -80,7 +80,13 @@ module internal BacklogCheckpoint =
                     let item = image.Items[slot]
 
                     waiting[slot] <-
-                        BacklogEntry(item, hashOf slot item, pile.Size, pile.TransmissionsLeft, slot)
+                        BacklogEntry(
+                            Item = item,
+                            Hash = hashOf slot item,
+                            Size = pile.Size,
+                            TransmissionsLeft = pile.TransmissionsLeft,
+                            Slot = slot
+                        )
 
                     waiting[slot]
 
@@ -97,11 +103,11 @@ module internal BacklogCheckpoint =
                         Top = Array.fold (lay pile) null pile.Slots
                     })
 
-            let mutable index = HashIndex.empty ()
+            let mutable index = SlotIndex.empty ()
 
             for slot in 0 .. waiting.Length - 1 do
-                index <- HashIndex.add owner waiting[slot].Hash slot index
+                index <- SlotIndex.add owner waiting[slot].Hash slot index
 
             let entries = Vector.ofArray owner waiting
             let piled = image.Piles |> Array.sumBy _.Slots.Length
-            ValueSome(Backlog(owner, entries, index, buckets, piled))
+            ValueSome(Backlog(owner, entries, index, buckets, piled, null))

@@ -24,10 +24,12 @@ module internal HashIndex =
     [<Literal>]
     let private MaxLeaf = 64
 
-    let private branches = 16
+    [<Literal>]
+    let private Branches = 16
 
     // Behind it a leaf holds the entries of one place, however many there are.
-    let private lastLevel = 28
+    [<Literal>]
+    let private LastLevel = 28
 
     let private entry (place: uint32) (position: int) : uint64 =
         (uint64 place <<< 32) ||| uint64 (uint32 position)
@@ -43,21 +45,24 @@ module internal HashIndex =
         h ^^^ (h >>> 16)
 
     // The highest bits come first, so that the order of the trie is that of the places.
-    let private branch (place: uint32) level = int (place >>> (lastLevel - level)) &&& (branches - 1)
+    let private branch (place: uint32) level = int (place >>> (LastLevel - level)) &&& (Branches - 1)
 
     let private isLeaf (node: IndexNode) = node.Children.Length = 0
     let private countOf (node: IndexNode) = if isNull node then 0 else node.Count
 
-    /// The slot of the first entry that is not less than this one.
-    let private search (sought: uint64) (entries: uint64[]) : int =
-        let mutable low = 0
-        let mutable high = entries.Length
+    /// The slot of the first entry that is not less than this one, in a leaf at this level. Places are spread evenly, so
+    /// the search begins where the entry would be if they were exactly so, and takes a few steps.
+    let inline private search (sought: uint64) (level: int) (entries: uint64[]) : int =
+        let mutable slot =
+            int ((uint64 (uint32 (sought >>> (32 - level))) * uint64 entries.Length) >>> 32)
 
-        while low < high do
-            let middle = (low + high) >>> 1
-            if entries[middle] < sought then low <- middle + 1 else high <- middle
+        while slot > 0 && entries[slot - 1] >= sought do
+            slot <- slot - 1
 
-        low
+        while slot < entries.Length && entries[slot] < sought do
+            slot <- slot + 1
+
+        slot
 
     let private insertAt index (value: uint64) (array: uint64[]) : uint64[] =
         let result = Array.zeroCreate (array.Length + 1)
@@ -104,7 +109,7 @@ module internal HashIndex =
         if isNull node then
             -1
         else
-            let slot = search (entry place 0) node.Entries + ordinal
+            let slot = search (entry place 0) level node.Entries + ordinal
 
             if slot < node.Entries.Length && placeOf node.Entries[slot] = place then
                 positionOf node.Entries[slot]
@@ -124,13 +129,13 @@ module internal HashIndex =
 
     /// A node with these entries, which are in order.
     let rec private build owner level (entries: uint64[]) : IndexNode =
-        if entries.Length <= MaxLeaf || level > lastLevel then
+        if entries.Length <= MaxLeaf || level > LastLevel then
             leaf owner (IndexNode(owner)) entries
         else
-            let children = Array.zeroCreate branches
+            let children = Array.zeroCreate Branches
             let mutable first = 0
 
-            for number in 0 .. branches - 1 do
+            for number in 0 .. Branches - 1 do
                 let mutable next = first
 
                 while next < entries.Length && branch (placeOf entries[next]) level = number do
@@ -147,7 +152,7 @@ module internal HashIndex =
         if isNull node then
             leaf owner (IndexNode(owner)) [| added |]
         elif isLeaf node then
-            let entries = insertAt (search added node.Entries) added node.Entries
+            let entries = insertAt (search added level node.Entries) added node.Entries
 
             if entries.Length > MaxLeaf then
                 build owner level entries
@@ -164,7 +169,7 @@ module internal HashIndex =
         if isNull node then
             node
         elif isLeaf node then
-            let slot = search removed node.Entries
+            let slot = search removed level node.Entries
 
             if slot = node.Entries.Length || node.Entries[slot] <> removed then node
             elif level > 0 && node.Count = 1 then null
@@ -206,7 +211,7 @@ module internal HashIndex =
     let rec private rewrite owner (before: uint64) (after: uint64) level (node: IndexNode) : IndexNode =
         if isLeaf node then
             let entries = if isOwn owner node then node.Entries else Arrays.copy node.Entries
-            replaceAt (search before entries) after entries
+            replaceAt (search before level entries) after entries
             leaf owner node entries
         else
             let node = own owner node
@@ -226,7 +231,7 @@ module internal HashIndex =
         if isNull node then
             ()
         elif isLeaf node then
-            let mutable slot = search (entry first 0) node.Entries
+            let mutable slot = search (entry first 0) level node.Entries
 
             while continues && slot < node.Entries.Length do
                 continues <- visit (placeOf node.Entries[slot]) (positionOf node.Entries[slot])
@@ -235,7 +240,7 @@ module internal HashIndex =
             let edge = if isEdge then branch first level else 0
             let mutable number = edge
 
-            while continues && number < branches do
+            while continues && number < Branches do
                 continues <- walk first (level + 4) (isEdge && number = edge) visit node.Children[number]
                 number <- number + 1
 

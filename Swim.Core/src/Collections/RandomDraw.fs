@@ -2,9 +2,16 @@ namespace Swim.Core
 
 open System
 open System.Numerics
+open System.Runtime.CompilerServices
+
+[<RequireQualifiedAccess>]
+module internal Shuffles =
+
+    /// Every byte, as a small shuffle begins.
+    let inOrder: byte[] = Array.init 256 byte
 
 /// "Choose k": a uniform random draw without repetition from a range of positions, by a shuffle of which only the
-/// drawn part is stored. A draw costs the same in any range. One object makes one draw after the other.
+/// drawn part is stored if it is large. A draw costs the same in any range. One object makes one draw after the other.
 [<Sealed; AllowNullLiteral>]
 type internal RandomDraw() =
 
@@ -12,7 +19,15 @@ type internal RandomDraw() =
     static let fewest = 16
     static let mostKept = 4096
 
-    // The places of the shuffle that changed, and the positions there: an open hash table. The upper half of a
+    // The most positions of which the whole shuffle is stored, which is quicker than to look its places up.
+    [<Literal>]
+    static let MostDense = 256
+
+    // The positions at all places of a small shuffle.
+    let dense: byte[] = Array.zeroCreate MostDense
+    let mutable isDense = false
+
+    // The places of a large shuffle that changed, and the positions there: an open hash table. The upper half of a
     // slot is the place plus one, the lower half the position; 0 is free.
     let mutable slots: uint64[] = Array.zeroCreate fewest
     let mutable mask = fewest - 1
@@ -21,6 +36,11 @@ type internal RandomDraw() =
 
     // The number of positions that were not drawn yet; they are at the places 0 .. left-1.
     let mutable left = 0
+
+    // The positions that `Several` gave, and how the draw stood before.
+    let mutable batch: int[] = [||]
+    let mutable randomBefore = RandomGenerator.create 0UL
+    let mutable leftBefore = 0
 
     /// The slot of a place, or the free slot where it belongs.
     member inline private _.SlotOf(place: int) : int =
@@ -44,19 +64,8 @@ type internal RandomDraw() =
             if slot <> 0UL then
                 slots[draw.SlotOf(int (slot >>> 32) - 1)] <- slot
 
-    member private draw.Move(place: int, position: int) =
-        if moved * 2 > mask then
-            draw.Resize((mask + 1) * 4)
-
-        let slot = draw.SlotOf place
-
-        if slots[slot] = 0UL then
-            moved <- moved + 1
-
-        slots[slot] <- (uint64 (place + 1) <<< 32) ||| uint64 (uint32 position)
-
-    /// Begins a draw among the `count` positions from `start`, of which about `expected` will be drawn.
-    member draw.Begin(start: int, count: int, expected: int) =
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member private _.ClearSlots(expected: int) : unit =
         let capacity =
             int (BitOperations.RoundUpToPowerOf2(uint32 (max fewest (2 * min expected mostKept))))
 
@@ -68,19 +77,71 @@ type internal RandomDraw() =
 
         mask <- capacity - 1
         moved <- 0
+
+    /// Begins a draw among the `count` positions from `start`, of which about `expected` will be drawn.
+    member draw.Begin(start: int, count: int, expected: int) =
         first <- start
-        left <- count
+        left <- max 0 count
+        isDense <- count <= MostDense
+
+        if isDense then
+            ReadOnlySpan(Shuffles.inOrder, 0, left).CopyTo(Span dense)
+        else
+            draw.ClearSlots expected
+
+    /// Takes the position at a place of a large shuffle, and moves the last one there.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member private draw.TakeSparse(place: int) : int =
+        if moved * 2 > mask then
+            draw.Resize((mask + 1) * 4)
+
+        let slot = draw.SlotOf place
+        let found = slots[slot]
+        let last = draw.PositionAt left
+        slots[slot] <- (uint64 (place + 1) <<< 32) ||| uint64 (uint32 last)
+        moved <- moved + 1
+        if found = 0UL then place else int (uint32 found)
+
+    /// Whether all positions were drawn.
+    member _.IsOver: bool = left = 0
 
     /// The next position, or -1 when all were drawn.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     member draw.Next(random: byref<RandomGenerator>) : int =
         if left = 0 then
             -1
         else
             left <- left - 1
             let drawn = RandomGenerator.below &random (left + 1)
-            let position = draw.PositionAt drawn
 
-            if drawn <> left then
-                draw.Move(drawn, draw.PositionAt left)
+            if isDense then
+                let position = dense[drawn]
+                dense[drawn] <- dense[left]
+                first + int position
+            else
+                first + draw.TakeSparse drawn
 
-            first + position
+    /// The next few positions, valid until the next call; none when all were drawn. For a caller that reads a row for each:
+    /// a loop that does nothing else reads several at once.
+    member draw.Several(random: byref<RandomGenerator>) : ReadOnlySpan<int> =
+        if batch.Length = 0 then
+            batch <- Array.zeroCreate 16
+
+        let positions = Span(batch, 0, min batch.Length left)
+        let mutable generator = random
+        randomBefore <- random
+        leftBefore <- left
+
+        for at in 0 .. positions.Length - 1 do
+            positions[at] <- draw.Next &generator
+
+        random <- generator
+        Span.op_Implicit positions
+
+    /// Ends the draw after so many of the last few positions, with the generator as if no more had been drawn.
+    member _.EndAfter(used: int, random: byref<RandomGenerator>) : unit =
+        random <- randomBefore
+        left <- 0
+
+        for drawn in 0 .. used - 1 do
+            RandomGenerator.below &random (leftBefore - drawn) |> ignore

@@ -1,10 +1,6 @@
 namespace Swim.Core
 
-/// Ownership of new nodes. A step makes one owner; a node that carries it was made in that step and cannot be
-/// seen outside it yet, so it may be changed in place. After the step the owner is dropped, and its nodes never
-/// change again.
-[<AllowNullLiteral; Sealed>]
-type internal Owner() = class end
+open System.Runtime.CompilerServices
 
 /// An inner node of the trie, with its children. Above the leaves these are the leaves, which are plain arrays.
 [<AllowNullLiteral; Sealed>]
@@ -35,7 +31,7 @@ module internal VectorShape =
 /// A persistent sequence (a trie of wide nodes): lookup, update, append and removal at the end cost a few array
 /// reads at any length. Old versions stay valid.
 [<Sealed>]
-type Vector<'T> internal (count: int, shift: int, root: VectorNode<'T>) =
+type Vector<'T> internal (count: int, shift: int, root: VectorNode<'T>, journal: Journal<'T>) =
 
     /// The number of values.
     member _.Count = count
@@ -45,15 +41,22 @@ type Vector<'T> internal (count: int, shift: int, root: VectorNode<'T>) =
 
     member internal _.Root = root
 
-    member internal _.LeafOf(index: int) : 'T[] =
-        let mutable node = root
-        let mutable level = shift
+    /// Null but in the vectors that a running member changes in place across steps.
+    member internal _.Journal = journal
+
+    /// The node above the leaf of an index.
+    member inline internal vector.NodeOf(index: int) : VectorNode<'T> =
+        let mutable node = vector.Root
+        let mutable level = vector.Shift
 
         while level > VectorShape.LeafBits do
             node <- node.Children[(index >>> level) &&& VectorShape.InnerMask]
             level <- level - VectorShape.InnerBits
 
-        node.Leaves[(index >>> VectorShape.LeafBits) &&& VectorShape.InnerMask]
+        node
+
+    member internal vector.LeafOf(index: int) : 'T[] =
+        vector.NodeOf(index).Leaves[(index >>> VectorShape.LeafBits) &&& VectorShape.InnerMask]
 
     /// The value at `index`, from 0 to `Count` - 1.
     member vector.Item
@@ -147,37 +150,59 @@ module internal Vector =
 
         node
 
-    let empty<'T> () : Vector<'T> = Vector(0, VectorShape.LeafBits, emptyNode (Owner()))
+    let empty<'T> () : Vector<'T> = Vector(0, VectorShape.LeafBits, emptyNode (Owner()), null)
 
-    /// With a leaf for this index that the step may change in place.
-    let owning (owner: Owner) (index: int) (vector: Vector<'T>) : Vector<'T> =
+    /// The owner of the nodes that a step makes for this vector.
+    let inline private ownerIn (owner: Owner) (vector: Vector<'T>) : Owner =
+        if isNull owner.Lasting || isNull vector.Journal then owner else owner.Lasting
+
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private ownPath (maker: Owner) (index: int) (vector: Vector<'T>) : Vector<'T> =
         let mutable leaf: 'T[] = [||]
-        let root = descend owner vector.Shift vector.Root index &leaf
+        let root = descend maker vector.Shift vector.Root index &leaf
 
         if obj.ReferenceEquals(root, vector.Root) then
             vector
         else
-            Vector(vector.Count, vector.Shift, root)
+            Vector(vector.Count, vector.Shift, root, vector.Journal)
 
-    /// With a large value in the place of the one at `index`.
-    let setLarge (owner: Owner) (index: int) (value: inref<'T>) (vector: Vector<'T>) : Vector<'T> =
-        let owned = owning owner index vector
-        owned.LeafOf(index)[index &&& VectorShape.LeafMask] <- value
-        owned
+    /// The value at `index`, to be changed in place. `vector` becomes one in which the step may do that.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let edit (owner: Owner) (index: int) (vector: byref<Vector<'T>>) : byref<'T> =
+        let maker = ownerIn owner vector
+        let slot = slotAt VectorShape.LeafBits index
+        let mutable node = vector.NodeOf index
+
+        if not (obj.ReferenceEquals(node.Owner, maker)) || node.OwnLeaves &&& (1u <<< slot) = 0u then
+            vector <- ownPath maker index vector
+            node <- vector.NodeOf index
+
+        let leaf = node.Leaves[slot]
+        let at = index &&& VectorShape.LeafMask
+
+        if not (obj.ReferenceEquals(maker, owner)) then
+            vector.Journal.Note(index, &leaf[at])
+
+        &leaf[at]
 
     /// With this value in the place of the one at `index`.
     let set (owner: Owner) (index: int) (value: 'T) (vector: Vector<'T>) : Vector<'T> =
-        setLarge owner index &value vector
+        let mutable changed = vector
+        let place = &edit owner index &changed
+        place <- value
+        changed
 
     let push (owner: Owner) (value: 'T) (vector: Vector<'T>) : Vector<'T> =
         let index = vector.Count
+        let maker = ownerIn owner vector
 
+        // Nothing is overwritten: a value that the step took from this index is in the journal already.
         if index = capacity vector.Shift then
             let shift = vector.Shift + VectorShape.InnerBits
-            let root = VectorNode(owner, [| vector.Root |], [||])
-            Vector(index + 1, shift, write owner shift root index &value)
+            let root = VectorNode(maker, [| vector.Root |], [||])
+            Vector(index + 1, shift, write maker shift root index &value, vector.Journal)
         else
-            Vector(index + 1, vector.Shift, write owner vector.Shift vector.Root index &value)
+            Vector(index + 1, vector.Shift, write maker vector.Shift vector.Root index &value, vector.Journal)
 
     let ofArray (owner: Owner) (values: 'T[]) : Vector<'T> =
         Array.fold (fun vector value -> push owner value vector) (empty ()) values
@@ -186,8 +211,31 @@ module internal Vector =
     let pop (owner: Owner) (vector: Vector<'T>) : Vector<'T> =
         let count = vector.Count - 1
         let below = vector.Shift - VectorShape.InnerBits
+        let maker = ownerIn owner vector
+
+        if not (obj.ReferenceEquals(maker, owner)) then
+            vector.Journal.Note(count, &vector.Reference count)
 
         if vector.Shift > VectorShape.LeafBits && count = capacity below then
-            Vector(count, below, vector.Root.Children[0])
+            Vector(count, below, vector.Root.Children[0], vector.Journal)
         else
-            Vector(count, vector.Shift, clear owner vector.Shift vector.Root count)
+            Vector(count, vector.Shift, clear maker vector.Shift vector.Root count, vector.Journal)
+
+    /// The same values, with a journal of their own.
+    let withJournal (vector: Vector<'T>) : Vector<'T> =
+        Vector(vector.Count, vector.Shift, vector.Root, Journal())
+
+    /// The values that `before` had when the step of its journal began. No node is changed.
+    let undone (before: Vector<'T>) : Vector<'T> =
+        let overwritten = before.Journal.Entries
+        let maker = Owner()
+        let mutable root = before.Root
+
+        // The last first, so that leaves which the step took away come back in their order.
+        for at in overwritten.Count - 1 .. -1 .. 0 do
+            let entry = overwritten[at]
+
+            if entry.Index < before.Count then
+                root <- write maker before.Shift root entry.Index &entry.Value
+
+        Vector(before.Count, before.Shift, root, before.Journal)

@@ -22,3 +22,14 @@ type IStepObserver<'Id when 'Id: equality> =
 
     /// The member continues with other parameters (R10.2).
     abstract ConfigChanged: config: SwimConfig -> unit
+
+/// Is told what the host reads of the steps of a running member, before their effects are carried out. It sees no state, so
+/// the member may still change that in place. It must not throw.
+[<AllowNullLiteral>]
+type internal IStepListener<'Id> =
+
+    /// The probe changed. `isVoid`: as the host ran late (R14.4); `endsRollCall`: by a timer during a roll call (R14.7).
+    abstract ProbeChanged: before: Probe<'Id> * after: Probe<'Id> * isVoid: bool * endsRollCall: bool -> unit
+
+    /// A step showed this, which is not empty, to the member that has this identity now.
+    abstract Showed: self: 'Id * evidence: Evidence<'Id> list -> unit

@@ -117,15 +117,16 @@ module internal Checkpoint =
             |> Array.mapi (fun position row -> struct (position, row.Identity))
             |> tryIndex identities owner
             |> ValueOption.map (fun index ->
-                let digest =
-                    (Digest.empty, rows)
-                    ||> Array.fold (fun digest row ->
-                        let place = HashIndex.place (identities.AddressHash row.Identity)
-                        Digest.add owner place (Row.digest identities &row) digest)
+                let kept = MemberRows.ofArray identities owner rows
+                let mutable digest = Digest.empty
+
+                for position in 0 .. rows.Length - 1 do
+                    let place = HashIndex.place (identities.AddressHash rows[position].Identity)
+                    Digest.addTo owner place (kept.DigestOf(&kept.Cells.Reference position)) &digest
 
                 MemberTable(
                     owner,
-                    MemberRows.ofArray owner rows,
+                    kept,
                     index,
                     image.Cursor,
                     activeCount,

@@ -5,13 +5,18 @@ open System.Runtime.CompilerServices
 /// What must be the same at all members, as sums (R16.1): one for each of 256 ranges of the places of addresses, and
 /// one of all. A sum does not depend on an order, and a change of one record costs the same in any cluster.
 [<Struct; IsReadOnly; NoEquality; NoComparison>]
-type Digest internal (total: uint64, sums: Vector<uint64>) =
+type Digest =
+
+    val internal total: uint64
+    val internal sums: Vector<uint64>
+
+    internal new(total: uint64, sums: Vector<uint64>) = { total = total; sums = sums }
 
     /// The sum of all.
-    member _.Total = total
+    member digest.Total = digest.total
 
     /// The sum of each range, in the order of the places.
-    member internal _.Sums = sums
+    member internal digest.Sums = digest.sums
 
 /// Making and comparing digests.
 [<RequireQualifiedAccess>]
@@ -21,7 +26,8 @@ module Digest =
     [<Literal>]
     let Ranges = 256
 
-    let private rangeBits = 8
+    [<Literal>]
+    let private RangeBits = 8
 
     let private zeros = Vector.ofArray (Owner()) (Array.zeroCreate<uint64> Ranges)
 
@@ -40,17 +46,19 @@ module Digest =
     let ofItem (fingerprint: uint64) (version: uint64) (key: uint64) : uint64 =
         ofRecord (fingerprint ^^^ (version * 0xD6E8FEB86659FD93UL) ^^^ (key <<< 32)) 0x5AFEus
 
-    /// Adds `difference` to the sum of the range of this place.
+    /// Adds `difference` to the sum of the range of this place, in a digest that the step may change.
+    let internal addTo (owner: Owner) (place: uint32) (difference: uint64) (digest: byref<Digest>) : unit =
+        if difference <> 0UL then
+            let sums = &Unsafe.AsRef(&digest.sums)
+            let sum = &Vector.edit owner (int (place >>> (32 - RangeBits))) &sums
+            sum <- sum + difference
+            InPlace.set (digest.total + difference) &digest.total
+
+    /// The same as another digest.
     let internal add (owner: Owner) (place: uint32) (difference: uint64) (digest: Digest) : Digest =
-        if difference = 0UL then
-            digest
-        else
-            let range = int (place >>> (32 - rangeBits))
-            let sums = Vector.owning owner range digest.Sums
-            let leaf = sums.LeafOf range
-            let at = range &&& VectorShape.LeafMask
-            leaf[at] <- leaf[at] + difference
-            Digest(digest.Total + difference, sums)
+        let mutable changed = digest
+        addTo owner place difference &changed
+        changed
 
     /// The sums of `count` equal ranges, a power of two up to 256.
     let sums (count: int) (digest: Digest) : uint64[] =

@@ -29,3 +29,32 @@ type IIdentityOperations<'Id> =
     /// Whether `identity` wins over `other`, a different identity with the same address. Exactly one of the two
     /// wins, whichever of the two is asked; otherwise members may disagree permanently.
     abstract WinsAddressConflict: identity: 'Id * other: 'Id -> bool
+
+/// The comparisons that each update takes, by reference: a copy of a large identity costs more than they do.
+[<AbstractClass; AllowNullLiteral>]
+type internal IdentityComparer<'Id>() =
+
+    /// As `IIdentityOperations.SameIdentity`.
+    abstract IsSame: left: inref<'Id> * right: inref<'Id> -> bool
+
+    /// As `IIdentityOperations.SameAddress`.
+    abstract HasSameAddress: left: inref<'Id> * right: inref<'Id> -> bool
+
+    /// As `IIdentityOperations.AddressHash`.
+    abstract HashOf: identity: inref<'Id> -> int
+
+    /// As `IIdentityOperations.Fingerprint`.
+    abstract FingerprintOf: identity: inref<'Id> -> uint64
+
+    /// The operations themselves if they can compare by reference, or else a comparer that asks them.
+    static member Of(identities: IIdentityOperations<'Id>) : IdentityComparer<'Id> =
+        match box identities with
+        | :? IdentityComparer<'Id> as comparer -> comparer
+        | _ -> AskingComparer identities
+
+and [<Sealed>] internal AskingComparer<'Id>(identities: IIdentityOperations<'Id>) =
+    inherit IdentityComparer<'Id>()
+    override _.IsSame(left, right) = identities.SameIdentity(left, right)
+    override _.HasSameAddress(left, right) = identities.SameAddress(left, right)
+    override _.FingerprintOf identity = identities.Fingerprint identity
+    override _.HashOf identity = identities.AddressHash identity

@@ -54,6 +54,11 @@ type internal RowExtra<'Id>(suspicion: Suspicion<'Id>, metadata: SharedItem<'Id>
     member _.Suspicion = suspicion
     member _.Metadata = metadata
 
+    /// What the metadata adds to the digest, by the fingerprint of its member.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member _.DigestWith(fingerprint: uint64) : uint64 =
+        if metadata.IsNone then 0UL else ItemTable.digestWith fingerprint metadata.Value
+
 /// A record, and what is remembered beside it.
 [<Struct; IsReadOnly; NoEquality; NoComparison>]
 type internal Row<'Id> =
@@ -88,6 +93,11 @@ module internal Row =
         else
             RowExtra(suspicion, metadata)
 
+    /// The extra of a row whose record changes: another suspicion or none, and the metadata that it had `before`.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let extraAfter (suspicion: Suspicion<'Id>) (before: RowExtra<'Id>) : RowExtra<'Id> =
+        extra suspicion (if isNull before then ValueNone else before.Metadata)
+
     /// The same row with this suspicion, or none.
     let withSuspicion (suspicion: Suspicion<'Id>) (row: Row<'Id>) : Row<'Id> =
         { row with Extra = extra suspicion row.Metadata }
@@ -96,26 +106,16 @@ module internal Row =
     let withMetadata (metadata: SharedItem<'Id> voption) (row: Row<'Id>) : Row<'Id> =
         { row with Extra = extra row.Suspicion metadata }
 
-    /// A row of these parts.
-    let make
-        (record: inref<MemberRecord<'Id>>)
-        slot
-        remarks
-        (suspicion: Suspicion<'Id>)
-        (metadata: SharedItem<'Id> voption)
-        : Row<'Id> =
+    /// The row of a member that becomes known.
+    let create (record: MemberRecord<'Id>) slot (suspicion: Suspicion<'Id>) : Row<'Id> =
         {
             Identity = record.Identity
             Slot = slot
             Incarnation = record.Incarnation
             Status = record.Status
-            Remarks = remarks
-            Extra = extra suspicion metadata
+            Remarks = Remarks.None
+            Extra = extra suspicion ValueNone
         }
-
-    /// The row of a member that becomes known.
-    let create (record: MemberRecord<'Id>) slot (suspicion: Suspicion<'Id>) : Row<'Id> =
-        make &record slot Remarks.None suspicion ValueNone
 
     /// Whether the members agree on a row but for what is on its way (R16.1): it is active, or it is Down in our view
     /// alone, and active in theirs.
@@ -124,22 +124,6 @@ module internal Row =
 
     /// The same of this row.
     let isShared (row: inref<Row<'Id>>) : bool = isSharedAs row.Status row.Remarks
-
-    /// What a row that is shared adds to the digest, by the fingerprint of its identity.
-    let digestWith (fingerprint: uint64) (incarnation: uint16) (extra: RowExtra<'Id>) : uint64 =
-        let record = Digest.ofRecord fingerprint incarnation
-
-        if isNull extra || extra.Metadata.IsNone then
-            record
-        else
-            record + ItemTable.digestWith fingerprint extra.Metadata.Value
-
-    /// What the row adds to the digest.
-    let digest (identities: IIdentityOperations<'Id>) (row: inref<Row<'Id>>) : uint64 =
-        if isShared &row then
-            digestWith (identities.Fingerprint row.Identity) row.Incarnation row.Extra
-        else
-            0UL
 
     let record (row: inref<Row<'Id>>) : MemberRecord<'Id> =
         {
@@ -158,28 +142,30 @@ module internal Row =
 
 /// A row as it is kept, without references: nothing in the rows of a large table has to be visited when garbage is
 /// collected.
-[<Struct; IsReadOnly; NoEquality; NoComparison>]
+[<Struct; NoEquality; NoComparison>]
 type internal Cell<'Id> =
     {
         // In the order in which the fields fill words.
-        Remarks: Remarks
-        Status: MemberStatus
-        Incarnation: uint16
-        Slot: int
+        mutable Remarks: Remarks
+        mutable Status: MemberStatus
+        mutable Incarnation: uint16
+        mutable Slot: int
         /// Where the extra is, or -1.
-        Extra: int
-        Identity: 'Id
+        mutable Extra: int
+        /// That of the identity, which every change of the digest needs (R16.1).
+        mutable Fingerprint: uint64
+        mutable Identity: 'Id
     }
 
 /// The rows of a table, a persistent sequence.
-[<Struct; IsReadOnly; NoEquality; NoComparison>]
+[<Struct; NoEquality; NoComparison>]
 type internal MemberRows<'Id> =
     {
-        Cells: Vector<Cell<'Id>>
+        mutable Cells: Vector<Cell<'Id>>
         /// What the extras of rows are. Unused places are null.
-        Extras: Vector<RowExtra<'Id>>
+        mutable Extras: Vector<RowExtra<'Id>>
         /// The unused places of the extras.
-        Unused: int list
+        mutable Unused: int list
     }
 
     /// The number of rows.
@@ -188,29 +174,46 @@ type internal MemberRows<'Id> =
     /// The identity at a position, without a copy of the row.
     member rows.IdentityAt(position: int) : 'Id = rows.Cells.Reference(position).Identity
 
+    /// The extra of a row, or null.
+    member rows.ExtraOf(cell: inref<Cell<'Id>>) : RowExtra<'Id> =
+        if cell.Extra < 0 then null else rows.Extras[cell.Extra]
+
+    /// Who raised the suspicion of a row, or null.
+    member rows.AccuserOf(cell: inref<Cell<'Id>>) : Accuser<'Id> =
+        if cell.Extra < 0 || isNull rows.Extras[cell.Extra].Suspicion then
+            null
+        else
+            rows.Extras[cell.Extra].Suspicion.First
+
+    /// What a row adds to the digest.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    member rows.DigestOf(cell: inref<Cell<'Id>>) : uint64 =
+        if not (Row.isSharedAs cell.Status cell.Remarks) then
+            0UL
+        else
+            let record = Digest.ofRecord cell.Fingerprint cell.Incarnation
+
+            if cell.Extra < 0 then
+                record
+            else
+                record + rows.Extras[cell.Extra].DigestWith cell.Fingerprint
+
+    /// Writes the record of a row to where it is needed.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    member rows.CopyRecord(cell: inref<Cell<'Id>>, record: byref<MemberRecord<'Id>>) : unit =
+        InPlace.copy &cell.Identity &record.Identity
+        InPlace.set cell.Incarnation &record.Incarnation
+        InPlace.set cell.Status &record.Status
+        InPlace.clear &record.Accuser
+
+        if cell.Extra >= 0 then
+            InPlace.set (rows.AccuserOf &cell) &record.Accuser
+
     /// The record at a position, without a copy of the row.
     member rows.RecordAt(position: int) : MemberRecord<'Id> =
-        let cell = &rows.Cells.Reference position
-        let suspicion = if cell.Extra < 0 then null else rows.Extras[cell.Extra].Suspicion
-
-        {
-            Identity = cell.Identity
-            Incarnation = cell.Incarnation
-            Status = cell.Status
-            Accuser = if isNull suspicion then null else suspicion.First
-        }
-
-    /// The extra of the row at a position, or null.
-    member rows.ExtraAt(position: int) : RowExtra<'Id> =
-        let extra = rows.Cells.Reference(position).Extra
-
-        if extra < 0 then null else rows.Extras[extra]
-
-    /// What the member at a position says of itself, without a copy of the row.
-    member rows.MetadataAt(position: int) : SharedItem<'Id> voption =
-        let extra = rows.ExtraAt position
-
-        if isNull extra then ValueNone else extra.Metadata
+        let mutable record = Unchecked.defaultof<MemberRecord<'Id>>
+        rows.CopyRecord(&rows.Cells.Reference position, &record)
+        record
 
     /// The row at a position, from 0 to `Count` - 1.
     member rows.Item
@@ -232,110 +235,74 @@ module internal MemberRows =
 
     let empty<'Id> () : MemberRows<'Id> = { Cells = Vector.empty (); Extras = Vector.empty (); Unused = [] }
 
-    let private cell (row: inref<Row<'Id>>) extra : Cell<'Id> =
-        {
-            Remarks = row.Remarks
-            Status = row.Status
-            Incarnation = row.Incarnation
-            Slot = row.Slot
-            Extra = extra
-            Identity = row.Identity
-        }
-
-    /// Puts an extra in the place of the one at `at`, or of none; the place, and the rows with it.
-    let private keep
-        owner
-        at
-        (extra: RowExtra<'Id>)
-        (rows: MemberRows<'Id>)
-        : struct (int * MemberRows<'Id>) =
+    /// Puts an extra in the place of the one at `at`, or of none. Returns where it is, or -1.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private keep (owner: Owner) (at: int) (extra: RowExtra<'Id>) (rows: byref<MemberRows<'Id>>) : int =
         if at >= 0 && isNull extra then
-            struct (-1,
-                    { rows with
-                        Extras = Vector.set owner at null rows.Extras
-                        Unused = at :: rows.Unused
-                    })
+            rows.Extras <- Vector.set owner at null rows.Extras
+            rows.Unused <- at :: rows.Unused
+            -1
         elif isNull extra || (at >= 0 && obj.ReferenceEquals(extra, rows.Extras[at])) then
-            struct (at, rows)
+            at
         elif at >= 0 then
-            struct (at, { rows with Extras = Vector.set owner at extra rows.Extras })
+            rows.Extras <- Vector.set owner at extra rows.Extras
+            at
         else
             match rows.Unused with
             | place :: rest ->
-                struct (place, { rows with Extras = Vector.set owner place extra rows.Extras; Unused = rest })
-            | [] -> struct (rows.Extras.Count, { rows with Extras = Vector.push owner extra rows.Extras })
+                rows.Extras <- Vector.set owner place extra rows.Extras
+                rows.Unused <- rest
+                place
+            | [] ->
+                rows.Extras <- Vector.push owner extra rows.Extras
+                rows.Extras.Count - 1
 
-    let private setCell
-        owner
-        position
-        (row: inref<Row<'Id>>)
-        extra
-        (rows: MemberRows<'Id>)
-        : MemberRows<'Id> =
-        let value = cell &row extra
-        { rows with Cells = Vector.setLarge owner position &value rows.Cells }
-
-    let set owner position (row: inref<Row<'Id>>) (rows: MemberRows<'Id>) : MemberRows<'Id> =
-        let at = rows.Cells.Reference(position).Extra
-
+    /// Gives a row that the step may change this extra, or none.
+    let setExtra
+        (owner: Owner)
+        (cell: byref<Cell<'Id>>)
+        (extra: RowExtra<'Id>)
+        (rows: byref<MemberRows<'Id>>)
+        : unit =
         // Most rows have no extra, before and after.
-        if at < 0 && isNull row.Extra then
-            setCell owner position &row -1 rows
-        else
-            let struct (extra, rows) = keep owner at row.Extra rows
-            setCell owner position &row extra rows
+        if cell.Extra >= 0 || not (isNull extra) then
+            cell.Extra <- keep owner cell.Extra extra &rows
 
-    let push owner (row: Row<'Id>) (rows: MemberRows<'Id>) : MemberRows<'Id> =
-        let struct (extra, rows) = keep owner -1 row.Extra rows
-        { rows with Cells = Vector.push owner (cell &row extra) rows.Cells }
-
-    /// Without the last row.
-    let pop owner (rows: MemberRows<'Id>) : MemberRows<'Id> =
-        let struct (_, rows) = keep owner (rows.Cells.Reference(rows.Count - 1).Extra) null rows
-        { rows with Cells = Vector.pop owner rows.Cells }
-
-    let swap owner left right (rows: MemberRows<'Id>) : MemberRows<'Id> =
-        let first = rows.Cells[left]
-        let second = rows.Cells[right]
-
-        { rows with
-            Cells = rows.Cells |> Vector.set owner left second |> Vector.set owner right first
-        }
-
-    /// What the digest grows by if `row` takes the place of the one at `position`; `isSame` tells whether the identity
-    /// stays. Fingerprints cost most of it, and most changes need one or none.
-    let digestGrowth
-        (identities: IIdentityOperations<'Id>)
-        position
-        isSame
+    let push
+        (owner: Owner)
         (row: inref<Row<'Id>>)
-        (rows: MemberRows<'Id>)
-        : uint64 =
-        let before = &rows.Cells.Reference position
+        (fingerprint: uint64)
+        (rows: byref<MemberRows<'Id>>)
+        : unit =
+        let cell: Cell<'Id> =
+            {
+                Remarks = row.Remarks
+                Status = row.Status
+                Incarnation = row.Incarnation
+                Slot = row.Slot
+                Extra = keep owner -1 row.Extra &rows
+                Fingerprint = fingerprint
+                Identity = row.Identity
+            }
 
-        if not isSame then
-            let before = rows[position]
-            Row.digest identities &row - Row.digest identities &before
-        else
-            let isShared = Row.isShared &row
-            let wasShared = Row.isSharedAs before.Status before.Remarks
-            let extra = rows.ExtraAt position
+        rows.Cells <- Vector.push owner cell rows.Cells
 
-            if
-                isShared = wasShared
-                && (not isShared
-                    || (row.Incarnation = before.Incarnation && obj.ReferenceEquals(row.Extra, extra)))
-            then
-                0UL
-            else
-                let fingerprint = identities.Fingerprint row.Identity
+    /// Takes the last row away.
+    let pop (owner: Owner) (rows: byref<MemberRows<'Id>>) : unit =
+        keep owner (rows.Cells.Reference(rows.Count - 1).Extra) null &rows |> ignore
+        rows.Cells <- Vector.pop owner rows.Cells
 
-                let after = if isShared then Row.digestWith fingerprint row.Incarnation row.Extra else 0UL
+    let swap (owner: Owner) (left: int) (right: int) (rows: byref<MemberRows<'Id>>) : unit =
+        let first = &Vector.edit owner left &rows.Cells
+        let second = &Vector.edit owner right &rows.Cells
+        let cell = first
+        first <- second
+        second <- cell
 
-                if wasShared then
-                    after - Row.digestWith fingerprint before.Incarnation extra
-                else
-                    after
+    let ofArray (identities: IIdentityOperations<'Id>) (owner: Owner) (all: Row<'Id>[]) : MemberRows<'Id> =
+        let mutable rows = empty ()
 
-    let ofArray owner (rows: Row<'Id>[]) : MemberRows<'Id> =
-        Array.fold (fun known row -> push owner row known) (empty ()) rows
+        for at in 0 .. all.Length - 1 do
+            push owner &all[at] (identities.Fingerprint all[at].Identity) &rows
+
+        rows

@@ -17,14 +17,19 @@ type MemberTable<'Id>
     internal
     (owner: Owner, rows: MemberRows<'Id>, index: IndexNode, cursor: int, activeCount: int, digest: Digest) =
 
+    let mutable rows = rows
+    let mutable digest = digest
+
     /// The step that made the table may change it in place.
     member internal _.Owner = owner
 
-    member val internal Rows = rows with get, set
+    member internal _.Rows: byref<MemberRows<'Id>> = &rows
     member val internal Index = index with get, set
 
     /// The digest of the records (R16.1).
-    member val Digest = digest with get, internal set
+    member _.Digest: Digest = digest
+
+    member internal _.DigestInPlace: byref<Digest> = &digest
 
     /// The number of active members that were probed in the current pass.
     member val Cursor = cursor with get, internal set
@@ -34,6 +39,18 @@ type MemberTable<'Id>
 
     /// The number of members that are Down in our view alone (R14.2).
     member val internal OurViewAloneCount = 0 with get, set
+
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member internal table.Copy(next: Owner) : MemberTable<'Id> =
+        MemberTable(
+            next,
+            rows,
+            table.Index,
+            table.Cursor,
+            table.ActiveCount,
+            digest,
+            OurViewAloneCount = table.OurViewAloneCount
+        )
 
     /// The number of records, Down ones included.
     member table.Count = table.Rows.Count
@@ -52,11 +69,9 @@ module MemberTable =
 
     /// The position of the record with the address of `identity`, or -1.
     let find (identities: IIdentityOperations<'Id>) (identity: 'Id) (table: MemberTable<'Id>) : int =
-        let rows = table.Rows
-
         table.Index
         |> HashIndex.findWhere (identities.AddressHash identity) (fun position ->
-            identities.SameAddress(rows.IdentityAt position, identity))
+            identities.SameAddress(table.Rows.IdentityAt position, identity))
 
     /// The record with the address of `identity`, if any.
     let tryFind identities (identity: 'Id) (table: MemberTable<'Id>) : MemberRecord<'Id> voption =
@@ -82,81 +97,63 @@ module MemberTable =
         findActive identities identity table >= 0
 
     /// The table itself if this step made it, else a copy that this step owns.
-    let private own (owner: Owner) (table: MemberTable<'Id>) : MemberTable<'Id> =
-        if obj.ReferenceEquals(table.Owner, owner) then
-            table
-        else
-            MemberTable(
-                owner,
-                table.Rows,
-                table.Index,
-                table.Cursor,
-                table.ActiveCount,
-                table.Digest,
-                OurViewAloneCount = table.OurViewAloneCount
-            )
+    let inline internal own (owner: Owner) (table: MemberTable<'Id>) : MemberTable<'Id> =
+        if obj.ReferenceEquals(table.Owner, owner) then table else table.Copy owner
 
     /// R16.1: adds a difference to the sum of the range of this address.
     let private count
-        (identities: IIdentityOperations<'Id>)
-        owner
-        identity
-        difference
+        (comparer: IdentityComparer<'Id>)
+        (owner: Owner)
+        (identity: inref<'Id>)
+        (difference: uint64)
         (owned: MemberTable<'Id>)
-        =
-        if difference <> 0UL then
-            let place = HashIndex.place (identities.AddressHash identity)
-            owned.Digest <- Digest.add owner place difference owned.Digest
+        : unit =
+        Digest.addTo owner (HashIndex.place (comparer.HashOf &identity)) difference &owned.DigestInPlace
 
     let private countView (change: int) (remarks: Remarks) (owned: MemberTable<'Id>) : unit =
         if remarks.IsOurViewAlone then
             owned.OurViewAloneCount <- owned.OurViewAloneCount + change
 
-    let private swap
-        (identities: IIdentityOperations<'Id>)
-        owner
-        left
-        right
-        (owned: MemberTable<'Id>)
-        : unit =
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private swap (comparer: IdentityComparer<'Id>) owner left right (owned: MemberTable<'Id>) : unit =
         if left <> right then
-            let first = owned.Rows.IdentityAt left
-            let second = owned.Rows.IdentityAt right
-            owned.Rows <- MemberRows.swap owner left right owned.Rows
+            let first = comparer.HashOf(&owned.Rows.Cells.Reference(left).Identity)
+            let second = comparer.HashOf(&owned.Rows.Cells.Reference(right).Identity)
+            MemberRows.swap owner left right &owned.Rows
 
             owned.Index <-
                 owned.Index
-                |> HashIndex.move owner (identities.AddressHash first) left right
-                |> HashIndex.move owner (identities.AddressHash second) right left
+                |> HashIndex.move owner first left right
+                |> HashIndex.move owner second right left
 
     /// Moves the record at the first Down position to the active part, at a random position of the probe order
     /// (R2.4): among those already probed in this pass, or among the others.
-    let private admit identities owner (random: byref<RandomGenerator>) (owned: MemberTable<'Id>) : unit =
+    let private admit comparer owner (random: byref<RandomGenerator>) (owned: MemberTable<'Id>) : unit =
         let last = owned.ActiveCount
         let drawn = RandomGenerator.below &random (last + 1)
 
         if drawn < owned.Cursor then
-            swap identities owner owned.Cursor last owned
+            swap comparer owner owned.Cursor last owned
             owned.Cursor <- owned.Cursor + 1
 
         owned.ActiveCount <- last + 1
 
-    let private expel identities owner position (owned: MemberTable<'Id>) : unit =
+    let private expel comparer owner position (owned: MemberTable<'Id>) : unit =
         let last = owned.ActiveCount - 1
 
         if position < owned.Cursor then
             let probed = owned.Cursor - 1
-            swap identities owner position probed owned
-            swap identities owner probed last owned
+            swap comparer owner position probed owned
+            swap comparer owner probed last owned
             owned.Cursor <- probed
         else
-            swap identities owner position last owned
+            swap comparer owner position last owned
 
         owned.ActiveCount <- last
 
     /// R2.4: adds a row whose address is not in the table.
     let internal insert
-        (identities: IIdentityOperations<'Id>)
+        (comparer: IdentityComparer<'Id>)
         owner
         (random: byref<RandomGenerator>)
         (row: Row<'Id>)
@@ -164,83 +161,106 @@ module MemberTable =
         : MemberTable<'Id> =
         let owned = own owner table
         let position = owned.Count
-        owned.Index <- HashIndex.add owner (identities.AddressHash row.Identity) position owned.Index
-        count identities owner row.Identity (Row.digest identities &row) owned
-        owned.Rows <- MemberRows.push owner row owned.Rows
+        owned.Index <- HashIndex.add owner (comparer.HashOf &row.Identity) position owned.Index
+        MemberRows.push owner &row (comparer.FingerprintOf &row.Identity) &owned.Rows
+        count comparer owner &row.Identity (owned.Rows.DigestOf(&owned.Rows.Cells.Reference position)) owned
 
         if MemberRecord.isActiveStatus row.Status then
-            swap identities owner owned.ActiveCount position owned
-            admit identities owner &random owned
+            swap comparer owner owned.ActiveCount position owned
+            admit comparer owner &random owned
 
         owned
 
-    /// Puts `row` in the place of the one at `position`, which has the same address; `isSame` tells whether the identity
-    /// stays.
-    // A caller that had all this in it would clear its frame of almost 2 kB for each update.
+    /// Puts `record` in the place of the one at `position`, which has the same address; `isSame` tells whether the identity
+    /// stays. Beside it are kept the slot of its update, the remarks and the extra.
+    // A caller that had all this in it would clear a large frame for each update.
     [<MethodImpl(MethodImplOptions.NoInlining)>]
     let internal replace
-        identities
-        owner
+        (comparer: IdentityComparer<'Id>)
+        (owner: Owner)
         (random: byref<RandomGenerator>)
-        position
-        isSame
+        (position: int)
+        (isSame: bool)
+        (record: inref<MemberRecord<'Id>>)
+        (slot: int)
+        (remarks: Remarks)
+        (extra: RowExtra<'Id>)
+        (table: MemberTable<'Id>)
+        : MemberTable<'Id> =
+        let isActive = MemberRecord.isActiveStatus record.Status
+        let wasActive = position < table.ActiveCount
+        let owned = own owner table
+        let cell = &Vector.edit owner position &owned.Rows.Cells
+        let digestBefore = owned.Rows.DigestOf &cell
+        MemberRows.setExtra owner &cell extra &owned.Rows
+
+        if not wasActive then
+            countView -1 cell.Remarks owned
+
+        countView 1 remarks owned
+        cell.Remarks <- remarks
+        cell.Status <- record.Status
+        cell.Incarnation <- record.Incarnation
+        cell.Slot <- slot
+
+        if not isSame then
+            cell.Identity <- record.Identity
+            cell.Fingerprint <- comparer.FingerprintOf &record.Identity
+
+        count comparer owner &record.Identity (owned.Rows.DigestOf &cell - digestBefore) owned
+
+        if wasActive && not isActive then
+            expel comparer owner position owned
+        elif isActive && not wasActive then
+            swap comparer owner owned.ActiveCount position owned
+            admit comparer owner &random owned
+
+        owned
+
+    /// The same with a whole row of the same identity.
+    let internal replaceRow
+        (comparer: IdentityComparer<'Id>)
+        (owner: Owner)
+        (random: byref<RandomGenerator>)
+        (position: int)
         (row: inref<Row<'Id>>)
         (table: MemberTable<'Id>)
         : MemberTable<'Id> =
-        let isActive = MemberRecord.isActiveStatus row.Status
-        let wasActive = position < table.ActiveCount
-        let owned = own owner table
-
-        count
-            identities
-            owner
-            row.Identity
-            (MemberRows.digestGrowth identities position isSame &row owned.Rows)
-            owned
-
-        if not wasActive then
-            countView -1 (owned.Rows.Cells.Reference position).Remarks owned
-
-        countView 1 row.Remarks owned
-        owned.Rows <- MemberRows.set owner position &row owned.Rows
-
-        if wasActive && not isActive then
-            expel identities owner position owned
-        elif isActive && not wasActive then
-            swap identities owner owned.ActiveCount position owned
-            admit identities owner &random owned
-
-        owned
+        let record = Row.record &row
+        replace comparer owner &random position true &record row.Slot row.Remarks row.Extra table
 
     /// Changes what is remembered of the member at `position` beside its record.
     let internal setRow owner position (row: inref<Row<'Id>>) (table: MemberTable<'Id>) : MemberTable<'Id> =
         let owned = own owner table
-        owned.Rows <- MemberRows.set owner position &row owned.Rows
+        let cell = &Vector.edit owner position &owned.Rows.Cells
+        MemberRows.setExtra owner &cell row.Extra &owned.Rows
+        cell.Remarks <- row.Remarks
+        cell.Slot <- row.Slot
         owned
 
     /// Forgets the record at `position`.
-    let internal remove (identities: IIdentityOperations<'Id>) owner position (table: MemberTable<'Id>) =
+    let internal remove (comparer: IdentityComparer<'Id>) owner position (table: MemberTable<'Id>) =
         let owned = own owner table
-        let removed = owned.Rows[position]
-        let hash = identities.AddressHash removed.Identity
-        count identities owner removed.Identity (0UL - Row.digest identities &removed) owned
+        let removed = owned.Rows.Cells[position]
+        let hash = comparer.HashOf &removed.Identity
+        count comparer owner &removed.Identity (0UL - owned.Rows.DigestOf &removed) owned
         countView -1 removed.Remarks owned
         let mutable position = position
 
         if position < owned.ActiveCount then
-            expel identities owner position owned
+            expel comparer owner position owned
             position <- owned.ActiveCount
 
         let last = owned.Count - 1
-        swap identities owner position last owned
-        owned.Rows <- MemberRows.pop owner owned.Rows
+        swap comparer owner position last owned
+        MemberRows.pop owner &owned.Rows
         owned.Index <- HashIndex.remove owner hash last owned.Index
         owned
 
     /// R7.1: the position of the next member to probe, drawn from those not yet probed in this pass. If all were
     /// probed, a new pass begins. The table must have an active member.
     let internal next
-        identities
+        comparer
         owner
         (random: byref<RandomGenerator>)
         (table: MemberTable<'Id>)
@@ -248,6 +268,6 @@ module MemberTable =
         let cursor = if table.Cursor >= table.ActiveCount then 0 else table.Cursor
         let drawn = cursor + RandomGenerator.below &random (table.ActiveCount - cursor)
         let owned = own owner table
-        swap identities owner cursor drawn owned
+        swap comparer owner cursor drawn owned
         owned.Cursor <- cursor + 1
         struct (owned, cursor)

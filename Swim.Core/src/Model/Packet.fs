@@ -185,6 +185,7 @@ module Message =
         | _ -> false
 
     /// Whether a message of this kind goes to a member that another one names (R7.3, R14.1).
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let isForNamed (kind: MessageKind) : bool =
         match kind with
         | MessageKind.IndirectPing

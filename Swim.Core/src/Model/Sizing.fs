@@ -11,7 +11,15 @@ module internal Sizing =
 
     let private atMost (limit: TimeSpan) (value: TimeSpan) = if value > limit then limit else value
 
-    let rec private digits (count: int) = if count < 10 then 1 else 1 + digits (count / 10)
+    let inline private digits (count: int) : int =
+        let mutable digits = 1
+        let mutable next = 10L
+
+        while int64 count >= next do
+            digits <- digits + 1
+            next <- next * 10L
+
+        digits
 
     /// The number of packets that carry an update or a custom broadcast.
     let transmissions (config: inref<SwimConfig>) (members: int) : int =

@@ -4,144 +4,6 @@ open System
 open System.Runtime.CompilerServices
 open Swim
 
-/// The encoded sizes of the parts of a packet, with which the core fills packets without seeing bytes. The sizes
-/// of the parts of a packet add up to the size of its encoding.
-type ISizes<'Id> =
-
-    /// The bytes of a packet without updates and broadcasts, from 1 to 65,535.
-    abstract HeaderSize: header: inref<PacketHeader<'Id>> -> int
-
-    /// The bytes of one update, from 1 to 65,535.
-    abstract MemberSize: record: inref<MemberRecord<'Id>> -> int
-
-/// What stays fixed between steps.
-[<NoEquality; NoComparison>]
-type Rules<'Id> =
-    {
-        /// The configuration (R10). `Rules.withConfig` changes it.
-        Config: SwimConfig
-        /// The operations on identities (R1).
-        Identities: IIdentityOperations<'Id>
-        /// The encoded sizes.
-        Sizes: ISizes<'Id>
-        /// The filter (R8.7): whether packets to this member may carry custom broadcasts. It is pure, as all
-        /// rules are.
-        AcceptsBroadcasts: 'Id -> bool
-    }
-
-/// Making and changing `Rules`.
-[<RequireQualifiedAccess>]
-module Rules =
-
-    /// The bytes of the count of updates in a packet. A packet without updates and broadcasts has no count, and
-    /// neither has a `Broadcast`.
-    [<Literal>]
-    let UpdatesOverhead = 2
-
-    /// The bytes of the length of each custom broadcast in a packet.
-    [<Literal>]
-    let BroadcastOverhead = 2
-
-    /// Rules with a filter that accepts every member.
-    let create config identities sizes : Rules<'Id> =
-        {
-            Config = config
-            Identities = identities
-            Sizes = sizes
-            AcceptsBroadcasts = (fun _ -> true)
-        }
-
-    /// R10.2 `SetConfig`: the rules with another configuration, or `InvalidConfig`.
-    let withConfig (config: SwimConfig) (rules: Rules<'Id>) : Result<Rules<'Id>, SwimError> =
-        if rules.Config.CanBecome config then
-            Ok { rules with Config = config }
-        else
-            Error SwimError.InvalidConfig
-
-/// Sizes of packets.
-[<RequireQualifiedAccess>]
-module Packet =
-
-    /// A datagram without a digest and without a part of a sync.
-    let create (header: PacketHeader<'Id>) updates broadcasts : Packet<'Id> =
-        {
-            Header = header
-            Updates = updates
-            Broadcasts = broadcasts
-            Digest = 0UL
-            Extras = null
-            Channel = PacketChannel.Datagram
-        }
-
-    /// The bytes of the count of shared items. A message of a sync without items has no count.
-    [<Literal>]
-    let ItemsOverhead = 2
-
-    // Kind, version, length, whether there is a content, and the length of the key.
-    let private itemOverhead = 1 + 8 + 4 + 1 + 2
-
-    /// The bytes of a shared item on the wire.
-    let itemSize (rules: Rules<'Id>) (item: SharedItem<'Id>) : int =
-        let owner = MemberRecord.alive item.Owner 0us
-
-        itemOverhead
-        + Text.Encoding.UTF8.GetByteCount item.Key
-        + rules.Sizes.MemberSize &owner
-        + item.Content.Length
-
-    /// The bytes of the digest between the header and the updates of an Ack (R16.2).
-    [<Literal>]
-    let DigestSize = 8
-
-    /// The bytes that the digest of this packet takes. An Ack that has none, and nothing to carry, ends with its header.
-    let digestSize (packet: inref<Packet<'Id>>) : int =
-        if
-            packet.Header.Kind = MessageKind.Ack
-            && (packet.Digest <> 0UL || packet.Updates.Count + packet.Broadcasts.Count > 0)
-        then
-            DigestSize
-        else
-            0
-
-    /// The bytes of a packet on the wire.
-    let size (rules: Rules<'Id>) (packet: Packet<'Id>) : int =
-        let countSize =
-            if
-                packet.Header.Kind = MessageKind.Broadcast
-                || packet.Updates.Count + packet.Broadcasts.Count = 0
-            then
-                0
-            else
-                Rules.UpdatesOverhead
-
-        let syncSize =
-            if isNull packet.Sync then
-                0
-            else
-                SyncPart.SizeOf(packet.Sync.Sums.Length, packet.Sync.Ranges.Length)
-
-        let mutable size =
-            rules.Sizes.HeaderSize &packet.Header + digestSize &packet + syncSize + countSize
-
-        if
-            packet.Items.Count > 0
-            || packet.Header.Kind = MessageKind.Items
-            || packet.Header.Kind = MessageKind.ItemRequest
-        then
-            size <- size + ItemsOverhead
-
-        for index in 0 .. packet.Items.Count - 1 do
-            size <- size + itemSize rules packet.Items[index]
-
-        for index in 0 .. packet.Updates.Count - 1 do
-            let record = packet.Updates[index]
-            size <- size + rules.Sizes.MemberSize &record
-
-        for index in 0 .. packet.Broadcasts.Count - 1 do
-            size <- size + Rules.BroadcastOverhead + packet.Broadcasts[index].Length
-
-        size
-
 /// How a probe was answered (R7.4).
 type ProbeAnswer =
     /// Not, or not yet.
@@ -219,8 +81,15 @@ type BroadcastItem =
 [<Sealed>]
 type State<'Id> internal (source: State<'Id>) =
 
+    let mutable identity: 'Id = source.Identity
+
     /// Our identity.
-    member val Identity: 'Id = source.Identity with get, internal set
+    member _.Identity
+        with get (): 'Id = identity
+        and internal set (next: 'Id) = identity <- next
+
+    /// The same, without a copy.
+    member internal _.IdentityInPlace: inref<'Id> = &identity
 
     /// How often we refuted a suspicion under this identity (R5.2).
     member val Incarnation: uint16 = source.Incarnation with get, internal set
@@ -308,6 +177,9 @@ type State<'Id> internal (source: State<'Id>) =
 
     /// The generator of every random choice.
     member val Random: RandomGenerator = source.Random with get, internal set
+
+    /// The lasting owner of the running member that this state belongs to, or null (`OwnedState`).
+    member val internal Keeper: Owner = source.Keeper with get, set
 
     /// A copy that can be changed without changing this one. `MemberwiseClone` takes several times as long.
     member internal state.Copy() : State<'Id> = State<'Id>(state)

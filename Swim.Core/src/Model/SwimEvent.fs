@@ -3,6 +3,7 @@ namespace Swim
 open System
 open System.Collections.Generic
 open System.Runtime.CompilerServices
+open Swim.Core
 
 /// Why a record, or this member itself, changed.
 type ChangeCause =
@@ -145,6 +146,31 @@ type SwimEvent<'TIdentity> =
 
         SwimEvent<'TIdentity>(kind, cause, hasBefore, hasAfter, isRenamed, &before, &after)
 
+    /// Makes the event of a record that changed and kept its identity, where it is needed and without a copy of the record before.
+    static member internal Revise
+        (
+            event: byref<SwimEvent<'TIdentity>>,
+            kind: SwimEventKind,
+            cause: ChangeCause,
+            incarnation: uint16,
+            status: MemberStatus,
+            accuser: Accuser<'TIdentity>,
+            after: inref<MemberRecord<'TIdentity>>
+        ) : unit =
+        InPlace.copy &after.Identity &event.identity
+        InPlace.clear &event.rare
+        InPlace.set incarnation &event.incarnationBefore
+        InPlace.set after.Incarnation &event.incarnationAfter
+        InPlace.set status &event.statusBefore
+        InPlace.set after.Status &event.statusAfter
+        InPlace.set kind &event.Kind
+        InPlace.set cause &event.Cause
+        InPlace.set true &event.HasBefore
+        InPlace.set true &event.HasAfter
+
+        if not (isNull accuser && isNull after.Accuser) then
+            InPlace.set (RareParts(after.Identity, accuser, after.Accuser)) &event.rare
+
     /// The record before the change; the default value if there was none. In an event about this member
     /// itself, its own record.
     member event.Before: MemberRecord<'TIdentity> =
@@ -214,13 +240,14 @@ type SwimEvent<'TIdentity> =
 
 namespace Swim.Core
 
+open System.Runtime.CompilerServices
 open Swim
 
 /// Making a `SwimEvent`.
 [<RequireQualifiedAccess>]
 module internal SwimEvent =
 
-    let private kindOf (isSame: bool) (before: MemberStatus) (after: MemberStatus) =
+    let inline private kindOf (isSame: bool) (before: MemberStatus) (after: MemberStatus) =
         match before, after with
         | MemberStatus.Down, MemberStatus.Down ->
             if isSame then SwimEventKind.MemberUpdated else SwimEventKind.MemberRenamed
@@ -248,24 +275,31 @@ module internal SwimEvent =
         let kind = if after.IsActive then SwimEventKind.MemberUp else SwimEventKind.MemberUpdated
         SwimEvent(kind, causeOf &after cause, false, true, &after, &after)
 
-    /// A record took the place of another at its address; `isSame` tells whether the identity stayed.
-    let changed
-        isSame
-        (before: inref<MemberRecord<'Id>>)
+    /// Another identity took the place of a record.
+    let renamed (before: inref<MemberRecord<'Id>>) (after: inref<MemberRecord<'Id>>) : SwimEvent<'Id> =
+        SwimEvent(
+            kindOf false before.Status after.Status,
+            ChangeCause.IdentityChange,
+            true,
+            true,
+            true,
+            &before,
+            &after
+        )
+
+    /// A record took the place of one of the same identity, which had this incarnation, status and accuser.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let revise
+        (event: byref<SwimEvent<'Id>>)
+        (incarnation: uint16)
+        (status: MemberStatus)
+        (accuser: Accuser<'Id>)
         (after: inref<MemberRecord<'Id>>)
         (cause: ChangeCause)
-        : SwimEvent<'Id> =
-        let kind = kindOf isSame before.Status after.Status
-
-        let cause =
-            if not isSame then
-                ChangeCause.IdentityChange
-            elif after.Status = MemberStatus.Alive && before.Status <> MemberStatus.Alive then
-                ChangeCause.Refutation
-            else
-                causeOf &after cause
-
-        SwimEvent(kind, cause, true, true, not isSame, &before, &after)
+        : unit =
+        let isRefuted = after.Status = MemberStatus.Alive && status <> MemberStatus.Alive
+        let cause = if isRefuted then ChangeCause.Refutation else causeOf &after cause
+        SwimEvent.Revise(&event, kindOf true status after.Status, cause, incarnation, status, accuser, &after)
 
     /// A record was dropped: an active one counts as down, a Down one as forgotten.
     let removed (before: MemberRecord<'Id>) (cause: ChangeCause) : SwimEvent<'Id> =

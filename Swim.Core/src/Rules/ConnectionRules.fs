@@ -1,6 +1,7 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
 /// The connection and its timers (R4).
@@ -24,10 +25,10 @@ module internal ConnectionRules =
         startTimers step
 
     /// R12.3: announcing to Down members continues while Idle, so its timer runs from the first record on.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private startAnnouncingToDown (step: StepContext<'Id>) =
         if
-            not step.State.AnnouncesToDown
-            && step.State.Connection <> ConnectionState.Defunct
+            step.State.Connection <> ConnectionState.Defunct
             && step.State.Members.Count > 0
             && step.Rules.Config.PeriodicAnnounceToDown.HasValue
         then
@@ -50,19 +51,26 @@ module internal ConnectionRules =
         // The timer of a sync that was waited for does nothing.
         state.Sync <- { SyncProgress.none with Sequence = state.Sync.Sequence + 1UL }
 
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private becomeActive (step: StepContext<'Id>) (cause: ChangeCause) : unit =
+        activate step
+        step.NotifyOwn(SwimEventKind.Active, step.Self, cause)
+
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private becomeIdle (step: StepContext<'Id>) (cause: ChangeCause) : unit =
+        step.Change().Connection <- ConnectionState.Idle
+        endTimers step
+        step.NotifyOwn(SwimEventKind.Idle, step.Self, cause)
+
     /// R4.1 to R4.3: brings the connection in line with the table.
     let adjust (step: StepContext<'Id>) (cause: ChangeCause) : unit =
         match step.State.Connection with
-        | ConnectionState.Idle when step.State.Members.ActiveCount > 0 ->
-            activate step
-            step.NotifyOwn(SwimEventKind.Active, step.Self, cause)
-        | ConnectionState.Active when step.State.Members.ActiveCount = 0 ->
-            step.Change().Connection <- ConnectionState.Idle
-            endTimers step
-            step.NotifyOwn(SwimEventKind.Idle, step.Self, cause)
+        | ConnectionState.Idle when step.State.Members.ActiveCount > 0 -> becomeActive step cause
+        | ConnectionState.Active when step.State.Members.ActiveCount = 0 -> becomeIdle step cause
         | _ -> ()
 
-        startAnnouncingToDown step
+        if not step.State.AnnouncesToDown then
+            startAnnouncingToDown step
 
     /// R4.4.
     let becomeDefunct (step: StepContext<'Id>) (cause: ChangeCause) : unit =
@@ -94,8 +102,8 @@ module internal ConnectionRules =
 
         startAnnouncingToDown step
 
-    /// R12.2: a message addressed to our identity arrived from an active member.
+    /// R12.2: the message that was awaited has come: addressed to our new identity, from an active member.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let acknowledge (step: StepContext<'Id>) : unit =
-        if step.State.AwaitingActive then
-            step.Change().AwaitingActive <- false
-            step.NotifyOwn(SwimEventKind.Active, step.Self, ChangeCause.Gossip)
+        step.Change().AwaitingActive <- false
+        step.NotifyOwn(SwimEventKind.Active, step.Self, ChangeCause.Gossip)

@@ -1,38 +1,62 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
 /// What a Feed says (R8.5).
 [<RequireQualifiedAccess>]
 module internal Feeding =
 
-    /// Random active members except the receiver, as many as fit, and the bytes that they take.
-    let choose
+    /// Adds the records at these positions but `except`, while they fit into what is `left`. Returns how many positions it
+    /// used if one did not fit, or else 0.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private take
         (step: StepContext<'Id>)
-        (receiver: 'Id)
-        (room: int)
-        : struct (ArraySegment<MemberRecord<'Id>> * int) =
-        let chosen = step.Chosen
-        let members = step.State.Members
-        let draw = step.Draw
-        let except = MemberTable.findActive step.Identities receiver members
-        let mutable left = room
-        draw.Begin(0, members.ActiveCount, min members.ActiveCount (room / 8))
-        let mutable position = draw.Next(&step.Random)
+        (positions: ReadOnlySpan<int>)
+        (except: int)
+        (left: byref<int>)
+        : int =
+        let rows = &step.State.Members.Rows
+        let records = &step.Outbox.Records
+        let sizes = step.Rules.Sizes
+        let mutable at = 0
+        let mutable room = left
 
-        while position >= 0 do
-            if position = except then
-                position <- draw.Next(&step.Random)
-            else
-                let record = members[position]
-                let size = step.Rules.Sizes.MemberSize &record
+        while room >= 0 && uint32 at < uint32 positions.Length do
+            if positions[at] <> except then
+                let record = &records.Next()
+                rows.CopyRecord(&rows.Cells.Reference positions[at], &record)
+                let size = sizes.MemberSize &record
 
-                if size <= left && chosen.Count < int UInt16.MaxValue then
-                    chosen.Add record
-                    left <- left - size
-                    position <- draw.Next(&step.Random)
+                if size <= room then
+                    records.Keep()
+                    room <- room - size
                 else
-                    position <- -1
+                    left <- room
+                    room <- -1
 
-        struct (Arrays.segment chosen, room - left)
+            at <- at + 1
+
+        if room < 0 then
+            at
+        else
+            left <- room
+            0
+
+    /// Adds to the records of the outbox random active members except the receiver, as many as fit. Returns the bytes
+    /// that they take.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let choose (step: StepContext<'Id>) (receiver: inref<'Id>) (room: int) : int =
+        let count = step.State.Members.ActiveCount
+        let except = Finding.active step &receiver
+        let mutable left = room
+        step.Draw.Begin(0, count, min count (room / 8))
+
+        while not step.Draw.IsOver do
+            let used = take step (step.Draw.Several &step.Random) except &left
+
+            if used > 0 then
+                step.Draw.EndAfter(used, &step.Random)
+
+        room - left

@@ -3,72 +3,6 @@ namespace Swim.Core
 open System.Runtime.CompilerServices
 open Swim
 
-/// The origin of an update, which determines how it is merged.
-[<NoEquality; NoComparison>]
-type internal UpdateOrigin =
-    {
-        /// The cause that the event names.
-        Cause: ChangeCause
-        /// Whether an update that changes the table is disseminated (R3.1).
-        Disseminates: bool
-        /// Whether the update re-admits the identity that a tombstone stands for (R12.7).
-        ReadmitsForgotten: bool
-        /// Whether a Down is our view alone (R14.2), which the digest does not count (R16.1).
-        IsOurViewAlone: bool
-    }
-
-[<RequireQualifiedAccess>]
-module internal UpdateOrigin =
-
-    let private spread cause : UpdateOrigin =
-        {
-            Cause = cause
-            Disseminates = true
-            ReadmitsForgotten = false
-            IsOurViewAlone = false
-        }
-
-    /// A failed probe of this member.
-    let probe = spread ChangeCause.Probe
-
-    /// A suspicion of this member that expired.
-    let timer = spread ChangeCause.Timer
-
-    /// The same, where no other member confirmed the suspicion.
-    let ownTimer = { timer with Disseminates = false; IsOurViewAlone = true }
-
-    /// A roll call that no member answered (R14.7).
-    let rollCall = { ownTimer with Cause = ChangeCause.Probe }
-
-    /// Another identity of this member, or of an impostor at its address.
-    let identityChange = spread ChangeCause.IdentityChange
-
-    /// The same, in records that all members know already.
-    let knownIdentityChange = { identityChange with Disseminates = false }
-
-    /// Other members.
-    let gossip = spread ChangeCause.Gossip
-
-    /// The caller, with records that all members know already.
-    let known = { gossip with Disseminates = false }
-
-    /// An Announce of a member whose identity cannot renew.
-    let announce = { gossip with ReadmitsForgotten = true }
-
-/// The outcome of merging an update.
-[<Struct; IsReadOnly; NoEquality; NoComparison>]
-type internal Merged =
-    {
-        /// Whether the record changed.
-        Changed: bool
-        /// Whether exactly the identity of the update is known and active now.
-        IsActive: bool
-        /// Whether it answered a probe of ours (R18.4).
-        HasAnswered: bool
-        /// Whether it was not taken, as no other member gives way to it (R18.4).
-        HasNoRoom: bool
-    }
-
 /// Updates about other members (R2, R3).
 [<RequireQualifiedAccess>]
 module internal Merging =
@@ -76,14 +10,20 @@ module internal Merging =
     let private nothing =
         { Changed = false; IsActive = false; HasAnswered = false; HasNoRoom = false }
 
-    /// R3.1 to R3.3, R12.11: what follows from a changed record; `notify` tells the user of it.
-    let private follow
+    /// An update about the identity of this row was no news.
+    let unchanged (row: inref<Cell<'Id>>) : Merged =
+        { nothing with
+            IsActive = MemberRecord.isActiveStatus row.Status
+            HasAnswered = row.Remarks.HasAnswered
+        }
+
+    /// R3.2, R12.11: the timers of a record that is Suspect or Down.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private startTimers
         (step: StepContext<'Id>)
         (record: inref<MemberRecord<'Id>>)
         (suspicion: Suspicion<'Id>)
-        (remarks: Remarks)
-        (notify: Effect<'Id>)
-        : Merged =
+        : unit =
         match record.Status with
         | MemberStatus.Down ->
             step.Schedule(RemoveDown(record.Identity, record.Incarnation), step.Rules.Config.RemoveDownAfter)
@@ -91,7 +31,17 @@ module internal Merging =
         | MemberStatus.Suspect -> Suspicions.schedule step &record suspicion
         | _ -> ()
 
-        step.Emit notify
+    /// R3.1 to R3.3: what follows from a changed record, whose event the outbox is making.
+    let private follow
+        (step: StepContext<'Id>)
+        (record: inref<MemberRecord<'Id>>)
+        (suspicion: Suspicion<'Id>)
+        (remarks: Remarks)
+        : Merged =
+        if record.Status <> MemberStatus.Alive then
+            startTimers step &record suspicion
+
+        step.Outbox.Notify()
 
         { nothing with
             Changed = true
@@ -132,76 +82,136 @@ module internal Merging =
         let slot = enqueue step &record -1 origin
         let suspicion = Suspicions.start step &record true
         let row = Row.create record slot suspicion
-        step.SetMembers(MemberTable.insert step.Identities step.Owner &step.Random row step.State.Members)
-        follow step &record suspicion row.Remarks (Notify(SwimEvent.added record origin.Cause))
+        step.SetMembers(MemberTable.insert step.Comparer step.Owner &step.Random row step.State.Members)
+        step.Outbox.Event <- SwimEvent.added record origin.Cause
+        follow step &record suspicion row.Remarks
 
+    /// R2.4, R12.7, R18.4: a record at an address that the table does not have.
     [<MethodImpl(MethodImplOptions.NoInlining)>]
-    let private replace
+    let private admit
         (step: StepContext<'Id>)
-        position
-        (known: inref<MemberRecord<'Id>>)
-        isSame
         (record: inref<MemberRecord<'Id>>)
         (origin: UpdateOrigin)
-        =
+        : Merged =
+        if isBuried step &record origin then
+            nothing
+        elif Strangers.makeRoom step then
+            insert step &record origin
+        else
+            step.Report SwimError.NoRoom
+            { nothing with HasNoRoom = true }
+
+    /// Puts a record in the place of the row `before`, which is at `position`, and queues it. Returns its suspicion.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let private store
+        (step: StepContext<'Id>)
+        (position: int)
+        (before: inref<Cell<'Id>>)
+        (isSame: bool)
+        (record: inref<MemberRecord<'Id>>)
+        (remarks: Remarks)
+        (origin: UpdateOrigin)
+        : Suspicion<'Id> =
         let members = step.State.Members
-        let before = &members.Rows.Cells.Reference position
+        let wasActive = position < members.ActiveCount
         let slot = enqueue step &record before.Slot origin
-        let suspicion = Suspicions.start step &record (not known.IsActive)
-
-        // What a member told us, and what its link did, holds for as long as it is active.
-        let remarks =
-            if not isSame then Remarks.Of(0uy, 0uy, origin.IsOurViewAlone)
-            elif record.IsActive then before.Remarks.Agreed
-            else before.Remarks.Ended origin.IsOurViewAlone
-
-        let metadata = if isSame then members.Rows.MetadataAt position else ValueNone
-        let row = Row.make &record slot remarks suspicion metadata
+        let suspicion = Suspicions.start step &record (not wasActive)
+        let kept = if isSame then members.Rows.ExtraOf &before else null
+        let extra = if isNull kept && isNull suspicion then null else Row.extraAfter suspicion kept
 
         step.SetMembers(
-            MemberTable.replace step.Identities step.Owner &step.Random position isSame &row members
+            MemberTable.replace
+                step.Comparer
+                step.Owner
+                &step.Random
+                position
+                isSame
+                &record
+                slot
+                remarks
+                extra
+                members
         )
 
-        if record.IsActive && not known.IsActive then
+        if record.IsActive && not wasActive then
             AskingDown.again step
 
             if isSame then
                 Reunion.start step
 
-        follow step &record suspicion remarks (Notify(SwimEvent.changed isSame &known &record origin.Cause))
+        suspicion
+
+    /// R2.2: a record that supersedes the row `before` of the same identity.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private revise
+        (step: StepContext<'Id>)
+        (position: int)
+        (before: inref<Cell<'Id>>)
+        (record: inref<MemberRecord<'Id>>)
+        (origin: UpdateOrigin)
+        : Merged =
+        let incarnation = before.Incarnation
+        let status = before.Status
+        let accuser = step.State.Members.Rows.AccuserOf &before
+
+        // What a member told us, and what its link did, holds for as long as it is active.
+        let remarks =
+            if record.IsActive then
+                before.Remarks.Agreed
+            else
+                before.Remarks.Ended origin.IsOurViewAlone
+
+        let suspicion = store step position &before true &record remarks origin
+        SwimEvent.revise &step.Outbox.Event incarnation status accuser &record origin.Cause
+        follow step &record suspicion remarks
 
     /// R16.1: others say of a member what was our view alone until now.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private agree (step: StepContext<'Id>) position : unit =
         let known = step.State.Members.Rows[position]
         let row = { known with Remarks = known.Remarks.Agreed }
 
         step.SetMembers(
-            MemberTable.replace step.Identities step.Owner &step.Random position true &row step.State.Members
+            MemberTable.replaceRow step.Comparer step.Owner &step.Random position &row step.State.Members
         )
 
+    /// R2.3: a record of another identity than the one at its address.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private contest
+        (step: StepContext<'Id>)
+        (position: int)
+        (record: inref<MemberRecord<'Id>>)
+        (origin: UpdateOrigin)
+        : Merged =
+        let row = &step.State.Members.Rows.Cells.Reference position
+
+        if step.Identities.WinsAddressConflict(row.Identity, record.Identity) then
+            nothing
+        else
+            let known = step.State.Members[position]
+            let remarks = Remarks.Of(0uy, 0uy, origin.IsOurViewAlone)
+            let suspicion = store step position &row false &record remarks origin
+            step.Outbox.Event <- SwimEvent.renamed &known &record
+            follow step &record suspicion remarks
+
+    // Most updates that arrive are known already. All else is in functions of its own, so that this one clears no frame.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private merge
         (step: StepContext<'Id>)
         (origin: UpdateOrigin)
         (record: inref<MemberRecord<'Id>>)
         : Merged =
-        let position = MemberTable.find step.Identities record.Identity step.State.Members
+        let hinted = Finding.hinted step &record.Identity
+        let position = if hinted >= 0 then hinted else Finding.search step &record.Identity
 
         if position < 0 then
-            if isBuried step &record origin then
-                nothing
-            elif Strangers.makeRoom step then
-                insert step &record origin
-            else
-                step.Report SwimError.NoRoom
-                { nothing with HasNoRoom = true }
+            admit step &record origin
         else
-            // By reference, as most updates that arrive are known already, and nothing else is done with them.
             let row = &step.State.Members.Rows.Cells.Reference position
 
-            if step.Identities.SameIdentity(row.Identity, record.Identity) then
+            if hinted >= 0 || step.Comparer.IsSame(&row.Identity, &record.Identity) then
                 if MemberRecord.isSurpassed step.DownIsFinal row.Incarnation row.Status &record then
-                    let known = step.State.Members[position]
-                    replace step position &known true &record origin
+                    revise step position &row &record origin
                 else
                     // A late Down of an earlier incarnation was refuted, and says nothing of this one.
                     if
@@ -211,15 +221,9 @@ module internal Merging =
                     then
                         agree step position
 
-                    { nothing with
-                        IsActive = MemberRecord.isActiveStatus row.Status
-                        HasAnswered = row.Remarks.HasAnswered
-                    }
-            elif step.Identities.WinsAddressConflict(row.Identity, record.Identity) then
-                nothing
+                    unchanged &row
             else
-                let known = step.State.Members[position]
-                replace step position &known false &record origin
+                contest step position &record origin
 
     /// R7.5: a suspicion expired: the member is Down. Where others could confirm that and none did, it is no news for
     /// them (R14.2).
@@ -269,18 +273,27 @@ module internal Merging =
         else
             known
 
+    /// An update that may not be as the protocol keeps it, or may confirm a suspicion.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private mergeUnusual
+        (step: StepContext<'Id>)
+        (origin: UpdateOrigin)
+        (update: inref<MemberRecord<'Id>>)
+        : Merged =
+        let record = normal step &update
+        let merged = merge step origin &record
+
+        if not merged.Changed && not (isNull record.Accuser) then
+            confirm step origin &record
+
+        merged
+
     /// R2, R3: merges one update about another member into the table.
     let update (step: StepContext<'Id>) (origin: UpdateOrigin) (update: inref<MemberRecord<'Id>>) : Merged =
         if update.Status = MemberStatus.Alive && update.Incarnation < MemberRecord.Highest then
             merge step origin &update
         else
-            let record = normal step &update
-            let merged = merge step origin &record
-
-            if not merged.Changed && not (isNull record.Accuser) then
-                confirm step origin &record
-
-            merged
+            mergeUnusual step origin &update
 
     /// R7.2: a probe of `target` failed: it is Suspect with the incarnation it had when the probe
     /// began, if it is still known.
@@ -356,7 +369,7 @@ module internal Merging =
 
                     step.SetTombstones(Tombstones.add step.Identities step.Owner known step.State.Tombstones)
 
-                step.SetMembers(MemberTable.remove step.Identities step.Owner position step.State.Members)
+                step.SetMembers(MemberTable.remove step.Comparer step.Owner position step.State.Members)
                 step.Notify(SwimEvent.removed known ChangeCause.Timer)
 
     /// R12.7: a tombstone expires.

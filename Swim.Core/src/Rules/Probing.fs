@@ -57,7 +57,7 @@ module internal Probing =
     /// R7.1, R7.2: pings the next member.
     let private start (step: StepContext<'Id>) =
         let struct (members, position) =
-            MemberTable.next step.Identities step.Owner &step.Random step.State.Members
+            MemberTable.next step.Comparer step.Owner &step.Random step.State.Members
 
         step.SetMembers members
         let target = members[position]

@@ -75,7 +75,7 @@ module Protocol =
             Receiving.answer step &header
         | ValueNone -> ()
 
-    let private handle (step: StepContext<'Id>) (state: State<'Id>) (event: inref<Event<'Id>>) =
+    let internal handle (step: StepContext<'Id>) (state: State<'Id>) (event: inref<Event<'Id>>) =
         match event with
         | PacketReceived packet -> Receiving.receive step &packet
         | TimerFired timer -> fire step timer
@@ -124,4 +124,4 @@ module Protocol =
         (state: State<'Id>)
         (event: Event<'Id>)
         : struct (State<'Id> * Effects<'Id>) =
-        stepIn (StepContext<'Id>()) rules state &event
+        stepIn (StepContext<'Id> null) rules state &event

@@ -1,9 +1,11 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
-/// Packets and batches of updates (R3.4, R9).
+/// Packets and batches of updates (R3.4, R9). What few packets need is in functions that are not inlined: each copy of an
+/// identity or a record there would be part of a frame that is cleared for every packet.
 [<RequireQualifiedAccess>]
 module internal Receiving =
 
@@ -14,6 +16,7 @@ module internal Receiving =
 
     /// R3.4: an update about an identity at our address. Another one than ours is an identity that we gave up, or an
     /// impostor: Down, whatever its status says. If it is newer than ours, we renew (R13.5).
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private mergeOwn (step: StepContext<'Id>) (origin: UpdateOrigin) (record: inref<MemberRecord<'Id>>) =
         if step.IsOurs record.Identity then
             OwnIdentity.update step record.Incarnation record.Status
@@ -33,32 +36,38 @@ module internal Receiving =
             Merging.update step origin &departed |> ignore
 
     /// R3.4, R18.4: updates, of which so many about our own address count at the most.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private applyUpTo
         (step: StepContext<'Id>)
         (mostOwn: int)
         (origin: UpdateOrigin)
-        (updates: ArraySegment<MemberRecord<'Id>>)
+        (updates: Span<MemberRecord<'Id>>)
         : unit =
         let mutable own = 0
+        let mutable index = Finding.firstNews step updates 0
 
-        for index in 0 .. updates.Count - 1 do
-            let record = updates[index]
+        while index < updates.Length do
+            let record = &updates[index]
 
-            if not (step.IsAtOurAddress record.Identity) then
-                Merging.update step origin &record |> ignore
+            let mutable isNews = false
+
+            if not (step.IsAtOurAddress &record.Identity) then
+                isNews <- (Merging.update step origin &record).Changed
             elif own < mostOwn then
                 own <- own + 1
                 mergeOwn step origin &record
 
-        ConnectionRules.adjust step ChangeCause.Gossip
+            // News comes in runs, and so does what is known.
+            index <- if isNews then index + 1 else Finding.firstNews step updates (index + 1)
 
     /// R3.4: updates that the caller gives.
     let applyMany (step: StepContext<'Id>) origin (updates: ArraySegment<MemberRecord<'Id>>) : unit =
-        applyUpTo step Int32.MaxValue origin updates
+        applyUpTo step Int32.MaxValue origin (updates.AsSpan())
+        ConnectionRules.adjust step ChangeCause.Gossip
 
-    /// R9.4: the sender, once its header is applied. R12.7: a forgotten member
-    /// whose identity cannot renew has no other way back than to announce itself.
-    let private hearSender (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) : Merged =
+    /// R12.7: a forgotten member whose identity cannot renew has no other way back than to announce itself.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private mergeSender (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) : Merged =
         let origin =
             if header.Kind = MessageKind.Announce && (step.Identities.Renew header.Source).IsNone then
                 UpdateOrigin.announce
@@ -67,6 +76,20 @@ module internal Receiving =
 
         let record = MemberRecord.alive header.Source header.SourceIncarnation
         Merging.update step origin &record
+
+    /// R9.4: the sender, once its header is applied. Mostly that is no news.
+    let private hearSender (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) : Merged =
+        let position = Finding.hinted step &header.Source
+
+        if position < 0 then
+            mergeSender step &header
+        else
+            let row = &step.State.Members.Rows.Cells.Reference position
+
+            if header.SourceIncarnation > row.Incarnation then
+                mergeSender step &header
+            else
+                Merging.unchanged &row
 
     /// R5.3, R13.3: obeys a TurnUndead. Returns whether we have another identity or incarnation because of it.
     let private obey (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : bool =
@@ -77,6 +100,7 @@ module internal Receiving =
 
     /// R9.4: the sender is Down here, so its updates are not believed. R12.4: a TurnUndead is answered with one
     /// only by a member that took a new identity or incarnation because of it.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private distrust (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) =
         let mayAnswer = packet.Header.Kind <> MessageKind.TurnUndead || obey step &packet
 
@@ -84,6 +108,7 @@ module internal Receiving =
             Sending.sendTurnUndead step packet.Header.Source
 
     /// R12.6: a member that left answers with its own Down and nothing else.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private answerAsLeft (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
         match header.Kind with
         | MessageKind.Ping
@@ -92,13 +117,14 @@ module internal Receiving =
         | MessageKind.Announce -> Sending.sendOwnDown step header.Source
         | _ -> ()
 
-    let private answerAsActive (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
+    /// R9.6: all messages but those that are answered at once.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private react (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
         let source = header.Source
         let named = header.Named
         let number = header.ProbeNumber
 
         match header.Kind with
-        | MessageKind.Ping -> Sending.send step source (Message.ack number)
         | MessageKind.Ack ->
             Health.hear step &header
 
@@ -113,9 +139,15 @@ module internal Receiving =
         | MessageKind.IndirectPing -> Sending.send step source (Message.indirectAck named number)
         | MessageKind.IndirectAck -> Helping.forward step source named number
         | MessageKind.ForwardedAck -> Probing.acknowledgeForwarded step source named number
-        | MessageKind.Announce -> Sending.send step source Message.feed
         | MessageKind.TurnUndead -> OwnIdentity.declaredDown step
         | _ -> ()
+
+    let private answerAsActive (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) : unit =
+        match header.Kind with
+        | MessageKind.Ping -> Sending.answer step &header.Source MessageKind.Ack header.ProbeNumber
+        | MessageKind.Announce -> Sending.answer step &header.Source MessageKind.Feed 0u
+        | MessageKind.Gossip -> ()
+        | _ -> react step &header
 
     /// R9.6: answers the message.
     let answer (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) : unit =
@@ -125,27 +157,24 @@ module internal Receiving =
             answerAsActive step &header
 
     /// R9.5, R9.6: the answer waits for the broadcast handler if the packet has custom broadcasts.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private offerBroadcasts (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) =
-        if packet.Broadcasts.Count = 0 then
-            answer step &packet.Header
-        else
-            for index in 0 .. packet.Broadcasts.Count - 1 do
-                step.Emit(OfferBroadcast(packet.Header.Source, packet.Broadcasts[index]))
+        for index in 0 .. packet.Broadcasts.Count - 1 do
+            step.Emit(OfferBroadcast(packet.Header.Source, packet.Broadcasts[index]))
 
-            step.Change().PendingReply <- ValueSome packet.Header
+        step.Change().PendingReply <- ValueSome packet.Header
 
     /// R9.3: whether the packet is meant for us. To announce it is enough to know our address.
     let private isForUs (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
-        step.IsOurs header.Destination
-        || (header.Kind = MessageKind.Announce && step.IsAtOurAddress header.Destination)
+        step.IsOurs &header.Destination
+        || (header.Kind = MessageKind.Announce && step.IsAtOurAddress &header.Destination)
 
     /// R19.4: where a Down is final, a packet for a newer identity at our address says that others know one. The next renewal
     /// goes above it.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private hearNewerLife (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
         if
-            step.DownIsFinal
-            && not (step.IsOurs header.Destination)
-            && step.IsAtOurAddress header.Destination
+            step.IsAtOurAddress header.Destination
             && isNewerThanOurs step header.Destination
             && (step.Identities.Renew step.State.Identity).IsSome
         then
@@ -155,10 +184,11 @@ module internal Receiving =
     /// R9.3: whether the third member of an indirect message is at our address: under this identity, or under
     /// one that we gave up, it is us.
     let private namesUs (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
-        header.NamesMember && step.IsAtOurAddress header.Named
+        header.NamesMember && step.IsAtOurAddress &header.Named
 
     /// R13.6: a packet for another identity at our address. A caller that has our old name missed our renewal, and
     /// would declare us Down, so it is told who we are now.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private remind (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) =
         let claims = step.State.Claims
         let source = packet.Header.Source
@@ -185,6 +215,7 @@ module internal Receiving =
             step.Change().Claims <- { claims with Reminded = [] }
 
     /// R17: shared items, or a request for their contents.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private takeItems (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
         let source = packet.Header.Source
 
@@ -197,22 +228,31 @@ module internal Receiving =
             | MessageKind.SyncReply -> Sharing.accept step source true step.State.Sync.IsJoining packet.Items
             | _ -> Sharing.accept step source true false packet.Items
 
+    /// R13.3: a TurnUndead of an active member, which is among the first to know what we do about it.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private hearReason (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
+        if step.State.Connection = ConnectionState.Active && obey step &packet then
+            Sending.send step packet.Header.Source Message.gossip
+
     /// R9.5: the payload of a packet whose sender is active.
     let private believe (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) =
         let kind = packet.Header.Kind
         // R13.4: the record of a TurnUndead is about us, and no update of the table.
         let isReason = kind = MessageKind.TurnUndead && not step.DownIsFinal
-        // R16.3: what we lacked in a sync that we began is known to the others.
-        let origin =
-            if kind = MessageKind.SyncRecords then
-                UpdateOrigin.known
-            else
-                UpdateOrigin.gossip
 
-        // R18.4: an honest packet has one record about an address. So a forged one makes us gossip or renew once.
-        applyUpTo step 1 origin (if isReason then ArraySegment.Empty else packet.Updates)
+        if packet.Updates.Count > 0 && not isReason then
+            // R16.3: what we lacked in a sync that we began is known to the others.
+            let origin =
+                if kind = MessageKind.SyncRecords then
+                    UpdateOrigin.known
+                else
+                    UpdateOrigin.gossip
+            // R18.4: an honest packet has one record about an address. So a forged one makes us gossip or renew once.
+            applyUpTo step 1 origin (packet.Updates.AsSpan())
 
-        if step.IsOurs packet.Header.Destination then
+        ConnectionRules.adjust step ChangeCause.Gossip
+
+        if step.State.AwaitingActive && step.IsOurs &packet.Header.Destination then
             ConnectionRules.acknowledge step
 
         if Message.carriesItems kind then
@@ -220,12 +260,16 @@ module internal Receiving =
 
         if Message.isSync kind then
             Syncing.answer step &packet
-        elif not isReason then
-            Syncing.hearDigest step packet.Header.Source packet.Digest
-            offerBroadcasts step &packet
-        elif step.State.Connection = ConnectionState.Active && obey step &packet then
-            // R13.3: the teller is among the first to know.
-            Sending.send step packet.Header.Source Message.gossip
+        elif isReason then
+            hearReason step &packet
+        else
+            if packet.Digest <> 0UL then
+                Syncing.hearDigest step packet.Header.Source packet.Digest
+
+            if packet.Broadcasts.Count = 0 then
+                answer step &packet.Header
+            else
+                offerBroadcasts step &packet
 
     /// R9.3 to R9.6: a packet of another member.
     let private receiveFromOther (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
@@ -233,7 +277,9 @@ module internal Receiving =
         let wasIdle = step.State.Connection = ConnectionState.Idle
         let activeBefore = step.State.Members.ActiveCount
         let ourViewAloneBefore = step.State.Members.OurViewAloneCount
-        hearNewerLife step &header
+
+        if step.DownIsFinal && not (step.IsOurs &header.Destination) then
+            hearNewerLife step &header
 
         if not (isForUs step &header) then
             remind step &packet
@@ -270,7 +316,7 @@ module internal Receiving =
     let receive (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
         step.Channel <- packet.Channel
 
-        if step.IsAtOurAddress packet.Header.Source then
+        if step.IsAtOurAddress &packet.Header.Source then
             step.Report SwimError.DataFromOurselves
         else
             receiveFromOther step &packet

@@ -1,6 +1,7 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
 /// Packets (R8.5, R8.6): their receivers, and the updates and custom broadcasts that they carry.
@@ -14,160 +15,6 @@ module internal Sending =
     /// The bytes of the largest datagram of a sync, or with shared items.
     [<Literal>]
     let MaxSyncDatagramSize = 1_200
-
-    let private isSame (step: StepContext<'Id>) (left: MemberRecord<'Id>) (right: MemberRecord<'Id>) =
-        left.Status = right.Status
-        && left.Incarnation = right.Incarnation
-        && step.Identities.SameIdentity(left.Identity, right.Identity)
-
-    /// R8.6: the updates for one packet with `room` bytes for them. With `about`, that record goes first, whether
-    /// it is queued or not (R12.14).
-    let private takeUpdates (step: StepContext<'Id>) (about: MemberRecord<'Id> voption) room =
-        let chosen = step.Chosen
-
-        let leading, left =
-            match about with
-            | ValueNone -> -1, room
-            | ValueSome record ->
-                let slot = UpdateQueue.slotOf step record.Identity -1
-
-                if slot >= 0 && isSame step step.State.Updates.Entries[slot].Item record then
-                    slot, room
-                else
-                    let size = step.Rules.Sizes.MemberSize &record
-
-                    if size <= room then
-                        chosen.Add record
-                        -1, room - size
-                    else
-                        -1, room
-
-        let struct (updates, used) = Backlog.fill step.Owner left 0 leading chosen step.State.Updates
-        step.SetUpdates updates
-        struct (Arrays.segment chosen, used + room - left)
-
-    let private takeBroadcasts (step: StepContext<'Id>) (receiver: 'Id) room =
-        if step.State.Broadcasts.Count > 0 && step.Rules.AcceptsBroadcasts receiver then
-            let chosen = ResizeArray()
-
-            let struct (broadcasts, _) =
-                Backlog.fill step.Owner room Rules.BroadcastOverhead -1 chosen step.State.Broadcasts
-
-            step.SetBroadcasts broadcasts
-            Arrays.segment (ResizeArray(Seq.map (fun item -> item.Payload) chosen))
-        else
-            ArraySegment.Empty
-
-    let private emit (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
-        Strangers.count step &packet
-        step.Emit(Send packet)
-
-    let private emitPacket
-        (step: StepContext<'Id>)
-        (header: inref<PacketHeader<'Id>>)
-        updates
-        broadcasts
-        digest
-        =
-        let packet =
-            {
-                Header = header
-                Updates = updates
-                Broadcasts = broadcasts
-                Digest = digest
-                Extras = null
-                // R16.5: an answer goes back the way that the question came.
-                Channel = (if header.Kind = MessageKind.Ack then step.Channel else PacketChannel.Datagram)
-            }
-
-        emit step &packet
-
-    let headerTo (step: StepContext<'Id>) destination (message: Message<'Id>) : PacketHeader<'Id> =
-        {
-            Source = step.State.Identity
-            SourceIncarnation = step.State.Incarnation
-            Destination = destination
-            Kind = message.Kind
-            Named = message.Named
-            ProbeNumber = message.ProbeNumber
-            Health =
-                (if message.Kind = MessageKind.Ack || message.Kind = MessageKind.Nack then
-                     byte step.State.Health.Score
-                 else
-                     0uy)
-        }
-
-    /// R18.4: what we say of ourselves to a member that may not know us, so that there is room for its answer; nothing if it
-    /// does not fit.
-    let private ownRecord (step: StepContext<'Id>) room =
-        let record = MemberRecord.alive step.State.Identity step.State.Incarnation
-        let size = step.Rules.Sizes.MemberSize &record
-
-        if step.Rules.Config.Syncs && size <= room then
-            struct (ArraySegment [| record |], size)
-        else
-            struct (ArraySegment.Empty, 0)
-
-    /// R8.5, R8.6: sends a message with the updates and custom broadcasts that it carries. If `mayBeEmpty` is
-    /// false and it would carry nothing, it is not sent. `about` is the record that goes first (R12.14).
-    let private sendAbout
-        (step: StepContext<'Id>)
-        (about: MemberRecord<'Id> voption)
-        mayBeEmpty
-        destination
-        (message: Message<'Id>)
-        : unit =
-        let header = headerTo step destination message
-
-        let isAck = message.Kind = MessageKind.Ack
-        let bareSize = step.Rules.Sizes.HeaderSize &header
-        let headerSize = if isAck then bareSize + Packet.DigestSize else bareSize
-
-        if headerSize > step.Rules.Config.MaxPacketSize then
-            step.Report SwimError.Encode
-        else
-            let countSize = if message.Kind = MessageKind.Broadcast then 0 else Rules.UpdatesOverhead
-            let most = Strangers.longest step destination message.Kind step.Rules.Config.MaxPacketSize
-            let room = most - headerSize - countSize
-
-            let struct (updates, used) =
-                if room <= 0 then
-                    struct (ArraySegment.Empty, 0)
-                elif message.Kind = MessageKind.Feed then
-                    Feeding.choose step destination room
-                elif message.Kind = MessageKind.Announce then
-                    ownRecord step room
-                elif
-                    Message.carriesUpdates message.Kind && (step.State.Updates.Count > 0 || about.IsSome)
-                then
-                    takeUpdates step about room
-                else
-                    struct (ArraySegment.Empty, 0)
-
-            let broadcasts =
-                if room - used > 0 && Message.carriesBroadcasts message.Kind then
-                    takeBroadcasts step destination (room - used)
-                else
-                    ArraySegment.Empty
-
-            // R16.2: an answer says what we know.
-            let digest =
-                if isAck && step.Rules.Config.Syncs && headerSize <= most then
-                    step.Digest
-                else
-                    0UL
-
-            // An answer to a stranger has at least its header, which is as long as that of the question (R18.4).
-            if
-                (mayBeEmpty || updates.Count + broadcasts.Count > 0)
-                && (bareSize <= most || Message.isAnswer message.Kind)
-            then
-                emitPacket step &header updates broadcasts digest
-
-    /// Sends a message with all that rides along (R8.5).
-    let send (step: StepContext<'Id>) (destination: 'Id) (message: Message<'Id>) : unit =
-        // A broadcast whose items do not fit any more has nothing to say.
-        sendAbout step ValueNone (message.Kind <> MessageKind.Broadcast) destination message
 
     /// What a member is told first that we ping. One that is suspected is told that, so that it can refute at once
     /// (R12.14). One that may not know us is told who we are, so that there is room for its answer (R18.4).
@@ -186,26 +33,193 @@ module internal Sending =
             else
                 ValueNone
 
+    let private isSame (step: StepContext<'Id>) (left: MemberRecord<'Id>) (right: MemberRecord<'Id>) =
+        left.Status = right.Status
+        && left.Incarnation = right.Incarnation
+        && step.Identities.SameIdentity(left.Identity, right.Identity)
+
+    /// Adds a record to those of the packet if it fits. Returns the bytes that it takes then.
+    let private offer (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) (room: int) : int =
+        let size = step.Rules.Sizes.MemberSize &record
+
+        if size <= room then
+            step.Outbox.Records.Add record
+            size
+        else
+            0
+
+    /// R8.6: adds the updates that fit to the records of the packet, those at `leading` first. Returns their bytes.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private takeUpdates (step: StepContext<'Id>) (leading: int) (room: int) : int =
+        if step.State.Updates.Count = 0 then
+            0
+        else
+            let struct (updates, used) =
+                Backlog.fill step.Owner room 0 leading &step.Outbox.Records step.State.Updates
+
+            step.SetUpdates updates
+            used
+
+    /// R12.14: the same for a ping, in which a record may go first, whether it is queued or not.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private takeUpdatesFor (step: StepContext<'Id>) (pinged: inref<'Id>) (room: int) : int =
+        match firstFor step pinged with
+        | ValueNone -> takeUpdates step -1 room
+        | ValueSome record ->
+            let slot = UpdateQueue.slotOf step &record.Identity -1
+
+            if slot >= 0 && isSame step step.State.Updates.Entries[slot].Item record then
+                takeUpdates step slot room
+            else
+                let used = offer step &record room
+                used + takeUpdates step -1 (room - used)
+
+    /// R18.4: what we say of ourselves to a member that may not know us, so that there is room for its answer.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private takeOwnRecord (step: StepContext<'Id>) (room: int) : int =
+        let record = MemberRecord.alive step.State.Identity step.State.Incarnation
+        if step.Rules.Config.Syncs then offer step &record room else 0
+
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private takeBroadcasts (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) (room: int) : unit =
+        if step.Rules.AcceptsBroadcasts packet.Header.Destination then
+            let mutable chosen = Buffer.Empty
+
+            let struct (broadcasts, _) =
+                Backlog.fill step.Owner room Rules.BroadcastOverhead -1 &chosen step.State.Broadcasts
+
+            step.SetBroadcasts broadcasts
+            let payloads = chosen.From(0).ToArray() |> Array.map _.Payload
+            InPlace.set (ArraySegment payloads) &packet.Broadcasts
+
+    /// Begins the next packet of the outbox: a packet from us that names no third member and carries nothing.
+    let private start
+        (step: StepContext<'Id>)
+        (destination: inref<'Id>)
+        (kind: MessageKind)
+        (number: uint32)
+        : byref<Packet<'Id>> =
+        let packet = &step.Outbox.Packet
+        let header = &packet.Header
+        InPlace.copy &step.State.IdentityInPlace &header.Source
+        InPlace.set step.State.Incarnation &header.SourceIncarnation
+        InPlace.copy &destination &header.Destination
+        InPlace.set kind &header.Kind
+        InPlace.set number &header.ProbeNumber
+        InPlace.set (if header.HasHealth then byte step.State.Health.Score else 0uy) &header.Health
+        InPlace.clear &header.Named
+        InPlace.clear &packet.Updates
+        InPlace.clear &packet.Broadcasts
+        InPlace.clear &packet.Digest
+        InPlace.clear &packet.Extras
+        // R16.5: an answer goes back the way that the question came.
+        InPlace.set (if kind = MessageKind.Ack then step.Channel else PacketChannel.Datagram) &packet.Channel
+        &packet
+
+    /// The same with any message.
+    let private startWith
+        (step: StepContext<'Id>)
+        (destination: inref<'Id>)
+        (message: inref<Message<'Id>>)
+        : byref<Packet<'Id>> =
+        let packet = &start step &destination message.Kind message.ProbeNumber
+        InPlace.copy &message.Named &packet.Header.Named
+        &packet
+
+    let private emit (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
+        Strangers.count step &packet
+        step.Outbox.Send()
+
+    /// The header that a message would have, to know its size.
+    let headerTo (step: StepContext<'Id>) (destination: 'Id) (message: Message<'Id>) : PacketHeader<'Id> =
+        let packet = &startWith step &destination &message
+        packet.Header
+
+    /// R8.5, R8.6: sends the packet with the updates and custom broadcasts that its message carries. If `mayBeEmpty` is
+    /// false and it would carry nothing, it is not sent.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private load
+        (step: StepContext<'Id>)
+        (packet: inref<Packet<'Id>>)
+        (isPing: bool)
+        (mayBeEmpty: bool)
+        : unit =
+        let kind = packet.Header.Kind
+        let isAck = kind = MessageKind.Ack
+        let bareSize = step.Rules.Sizes.HeaderSize &packet.Header
+        let headerSize = if isAck then bareSize + Packet.DigestSize else bareSize
+
+        if headerSize > step.Rules.Config.MaxPacketSize then
+            step.Report SwimError.Encode
+        else
+            let countSize = if kind = MessageKind.Broadcast then 0 else Rules.UpdatesOverhead
+
+            let most =
+                Strangers.longest step &packet.Header.Destination kind step.Rules.Config.MaxPacketSize
+
+            let room = most - headerSize - countSize
+            let first = step.Outbox.Records.Count
+
+            let used =
+                if room <= 0 then
+                    0
+                elif kind = MessageKind.Feed then
+                    Feeding.choose step &packet.Header.Destination room
+                elif kind = MessageKind.Announce then
+                    takeOwnRecord step room
+                elif isPing then
+                    takeUpdatesFor step &packet.Header.Destination room
+                elif Message.carriesUpdates kind then
+                    takeUpdates step -1 room
+                else
+                    0
+
+            if step.Outbox.Records.Count > first then
+                InPlace.set (step.Outbox.Records.From first) &packet.Updates
+
+            if room - used > 0 && step.State.Broadcasts.Count > 0 && Message.carriesBroadcasts kind then
+                takeBroadcasts step &packet (room - used)
+
+            // R16.2: an answer says what we know.
+            if isAck && step.Rules.Config.Syncs && headerSize <= most then
+                InPlace.set step.Digest &packet.Digest
+
+            // An answer to a stranger has at least its header, which is as long as that of the question (R18.4).
+            if
+                (mayBeEmpty || packet.Updates.Count + packet.Broadcasts.Count > 0)
+                && (bareSize <= most || Message.isAnswer kind)
+            then
+                emit step &packet
+
+    /// Sends a message with all that rides along (R8.5).
+    let send (step: StepContext<'Id>) (destination: 'Id) (message: Message<'Id>) : unit =
+        let packet = &startWith step &destination &message
+        // A broadcast whose items do not fit any more has nothing to say.
+        load step &packet false (message.Kind <> MessageKind.Broadcast)
+
+    /// The same for an answer that names no third member, without a copy of an identity.
+    let answer (step: StepContext<'Id>) (asker: inref<'Id>) (kind: MessageKind) (number: uint32) : unit =
+        let packet = &start step &asker kind number
+        load step &packet false true
+
     /// Pings a member.
     let sendPing (step: StepContext<'Id>) (destination: 'Id) (message: Message<'Id>) : unit =
-        sendAbout step (firstFor step destination) true destination message
+        let packet = &startWith step &destination &message
+        load step &packet true true
 
     /// Sends a message with this record and nothing else.
     let sendRecord (step: StepContext<'Id>) destination message (record: MemberRecord<'Id>) : unit =
-        let header = headerTo step destination message
-
-        let size =
-            step.Rules.Sizes.HeaderSize &header
-            + Rules.UpdatesOverhead
-            + step.Rules.Sizes.MemberSize &record
+        let packet = &startWith step &destination &message
+        InPlace.set (ArraySegment [| record |]) &packet.Updates
+        let size = Packet.sizeOf step.Rules &packet
 
         if size > step.Rules.Config.MaxPacketSize then
             step.Report SwimError.Encode
         elif
             Strangers.leavesRoomForRecord step destination
-            || size <= Strangers.longest step destination message.Kind size
+            || size <= Strangers.longest step &destination message.Kind size
         then
-            emitPacket step &header (ArraySegment [| record |]) ArraySegment.Empty 0UL
+            emit step &packet
 
     /// R12.6: what a member that left answers with: its own Down and nothing else.
     let sendOwnDown (step: StepContext<'Id>) (destination: 'Id) : unit =
@@ -231,10 +245,16 @@ module internal Sending =
         if channel = PacketChannel.Stream then
             most
         else
-            Strangers.longest step destination kind most
+            Strangers.longest step &destination kind most
 
-    let private emitExtras (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) channel extras : unit =
-        let packet = { packet with Extras = extras; Channel = channel }
+    let private emitExtras
+        (step: StepContext<'Id>)
+        (packet: inref<Packet<'Id>>)
+        (channel: PacketChannel)
+        (extras: PacketExtras<'Id>)
+        : unit =
+        InPlace.set extras &packet.Extras
+        InPlace.set channel &packet.Channel
 
         if Strangers.allows step &packet then
             emit step &packet
@@ -247,21 +267,19 @@ module internal Sending =
         channel
         (items: ResizeArray<SharedItem<'Id>>)
         : unit =
-        let packet =
-            Packet.create (headerTo step destination message) ArraySegment.Empty ArraySegment.Empty
-
+        let packet = &startWith step &destination &message
         emitExtras step &packet channel (PacketExtras.Of(null, Arrays.segment items))
 
     /// R16.5: pings a member over a stream, with nothing that rides along but a suspicion of it (R12.14).
     let sendPingOverStream (step: StepContext<'Id>) (destination: 'Id) (message: Message<'Id>) : unit =
-        let updates =
-            match firstFor step destination with
-            | ValueSome record -> ArraySegment [| record |]
-            | ValueNone -> ArraySegment.Empty
+        let packet = &startWith step &destination &message
+        InPlace.set PacketChannel.Stream &packet.Channel
 
-        let packet = Packet.create (headerTo step destination message) updates ArraySegment.Empty
+        match firstFor step destination with
+        | ValueSome record -> InPlace.set (ArraySegment [| record |]) &packet.Updates
+        | ValueNone -> ()
 
-        step.Emit(Send { packet with Channel = PacketChannel.Stream })
+        emit step &packet
 
     /// R16.3: sends a message of a sync, which has room for what it says.
     let sendSync
@@ -273,9 +291,8 @@ module internal Sending =
         (records: ResizeArray<MemberRecord<'Id>>)
         (items: ResizeArray<SharedItem<'Id>>)
         : unit =
-        let packet =
-            Packet.create (headerTo step destination message) (Arrays.segment records) ArraySegment.Empty
-
+        let packet = &startWith step &destination &message
+        InPlace.set (Arrays.segment records) &packet.Updates
         emitExtras step &packet channel (PacketExtras.Of(part, Arrays.segment items))
 
     /// R13.4: tells a member that is not active here why not, so that it can rise above that: the record at its
@@ -301,11 +318,11 @@ module internal Sending =
     let sendReminder (step: StepContext<'Id>) (asked: inref<Packet<'Id>>) : bool =
         let isAlone = step.State.Connection = ConnectionState.Idle
         let message = if isAlone then Message.announce else Message.gossip
-        let header = headerTo step asked.Header.Source message
-        let fits = step.Rules.Sizes.HeaderSize &header <= Packet.size step.Rules asked
+        let packet = &startWith step &asked.Header.Source &message
+        let fits = Packet.sizeOf step.Rules &packet <= Packet.sizeOf step.Rules &asked
 
         if fits then
-            emitPacket step &header ArraySegment.Empty ArraySegment.Empty 0UL
+            emit step &packet
 
         fits
 
@@ -320,7 +337,7 @@ module internal Sending =
     /// R7.3, R14.6: asks helpers to ping a member: active ones, and only Alive ones where local health is on. Returns
     /// whom it asked.
     let askHelpers (step: StepContext<'Id>) (probed: 'Id) (message: Message<'Id>) : ResizeArray<'Id> =
-        let config = step.Rules.Config
+        let config = &step.Rules.Config
 
         let helpers =
             Choosing.withWitness step config.IndirectProbes (ValueSome probed) (config.MaxLocalHealth > 0)
@@ -331,7 +348,8 @@ module internal Sending =
     /// R8.4: sends what is queued to `count` active members, as long as any of it fits.
     let gossipTo (step: StepContext<'Id>) count : unit =
         for destination in Choosing.withWitness step count ValueNone false do
-            sendAbout step ValueNone false destination Message.gossip
+            let packet = &start step &destination MessageKind.Gossip 0u
+            load step &packet false false
 
     /// R8.2: sends what is queued to a few active members.
     let gossip (step: StepContext<'Id>) : unit =

@@ -16,7 +16,7 @@ module internal Sharing =
         let queue = step.State.Shared.Queue
 
         queue.Index
-        |> HashIndex.findWhere (ItemTable.hashOf step.Identities item) (fun slot ->
+        |> SlotIndex.findWhere (ItemTable.hashOf step.Identities item) (fun slot ->
             ItemTable.isSameThing step.Identities queue.Entries[slot].Item item)
 
     /// Queues an item in place of an older one about the same thing. One that no datagram has room for becomes a notice.
@@ -44,14 +44,19 @@ module internal Sharing =
             for destination in Choosing.active step count ValueNone false do
                 let most = Sending.mostOf step PacketChannel.Datagram
                 let room = Answering.roomIn step most destination Message.items
-                let chosen = ResizeArray()
+                let mutable chosen = Buffer<SharedItem<'Id>>.Empty
 
-                let struct (queue, _) = Backlog.fill step.Owner room 0 -1 chosen step.State.Shared.Queue
+                let struct (queue, _) = Backlog.fill step.Owner room 0 -1 &chosen step.State.Shared.Queue
 
                 step.SetShared { step.State.Shared with Queue = queue }
 
                 if chosen.Count > 0 then
-                    Sending.sendItems step Message.items destination PacketChannel.Datagram chosen
+                    Sending.sendItems
+                        step
+                        Message.items
+                        destination
+                        PacketChannel.Datagram
+                        (ResizeArray(chosen.From 0))
 
     let private deliver (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit = step.Emit(Deliver item)
 
@@ -73,7 +78,7 @@ module internal Sharing =
         let row = step.State.Members.Rows[position] |> Row.withMetadata (ValueSome item)
 
         step.SetMembers(
-            MemberTable.replace step.Identities step.Owner &step.Random position true &row step.State.Members
+            MemberTable.replaceRow step.Comparer step.Owner &step.Random position &row step.State.Members
         )
 
     /// R17.1: from now on this is what we say of ourselves.

@@ -1,65 +1,59 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
 /// The working copy of one step. The first change copies the state; until then the step reads the state before,
-/// as most steps change nothing. No caller sees the copy before the step ends. A `StepRunner` uses one context
-/// for all its steps.
+/// as most steps change nothing. No caller sees the copy before the step ends. One context takes one step after the
+/// other: pure ones, or those of the running member whose state is `owned`.
 [<Sealed>]
-type internal StepContext<'Id when 'Id: equality>() =
-
-    // The largest number of effects for which the context keeps room between steps.
-    static let keptEffects = 64
+type internal StepContext<'Id when 'Id: equality>(owned: OwnedState<'Id>) =
 
     [<DefaultValue(false)>]
     val mutable Random: RandomGenerator
 
-    let mutable before: State<'Id> = Unchecked.defaultof<_>
+    [<DefaultValue(false)>]
+    val mutable Budget: AnswerBudget<'Id>
+
     let mutable state: State<'Id> = Unchecked.defaultof<_>
+    let mutable isCopy = false
     let mutable rules: Rules<'Id> = Unchecked.defaultof<_>
+    let mutable comparer: IdentityComparer<'Id> = null
     let mutable owner: Owner = null
-    // Most steps have one effect at the most.
-    let mutable firstEffect: Effect<'Id> = Unchecked.defaultof<_>
-    let mutable effects: Effect<'Id>[] = Array.zeroCreate 4
-    let mutable effectCount = 0
-    let chosen = ResizeArray<MemberRecord<'Id>>()
+    let outbox = Outbox<'Id>(isNull owned)
     let draw = RandomDraw()
+    let hints = PositionHints()
+
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member private _.Use(next: Rules<'Id>) : unit =
+        rules <- next
+        comparer <- IdentityComparer.Of next.Identities
 
     /// Begins a step from this state. Nothing remains of an earlier step, even of one that threw.
     member step.Begin(startRules: Rules<'Id>, start: State<'Id>) : unit =
-        before <- start
-        state <- start
-        rules <- startRules
+        // To compare references is quicker than to store them.
+        if not (obj.ReferenceEquals(startRules, rules)) then
+            step.Use startRules
+
+        if not (obj.ReferenceEquals(start, state)) then
+            state <- start
+
+        isCopy <- false
         owner <- null
-        firstEffect <- Unchecked.defaultof<_>
-        effectCount <- 0
+        outbox.Clear()
         step.Channel <- PacketChannel.Datagram
-        step.Question <- ValueNone
-        step.AnswerRoom <- 0
-        step.HasRecordAsked <- false
-        step.IsByStranger <- false
-        step.IsUnsolicited <- false
+        step.Hearsay <- Hearsay.Trusted
+        step.Budget.IsBound <- false
         step.Random <- start.Random
 
     /// How the packet that the step handles came.
     member val Channel = PacketChannel.Datagram with get, set
 
-    /// The header of the datagram that the step handles, if a stranger sent it (R18.4).
-    member val Question: PacketHeader<'Id> voption = ValueNone with get, set
+    member val Hearsay = Hearsay.Trusted with get, set
 
-    /// Whether the question has a record.
-    member val HasRecordAsked = false with get, set
-
-    /// The bytes that are left for answers to the question.
-    member val AnswerRoom = 0 with get, set
-
-    /// Whether what the step learns comes by a datagram that we did not ask for (R18.4).
-    member val IsUnsolicited = false with get, set
-
-    /// Whether what the step learns comes from a stranger (R18.4).
-    member val IsByStranger = false with get, set
-
+    member _.Comparer = comparer
+    member _.Hints = hints
     member _.Rules = rules
     member _.Identities = rules.Identities
 
@@ -76,12 +70,13 @@ type internal StepContext<'Id when 'Id: equality>() =
     member _.State = state
 
     /// R16.1: what we add ourselves to the digest: our record, and what we say of ourselves.
-    member _.OwnDigest: uint64 =
+    member step.OwnDigest: uint64 =
         let record = Digest.ofRecord state.Fingerprint state.Incarnation
+        if state.Shared.Metadata.IsNone then record else record + step.MetadataDigest()
 
-        match state.Shared.Metadata with
-        | ValueSome metadata -> record + ItemTable.digestWith state.Fingerprint metadata
-        | ValueNone -> record
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member private _.MetadataDigest() : uint64 =
+        ItemTable.digestWith state.Fingerprint state.Shared.Metadata.Value
 
     /// R16.1: the sum of all that we know, ourselves included; never 0. Only while we are Active.
     member step.Digest: uint64 =
@@ -95,10 +90,12 @@ type internal StepContext<'Id when 'Id: equality>() =
         MemberRecord.normal rules.Config.DownIsFinal (MemberRecord.left identity)
 
     /// The current state, for changing.
-    member _.Change() : State<'Id> =
-        if obj.ReferenceEquals(state, before) then
-            state <- before.Copy()
+    member step.Change() : State<'Id> = if isCopy then state else step.CopyState()
 
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member private _.CopyState() : State<'Id> =
+        state <- state.Copy()
+        isCopy <- true
         state
 
     // A collection that this step owns already is changed in place, and is set as the same object.
@@ -121,32 +118,27 @@ type internal StepContext<'Id when 'Id: equality>() =
 
     member step.SetShared(shared: SharedKnowledge<'Id>) = step.Change().Shared <- shared
 
-    /// The owner of the nodes that this step makes.
-    member _.Owner =
-        if isNull owner then
-            owner <- Owner()
-
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member private _.MakeOwner() : Owner =
+        owner <- if isNull owned then Owner() else owned.BeginChange()
         owner
 
-    /// An empty list for the records of the packet that is being made.
-    member _.Chosen =
-        chosen.Clear()
-        chosen
+    /// The owner of the nodes that this step makes.
+    member step.Owner: Owner = if isNull owner then step.MakeOwner() else owner
+
+    /// The same, or null if the step has changed no collection.
+    member _.OwnerIfAny = owner
+
+    member _.Outbox = outbox
 
     /// The draw, for one choice at a time.
     member _.Draw = draw
 
-    member _.Emit(effect: Effect<'Id>) =
-        if obj.ReferenceEquals(firstEffect, null) then
-            firstEffect <- effect
-        else
-            if effectCount = effects.Length then
-                Array.Resize(&effects, effectCount * 2)
+    member _.Emit(effect: Effect<'Id>) : unit = outbox.Add effect
 
-            effects[effectCount] <- effect
-            effectCount <- effectCount + 1
-
-    member step.Notify(event: SwimEvent<'Id>) = step.Emit(Notify event)
+    member _.Notify(event: SwimEvent<'Id>) : unit =
+        outbox.Event <- event
+        outbox.Notify()
 
     /// Notifies an event about this member itself, whose record was `previous`.
     member step.NotifyOwn(kind: SwimEventKind, previous: MemberRecord<'Id>, cause: ChangeCause) =
@@ -154,13 +146,19 @@ type internal StepContext<'Id when 'Id: equality>() =
 
     member step.Schedule(timer: Timer<'Id>, after: TimeSpan) = step.Emit(Schedule(timer, after))
 
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     member step.Report(error: SwimError) = step.Emit(Report error)
 
     /// Whether this is exactly our identity.
-    member _.IsOurs(other: 'Id) = rules.Identities.SameIdentity(state.Identity, other)
+    member _.IsOurs(other: inref<'Id>) : bool = comparer.IsSame(&state.IdentityInPlace, &other)
+
+    member step.IsOurs(other: 'Id) : bool = step.IsOurs &other
 
     /// Whether this is any identity at our address.
-    member _.IsAtOurAddress(other: 'Id) = rules.Identities.SameAddress(state.Identity, other)
+    member _.IsAtOurAddress(other: inref<'Id>) : bool =
+        comparer.HasSameAddress(&state.IdentityInPlace, &other)
+
+    member step.IsAtOurAddress(other: 'Id) : bool = step.IsAtOurAddress &other
 
     /// Whether we judge other members: we are Active, our host can be trusted, and we hear others (R7.5, R14.4, R14.7).
     member _.MayJudge =
@@ -171,33 +169,26 @@ type internal StepContext<'Id when 'Id: equality>() =
     /// Whether a timer with this token belongs to our current life (R4.5).
     member _.IsCurrent(token: uint64) = token = state.Token
 
-    member private _.TakeEffects() : Effects<'Id> =
-        let first = firstEffect
-        firstEffect <- Unchecked.defaultof<_>
-
-        if effectCount = 0 then
-            Effects(first, [||])
-        else
-            let taken = Effects(first, ReadOnlySpan(effects, 0, effectCount).ToArray())
-
-            if effects.Length > keptEffects then
-                effects <- Array.zeroCreate 4
-            else
-                Array.Clear(effects, 0, effectCount)
-
-            effectCount <- 0
-            taken
-
-    /// Ends the step: the state after it, and the effects.
+    /// Ends a pure step: the state after it, and the effects.
     member step.Finish() : struct (State<'Id> * Effects<'Id>) =
         if step.Random.Seed <> state.Random.Seed then
             step.Change().Random <- step.Random
 
         let after = state
-        let taken = step.TakeEffects()
+        let effects = outbox.ToEffects()
 
         // The next step keeps nothing of this one alive, and cannot change it.
+        outbox.Clear()
         owner <- null
-        before <- Unchecked.defaultof<_>
         state <- Unchecked.defaultof<_>
-        struct (after, taken)
+        struct (after, effects)
+
+    /// Ends a step of the running member. The effects stay in the outbox until the next step begins.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    member step.Commit() : unit =
+        if step.Random.Seed <> state.Random.Seed then
+            // No snapshot shows the generator, so a draw alone needs no copy.
+            (if owned.IsUnseen then state else step.Change()).Random <- step.Random
+
+        if isCopy || not (isNull owner) then
+            owned.Commit state

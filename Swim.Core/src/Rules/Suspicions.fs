@@ -1,6 +1,7 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
 /// How long a suspicion lasts, and who shortens it (R14.2).
@@ -20,15 +21,18 @@ module internal Suspicions =
 
         Suspicion(first, accusers, wanted, wanted, isProlonged, step.State.Token, shortest, longest)
 
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private raised (step: StepContext<'Id>) (accuser: Accuser<'Id>) (isNew: bool) : Suspicion<'Id> =
+        let members = if isNew then step.KnownMembers + 1 else step.KnownMembers
+        sized step members accuser (if isNull accuser then [] else [ accuser.Identity ]) false
+
     /// What to remember of a suspicion that begins. `isNew` tells whether the suspect was not active before. Without
     /// confirmations there is nothing to remember.
     let start (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) (isNew: bool) : Suspicion<'Id> =
         if record.Status <> MemberStatus.Suspect || step.Rules.Config.SuspicionConfirmations = 0 then
             null
         else
-            let members = if isNew then step.KnownMembers + 1 else step.KnownMembers
-            let accusers = if isNull record.Accuser then [] else [ record.Accuser.Identity ]
-            sized step members record.Accuser accusers false
+            raised step record.Accuser isNew
 
     /// R7.5: the suspicion of this identity and incarnation expires after that time, if it still waits for as many
     /// confirmations.

@@ -1,6 +1,7 @@
 namespace Swim.Core
 
 open System
+open System.Runtime.CompilerServices
 open Swim
 
 /// Comparing what members know, and exchanging what differs (R16).
@@ -81,12 +82,12 @@ module internal Syncing =
             step.Schedule(SyncDue sequence, step.Rules.Config.ProbePeriod + step.Rules.Config.ProbeRtt)
 
     /// R16.2: a digest that differs may only be news on its way, so a sync begins if they differ for longer than that.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     let hearDigest (step: StepContext<'Id>) (source: 'Id) (digest: uint64) : unit =
         if
-            digest <> 0UL
-            && step.Rules.Config.Syncs
+            step.Rules.Config.Syncs
             && step.State.Connection = ConnectionState.Active
-            && not step.IsByStranger
+            && step.Hearsay <> Hearsay.FromStranger
         then
             let progress = step.State.Sync
 
@@ -243,7 +244,7 @@ module internal Syncing =
 
     /// R16.3: tells a member what we know better than it told us.
     let private correct (step: StepContext<'Id>) destination channel (told: ArraySegment<MemberRecord<'Id>>) =
-        let chosen = step.Chosen
+        let chosen = ResizeArray()
         let mutable room = roomForRecords step destination Message.syncReply channel nothing
 
         for index in 0 .. told.Count - 1 do

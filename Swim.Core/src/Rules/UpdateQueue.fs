@@ -16,22 +16,26 @@ module internal UpdateQueue =
         if step.Rules.Config.Syncs && step.State.Updates.Count >= MaxUpdates then
             step.SetUpdates(Backlog.removeMostSent step.Owner step.State.Updates)
 
+    let private isAbout (step: StepContext<'Id>) (identity: inref<'Id>) (slot: int) : bool =
+        step.Comparer.HasSameAddress(&step.State.Updates.Entries[slot].Item.Identity, &identity)
+
     /// The slot of the update about the address of `identity`, or -1. It is `likely`, or found by a search.
-    let slotOf (step: StepContext<'Id>) (identity: 'Id) likely : int =
+    let slotOf (step: StepContext<'Id>) (identity: inref<'Id>) (likely: int) : int =
         let updates = step.State.Updates
 
         if updates.Count = 0 then
             -1
-        elif
-            likely >= 0
-            && likely < updates.Count
-            && step.Identities.SameAddress(updates.Entries[likely].Item.Identity, identity)
-        then
+        elif likely >= 0 && likely < updates.Count && isAbout step &identity likely then
             likely
         else
-            updates.Index
-            |> HashIndex.findWhere (step.Identities.AddressHash identity) (fun slot ->
-                step.Identities.SameAddress(updates.Entries[slot].Item.Identity, identity))
+            let hash = step.Comparer.HashOf &identity
+            let index = updates.Index
+            let mutable place = SlotIndex.seek hash (SlotIndex.home hash index) index
+
+            while place >= 0 && not (isAbout step &identity (SlotIndex.slotAt place index)) do
+                place <- SlotIndex.seek hash (place + 1) index
+
+            if place < 0 then -1 else SlotIndex.slotAt place index
 
     /// R3.1: queues an update with a fresh budget, in place of any about the same address, which most likely
     /// waits at `likely`. Returns its slot.
@@ -39,18 +43,21 @@ module internal UpdateQueue =
     [<MethodImpl(MethodImplOptions.NoInlining)>]
     let enqueue (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) likely : int =
         let size = step.Rules.Sizes.MemberSize &record
-        let transmissions = step.Transmissions
-        let slot = slotOf step record.Identity likely
+        let known = slotOf step &record.Identity likely
 
-        if slot >= 0 then
-            step.SetUpdates(Backlog.replaceAt step.Owner slot record size transmissions step.State.Updates)
-            slot
-        else
+        if known < 0 then
             makeRoom step
-            let hash = step.Identities.AddressHash record.Identity
-            let added = step.State.Updates.Count
-            step.SetUpdates(Backlog.add step.Owner record hash size transmissions step.State.Updates)
-            added
+
+        let owner = step.Owner
+        let updates = step.State.Updates
+        let slot = if known < 0 then updates.Count else known
+
+        let entry =
+            Backlog.blank owner (step.Comparer.HashOf &record.Identity) size step.Transmissions slot updates
+
+        MemberRecord.copy &record &entry.Item
+        step.SetUpdates(Backlog.put owner entry updates)
+        slot
 
     /// R3.1, for an update about an address without a row in the table.
     let enqueueUpdate (step: StepContext<'Id>) (record: MemberRecord<'Id>) : unit =
@@ -58,7 +65,7 @@ module internal UpdateQueue =
 
     /// Withdraws the update about exactly this identity (R12.5).
     let withdrawUpdate (step: StepContext<'Id>) (identity: 'Id) : unit =
-        let slot = slotOf step identity -1
+        let slot = slotOf step &identity -1
 
         if
             slot >= 0

@@ -118,7 +118,7 @@ internal sealed class AssembledMember
             signatures is null ? protocol.Codec : new SigningCodec(signatures)
         );
         var instance = create(identity, protocol.With(codec, codec.IsPlausible), options.ChooseRandomSeed());
-        signatures?.Self = () => (instance.Identity, instance.Snapshot.Incarnation);
+        signatures?.Self = () => (instance.Identity, instance.Incarnation);
         var member = new HostedMember(
             options,
             world.Keys,

@@ -28,7 +28,7 @@ internal sealed class Diagnosis : Feature
         Evidence = new EvidenceLog(member.Clock, Judge);
         Joining = new JoinHints(Hints, () => Self, local);
         _lengths = new LengthHints(Hints, member.Telemetry.RecentProbes);
-        member.Instance.Observe(Evidence);
+        member.Instance.Explain(Evidence);
     }
 
     public HintBoard Hints { get; }

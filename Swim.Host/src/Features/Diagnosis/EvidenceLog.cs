@@ -12,7 +12,7 @@ namespace Swim.Host;
 /// it was told so, and had the time to refute.
 /// </param>
 internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge)
-    : IStepObserver<NodeIdentity>
+    : IEvidenceReader<NodeIdentity>
 {
     /// <summary>The pieces that are kept: at most about 1 MiB.</summary>
     public const int Capacity = 4096;
@@ -30,7 +30,6 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
     // Repeated evidence would displace the rest.
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
     private readonly Dictionary<(EvidenceKind, NodeIdentity), Repeat> _repeats = [];
-    private Rules<NodeIdentity>? _rules;
 
     // What the sockets told of late. Each counts once in a silence, and otherwise once in this time.
     private static readonly TimeSpan SocketPause = TimeSpan.FromSeconds(3);
@@ -65,45 +64,26 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
         }
     }
 
-    public Rules<NodeIdentity> Observe(Rules<NodeIdentity> rules) => _rules = rules;
+    public void Heard() => _heardAt = clock.GetTimestamp();
 
-    public void Stepping() { }
-
-    public void Stepped(
-        State<NodeIdentity> before,
-        in Event<NodeIdentity> @event,
-        State<NodeIdentity> after,
-        Effects<NodeIdentity> effects
-    )
+    public void Showed(NodeIdentity self, IEnumerable<Evidence<NodeIdentity>> evidence)
     {
-        if (@event.IsPacketReceived)
-        {
-            _heardAt = clock.GetTimestamp();
-        }
-
-        var found = Core.Evidence.ofStep(_rules!, before, in @event, after, effects);
-
-        if (found.IsEmpty)
-        {
-            return;
-        }
-
         var time = clock.GetUtcNow();
 
         lock (_lock)
         {
-            foreach (var piece in found)
+            foreach (var piece in evidence)
             {
                 var staysDown = StaysDown(piece, time);
 
                 if (!IsKnown(piece, time))
                 {
-                    Take(SwimEvidence.Of(time, after.Identity, piece));
+                    Take(SwimEvidence.Of(time, self, piece));
                 }
 
                 if (staysDown)
                 {
-                    judge(SwimEvidence.Of(time, after.Identity, piece));
+                    judge(SwimEvidence.Of(time, self, piece));
                 }
             }
         }
@@ -198,11 +178,6 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
         _repeats[(piece.Kind, piece.Identity)] = new Repeat(time, piece.Incarnation, IsReported: false);
         return false;
     }
-
-    public void RolledBack() { }
-
-    // Evidence needs the identity operations of the rules, which stay.
-    public void ConfigChanged(SwimConfig config) { }
 
     private readonly record struct Repeat(DateTimeOffset KeptAt, ushort Incarnation, bool IsReported);
 }

@@ -76,6 +76,7 @@ internal sealed class BenchmarkCodec : ICodec<BenchmarkIdentity>
 
     public void EncodeMember(in MemberRecord<BenchmarkIdentity> member, Span<byte> destination)
     {
+        destination = destination[..MemberSize];
         member.Identity.Write(destination);
         BinaryPrimitives.WriteUInt16BigEndian(destination[10..], member.Incarnation);
         destination[12] = (byte)member.Status;
@@ -88,13 +89,14 @@ internal sealed class BenchmarkCodec : ICodec<BenchmarkIdentity>
     )
     {
         bytesRead = MemberSize;
-        member = default;
 
         if (source.Length < MemberSize || source[12] > (byte)MemberStatus.Down)
         {
+            member = default;
             return false;
         }
 
+        source = source[..MemberSize];
         member = new MemberRecord<BenchmarkIdentity>(
             BenchmarkIdentity.Read(source),
             BinaryPrimitives.ReadUInt16BigEndian(source[10..]),

@@ -30,6 +30,8 @@ internal readonly record struct BenchmarkIdentity(
 
     public void Write(Span<byte> destination)
     {
+        // With a constant length the compiler checks the bounds once.
+        destination = destination[..Size];
         BinaryPrimitives.WriteUInt32BigEndian(destination, Address);
         BinaryPrimitives.WriteUInt16BigEndian(destination[4..], Port);
         BinaryPrimitives.WriteUInt32BigEndian(destination[6..], Generation);

@@ -1,0 +1,44 @@
+namespace Swim.Core
+
+open System.Runtime.CompilerServices
+
+/// Ownership of new nodes. A step makes one owner; a node that carries it was made in that step and cannot be
+/// seen outside it yet, so it may be changed in place. After the step the owner is dropped, and its nodes never
+/// change again.
+[<AllowNullLiteral; Sealed>]
+type internal Owner() =
+
+    [<VolatileField>]
+    let mutable isReleased = false
+
+    /// In a step of a running member, the owner of nodes that later steps change in place too; otherwise null. It is for
+    /// vectors with a journal.
+    member val Lasting: Owner = null with get, set
+
+    /// Whether a lasting owner has given up its nodes, as a caller may see them.
+    member _.IsReleased: bool = isReleased
+
+    member _.Release() : unit = isReleased <- true
+
+/// A value of a vector as it was before a step wrote there.
+[<Struct; NoEquality; NoComparison>]
+type internal Overwritten<'T> = { mutable Index: int; mutable Value: 'T }
+
+/// What the latest step that changed a running member overwrote in one of its vectors, so that the step can be undone.
+[<AllowNullLiteral; Sealed>]
+type internal Journal<'T>() =
+
+    let mutable entries = Buffer<Overwritten<'T>>.Empty
+
+    /// Another step begins to change the member.
+    member _.Clear() : unit = entries.Clear()
+
+    /// The step is about to overwrite a value.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    member _.Note(index: int, value: inref<'T>) : unit =
+        let entry = &entries.Append()
+        entry.Index <- index
+        entry.Value <- value
+
+    /// What the step overwrote, in its order.
+    member _.Entries: System.ArraySegment<Overwritten<'T>> = entries.From 0

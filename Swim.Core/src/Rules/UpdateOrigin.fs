@@ -1,0 +1,70 @@
+namespace Swim.Core
+
+open System.Runtime.CompilerServices
+open Swim
+
+/// The origin of an update, which determines how it is merged.
+[<NoEquality; NoComparison>]
+type internal UpdateOrigin =
+    {
+        /// The cause that the event names.
+        Cause: ChangeCause
+        /// Whether an update that changes the table is disseminated (R3.1).
+        Disseminates: bool
+        /// Whether the update re-admits the identity that a tombstone stands for (R12.7).
+        ReadmitsForgotten: bool
+        /// Whether a Down is our view alone (R14.2), which the digest does not count (R16.1).
+        IsOurViewAlone: bool
+    }
+
+[<RequireQualifiedAccess>]
+module internal UpdateOrigin =
+
+    let private spread cause : UpdateOrigin =
+        {
+            Cause = cause
+            Disseminates = true
+            ReadmitsForgotten = false
+            IsOurViewAlone = false
+        }
+
+    /// A failed probe of this member.
+    let probe = spread ChangeCause.Probe
+
+    /// A suspicion of this member that expired.
+    let timer = spread ChangeCause.Timer
+
+    /// The same, where no other member confirmed the suspicion.
+    let ownTimer = { timer with Disseminates = false; IsOurViewAlone = true }
+
+    /// A roll call that no member answered (R14.7).
+    let rollCall = { ownTimer with Cause = ChangeCause.Probe }
+
+    /// Another identity of this member, or of an impostor at its address.
+    let identityChange = spread ChangeCause.IdentityChange
+
+    /// The same, in records that all members know already.
+    let knownIdentityChange = { identityChange with Disseminates = false }
+
+    /// Other members.
+    let gossip = spread ChangeCause.Gossip
+
+    /// The caller, with records that all members know already.
+    let known = { gossip with Disseminates = false }
+
+    /// An Announce of a member whose identity cannot renew.
+    let announce = { gossip with ReadmitsForgotten = true }
+
+/// The outcome of merging an update.
+[<Struct; IsReadOnly; NoEquality; NoComparison>]
+type internal Merged =
+    {
+        /// Whether the record changed.
+        Changed: bool
+        /// Whether exactly the identity of the update is known and active now.
+        IsActive: bool
+        /// Whether it answered a probe of ours (R18.4).
+        HasAnswered: bool
+        /// Whether it was not taken, as no other member gives way to it (R18.4).
+        HasNoRoom: bool
+    }
