@@ -73,7 +73,7 @@ internal static class SrvRecords
             cancellationToken.ThrowIfCancellationRequested();
 
             // The message of the library has the id of the query, which would make each repetition news to the log.
-            var reason = (exception as DnsResponseException)?.DnsError ?? exception.Message;
+            var reason = exception is DnsResponseException failed ? $"{failed.Code}" : exception.Message;
             throw Failure(SocketError.TryAgain, $"the name servers cannot be asked: {reason}");
         }
     }

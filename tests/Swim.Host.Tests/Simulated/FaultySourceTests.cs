@@ -67,7 +67,7 @@ public sealed class FaultySourceTests
     {
         using var silent = new RawPeer();
         var faults = await Task.WhenAll(AskAsync(), AskAsync());
-        Assert.Equal(faults[0].Message, faults[1].Message);
+        Assert.All(faults, fault => Assert.EndsWith("cannot be asked: ConnectionTimeout", fault.Message));
 
         Task<SocketException> AskAsync() =>
             Assert.ThrowsAsync<SocketException>(() =>
