@@ -40,61 +40,10 @@ let private quietly =
         Config = config
     }
 
-let private isSend (isIt: PacketHeader<'Id> -> bool) (effect: Effect<'Id>) =
-    match effect with
-    | Send packet -> isIt packet.Header
-    | _ -> false
-
-let private neverExpires =
-    { new Mistake("R7.5", "a suspicion never expires") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (function
-                | Schedule(ChangeSuspectToDown _, _) -> true
-                | _ -> false)
-    }
-
-let private neverAnnounces =
-    { new Mistake("R8.4", "no member announces") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (isSend (fun header -> header.Kind = MessageKind.Announce))
-    }
-
-let private ignoresSomePings =
-    { new Mistake("R8.5", "every eighth ping is not answered") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.without (
-                isSend (fun header ->
-                    (header.Kind = MessageKind.Ack || header.Kind = MessageKind.ForwardedAck)
-                    && header.ProbeNumber % 8u = 0u)
-            )
-    }
-
-let private doesNotCountTransmissions =
-    { new Mistake("R8.6", "the transmissions of the last update are not counted") with
-        override _.Step(rules, state, event) =
-            Protocol.step rules state event
-            |> Mistake.ending (fun after ->
-                if after.Updates.Count < state.Updates.Count then
-                    after |> Mistake.change (fun copy -> copy.Updates <- state.Updates)
-                else
-                    after)
-    }
-
-let private throwing =
-    { new Mistake("R9", "a feed is one too many") with
-        override _.Step(rules, state, event) =
-            match event with
-            | PacketReceived packet when packet.Header.Kind = MessageKind.Feed -> failwith "unexpected"
-            | _ -> Protocol.step rules state event
-    }
-
-let private reports name (scheme: IdentityScheme<'Id>) (mistake: Mistake) scenario =
-    testCase $"the verdict reports {name} if {mistake.Name}"
+let private reports name (scheme: IdentityScheme<'Id>) (mistake: string) scenario =
+    testCase $"the verdict reports {name} if {mistake}"
     <| fun () ->
-        Expect.contains (failuresOf scheme mistake scenario) name "reported"
+        Expect.contains (failuresOf scheme (Mistakes.protocol mistake) scenario) name "reported"
         Expect.isEmpty (failuresOf scheme (RealProtocol()) scenario) "and only because of it"
 
 let tests =
@@ -104,25 +53,29 @@ let tests =
             reports
                 "Completeness"
                 IdentityScheme.node
-                neverExpires
+                "R7.5 a suspicion never expires"
                 (Given.joined 4 3000.0 [ 1000.0, ScenarioAction.Crash 3 ])
-            reports "Agreement" IdentityScheme.node ReceiveMistakes.ignoresTurnUndead splitInTwo
+            reports "Agreement" IdentityScheme.node "R5.3 a TurnUndead is ignored" splitInTwo
             reports
                 "Recovery"
                 IdentityScheme.node
-                neverAnnounces
+                "R8.4 no member announces"
                 (Given.joined 2 6000.0 [ 0.0, ScenarioAction.Split [ [ 1 ]; [ 2 ] ] ])
-            reports "Accuracy" IdentityScheme.node ignoresSomePings (Given.joined 4 3000.0 [])
+            reports
+                "Accuracy"
+                IdentityScheme.node
+                "R8.5 every eighth ping is not answered"
+                (Given.joined 4 3000.0 [])
             reports
                 "BoundedMemory"
                 IdentityScheme.node
-                doesNotCountTransmissions
+                "R8.6 the transmissions of the last update are not counted"
                 (Given.joined 4 3000.0 [ 1000.0, ScenarioAction.Crash 3 ])
-            reports "NoStorm" MixedIdentity.scheme SendMistakes.answersEveryTurnUndead quietly
+            reports "NoStorm" MixedIdentity.scheme "R12.4 a TurnUndead is always answered" quietly
             reports
                 "NothingThrows"
                 IdentityScheme.node
-                throwing
+                "R9 a feed is one too many"
                 (Given.joined 4 6000.0 [ 1000.0, ScenarioAction.Restart 3 ])
 
             testCase "the verdict does not expect members to agree that never learned of each other"

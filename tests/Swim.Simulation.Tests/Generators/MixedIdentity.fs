@@ -2,6 +2,7 @@ namespace Swim.Simulation.Tests
 
 open System
 open Swim
+open Swim.Core
 open Swim.Simulation
 
 /// An identity that is encoded as the default one. Members with an odd number can renew it, those with an
@@ -49,75 +50,50 @@ module MixedIdentity =
 
     let private real = NodeIdentityCodec.Instance :> ICodec<NodeIdentity>
 
-    let private headerOf (header: PacketHeader<MixedIdentity>) : PacketHeader<NodeIdentity> =
+    let private mapHeader (change: 'From -> 'To) (header: PacketHeader<'From>) : PacketHeader<'To> =
         {
-            Source = header.Source.Inner
+            Source = change header.Source
             SourceIncarnation = header.SourceIncarnation
-            Destination = header.Destination.Inner
+            Destination = change header.Destination
             Kind = header.Kind
-            Named = header.Named.Inner
+            Named = change header.Named
             ProbeNumber = header.ProbeNumber
             Health = header.Health
         }
 
-    let private accuserOf (inner: 'Other -> 'Id) (accuser: Accuser<'Other>) : Accuser<'Id> =
-        if isNull accuser then null else Accuser(inner accuser.Identity)
-
-    let private memberOf (record: MemberRecord<MixedIdentity>) : MemberRecord<NodeIdentity> =
-        {
-            Identity = record.Identity.Inner
-            Incarnation = record.Incarnation
-            Status = record.Status
-            Accuser = accuserOf _.Inner record.Accuser
+    let private mapRecord (change: 'From -> 'To) (record: MemberRecord<'From>) : MemberRecord<'To> =
+        { MemberRecord.create (change record.Identity) record.Incarnation record.Status with
+            Accuser = if isNull record.Accuser then null else Accuser(change record.Accuser.Identity)
         }
 
     let private codec =
         { new ICodec<MixedIdentity> with
             member _.GetHeaderSize(header) =
-                let inner = headerOf header
+                let inner = mapHeader _.Inner header
                 real.GetHeaderSize &inner
 
             member _.EncodeHeader(header, destination) =
-                let inner = headerOf header
+                let inner = mapHeader _.Inner header
                 real.EncodeHeader(&inner, destination)
 
             member _.TryDecodeHeader(source, header, bytesRead) =
                 let mutable inner = Unchecked.defaultof<PacketHeader<NodeIdentity>>
                 let isGood = real.TryDecodeHeader(source, &inner, &bytesRead)
-
-                header <-
-                    {
-                        Source = { Inner = inner.Source }
-                        SourceIncarnation = inner.SourceIncarnation
-                        Destination = { Inner = inner.Destination }
-                        Kind = inner.Kind
-                        Named = { Inner = inner.Named }
-                        ProbeNumber = inner.ProbeNumber
-                        Health = inner.Health
-                    }
-
+                header <- mapHeader (fun identity -> { Inner = identity }) inner
                 isGood
 
             member _.GetMemberSize(record) =
-                let inner = memberOf record
+                let inner = mapRecord _.Inner record
                 real.GetMemberSize &inner
 
             member _.EncodeMember(record, destination) =
-                let inner = memberOf record
+                let inner = mapRecord _.Inner record
                 real.EncodeMember(&inner, destination)
 
             member _.TryDecodeMember(source, record, bytesRead) =
                 let mutable inner = Unchecked.defaultof<MemberRecord<NodeIdentity>>
                 let isGood = real.TryDecodeMember(source, &inner, &bytesRead)
-
-                record <-
-                    {
-                        Identity = { Inner = inner.Identity }
-                        Incarnation = inner.Incarnation
-                        Status = inner.Status
-                        Accuser = accuserOf (fun identity -> { Inner = identity }) inner.Accuser
-                    }
-
+                record <- mapRecord (fun identity -> { Inner = identity }) inner
                 isGood
         }
 

@@ -1,125 +1,123 @@
-namespace Swim.Simulation.Tests
+/// Building blocks of mistakes: the real step, with a change of what goes in or of what comes out.
+module Swim.Simulation.Tests.Mistake
 
 open System
 open Swim
 open Swim.Core
-open Swim.Simulation
 
-/// The protocol with a mistake: a step wrapped around the real one.
-[<AbstractClass>]
-type Mistake(rule: string, name: string) =
+/// A step with a mistake, which is given what the real one takes.
+type Step<'Id when 'Id: equality> = Rules<'Id> * State<'Id> * Event<'Id> -> struct (State<'Id> * Effects<'Id>)
 
-    /// The rule that the mistake breaks.
-    member _.Rule = rule
+let real (rules: Rules<'Id>, state: State<'Id>, event: Event<'Id>) = Protocol.step rules state event
 
-    /// The mistake, in words.
-    member _.Name = name
+/// A copy of a state with some fields changed.
+let changed (set: State<'Id> -> unit) (state: State<'Id>) : State<'Id> =
+    let copy = state.Copy()
+    set copy
+    copy
 
-    abstract Step<'Id when 'Id: equality> :
-        Rules<'Id> * State<'Id> * Event<'Id> -> struct (State<'Id> * Effects<'Id>)
+/// Makes the mistake in the steps that are chosen, and in no other.
+let onlyIf (isChosen: Rules<'Id> * State<'Id> * Event<'Id> -> bool) (mistake: Step<'Id>) : Step<'Id> =
+    fun input -> if isChosen input then mistake input else real input
 
-    interface IProtocol with
-        member mistake.Runner<'Id when 'Id: equality>() = MistakenRunner<'Id>(mistake) :> StepRunner<'Id>
+let onPacket (isChosen: PacketHeader<'Id> -> bool) : Step<'Id> -> Step<'Id> =
+    onlyIf (function
+        | _, _, PacketReceived packet -> isChosen packet.Header
+        | _ -> false)
 
-/// Takes steps with a mistake.
-and [<Sealed>] MistakenRunner<'Id when 'Id: equality>(mistake: Mistake) =
-    inherit StepRunner<'Id>()
-    override _.Step(rules, state, event) = mistake.Step(rules, state, event)
+let on (kind: MessageKind) : Step<'Id> -> Step<'Id> = onPacket (fun header -> header.Kind = kind)
 
-/// Building blocks of mistakes: changes of the event before a step, of the state and the effects after it.
-[<RequireQualifiedAccess>]
-module Mistake =
+let onTimer (isChosen: Timer<'Id> -> bool) : Step<'Id> -> Step<'Id> =
+    onlyIf (function
+        | _, _, TimerFired timer -> isChosen timer
+        | _ -> false)
 
-    let private effects (items: Effect<'Id> seq) : Effects<'Id> =
-        Effects<'Id>.Of(ReadOnlySpan(Array.ofSeq items))
+/// Takes the step with another configuration than the member has.
+let configured (wrong: SwimConfig -> SwimConfig) : Step<'Id> =
+    fun (rules, state, event) -> real ({ rules with Config = wrong rules.Config }, state, event)
 
-    /// Replaces each effect by others.
-    let collect
-        (change: Effect<'Id> -> Effect<'Id> list)
-        (struct (after: State<'Id>, before: Effects<'Id>))
-        : struct (State<'Id> * Effects<'Id>) =
-        struct (after, effects (Seq.collect change before))
+/// Changes the packet that arrives.
+let receiving (change: Rules<'Id> -> State<'Id> -> Packet<'Id> -> Packet<'Id>) : Step<'Id> =
+    function
+    | rules, state, PacketReceived packet -> real (rules, state, PacketReceived(change rules state packet))
+    | input -> real input
 
-    /// Removes some effects.
-    let without (isLost: Effect<'Id> -> bool) step =
-        collect (fun effect -> if isLost effect then [] else [ effect ]) step
+/// Changes the state before the step.
+let beginning (set: Rules<'Id> -> State<'Id> -> unit) : Step<'Id> =
+    fun (rules, state, event) -> real (rules, changed (set rules) state, event)
 
-    /// Changes the packets that are sent.
-    let sending (change: Packet<'Id> -> Packet<'Id>) step =
-        collect
-            (function
-            | Send packet -> [ Send(change packet) ]
-            | effect -> [ effect ])
-            step
+/// Changes the state after the step, knowing the one before.
+let ending (set: State<'Id> -> State<'Id> -> unit) : Step<'Id> =
+    fun (rules, state, event) ->
+        let struct (after, effects) = real (rules, state, event)
+        struct (changed (set state) after, effects)
 
-    /// Adds an effect at the end.
-    let also (more: Effect<'Id>) (struct (after: State<'Id>, before: Effects<'Id>)) =
-        struct (after, effects (Seq.append before [ more ]))
+/// Changes the effects of a step, knowing the states before and after.
+let effecting
+    (change: State<'Id> -> State<'Id> -> Effect<'Id> list -> Effect<'Id> list)
+    (step: Step<'Id>)
+    : Step<'Id> =
+    fun (rules, state, event) ->
+        let struct (after, effects) = step (rules, state, event)
+        let items = change state after (List.ofSeq effects) |> Array.ofList
+        struct (after, Effects<'Id>.Of(ReadOnlySpan items))
 
-    /// Changes the state after the step.
-    let ending (change: State<'Id> -> State<'Id>) (struct (after: State<'Id>, before: Effects<'Id>)) =
-        struct (change after, before)
+/// Changes the packets that are sent, knowing the states before and after.
+let sending (change: State<'Id> -> State<'Id> -> Packet<'Id> -> Packet<'Id>) : Step<'Id> =
+    real
+    |> effecting (fun before after ->
+        List.map (function
+            | Send packet -> Send(change before after packet)
+            | effect -> effect))
 
-    /// A copy of a state with some fields changed.
-    let change (set: State<'Id> -> unit) (state: State<'Id>) : State<'Id> =
-        let copy = state.Copy()
-        set copy
-        copy
+let without (isLost: Effect<'Id> -> bool) : Step<'Id> -> Step<'Id> =
+    effecting (fun _ _ -> List.filter (isLost >> not))
 
-    /// Changes fields of the state after the step.
-    let setting (set: State<'Id> -> unit) step = ending (change set) step
+let isTimer (isIt: Timer<'Id> -> bool) (effect: Effect<'Id>) =
+    match effect with
+    | Schedule(timer, _) -> isIt timer
+    | _ -> false
 
-    /// Takes all steps with another configuration than the member has.
-    let configured rule name (wrong: SwimConfig -> SwimConfig) : Mistake =
-        { new Mistake(rule, name) with
-            override _.Step(rules, state, event) =
-                Protocol.step { rules with Config = wrong rules.Config } state event
-        }
+let isSend (isIt: PacketHeader<'Id> -> bool) (effect: Effect<'Id>) =
+    match effect with
+    | Send packet -> isIt packet.Header
+    | _ -> false
 
-    let withoutTimers (isLost: Timer<'Id> -> bool) step =
-        step
-        |> without (function
-            | Schedule(timer, _) -> isLost timer
-            | _ -> false)
+let isOf (kind: MessageKind) = isSend (fun header -> header.Kind = kind)
 
-    let withoutPackets (kind: MessageKind) step =
-        step
-        |> without (function
-            | Send packet -> packet.Header.Kind = kind
-            | _ -> false)
+let withUpdates (updates: MemberRecord<'Id> seq) (packet: Packet<'Id>) =
+    { packet with Updates = ArraySegment(Array.ofSeq updates) }
 
-    /// The record at the address of this identity.
-    let known (rules: Rules<'Id>) (identity: 'Id) (state: State<'Id>) : MemberRecord<'Id> voption =
-        MemberTable.tryFind rules.Identities identity state.Members
+/// Answers the packet that arrives with one more, if the choice says so.
+let answering
+    (kind: MessageKind)
+    (isChosen: Rules<'Id> -> State<'Id> -> PacketHeader<'Id> -> bool)
+    : Step<'Id> =
+    function
+    | rules, state, (PacketReceived { Header = asked } as event) when isChosen rules state asked ->
+        let answer (from: State<'Id>) =
+            let header =
+                { asked with
+                    Source = from.Identity
+                    SourceIncarnation = from.Incarnation
+                    Destination = asked.Source
+                    Kind = kind
+                }
 
-    /// The state with what it remembers of a suspicion changed; the same if there is no suspicion of this identity.
-    let internal changeSuspicion
-        (rules: Rules<'Id>)
-        (identity: 'Id)
-        (next: Suspicion<'Id> -> Suspicion<'Id>)
-        (state: State<'Id>)
-        : State<'Id> =
-        let position = MemberTable.findActive rules.Identities identity state.Members
+            Send(Packet.create header ArraySegment.Empty ArraySegment.Empty)
 
-        if position < 0 || isNull state.Members.Rows[position].Suspicion then
-            state
-        else
-            let row = state.Members.Rows[position]
-            let changed = Row.withSuspicion (next row.Suspicion) row
-            let members = MemberTable.setRow (Owner()) position &changed state.Members
-            state |> change (fun copy -> copy.Members <- members)
+        effecting (fun _ after effects -> effects @ [ answer after ]) real (rules, state, event)
+    | input -> real input
 
-    /// A packet from this member.
-    let packet (state: State<'Id>) (destination: 'Id) (message: Message<'Id>) : Packet<'Id> =
-        Packet.create
-            {
-                Source = state.Identity
-                SourceIncarnation = state.Incarnation
-                Destination = destination
-                Kind = message.Kind
-                Named = message.Named
-                ProbeNumber = message.ProbeNumber
-                Health = 0uy
-            }
-            ArraySegment.Empty
-            ArraySegment.Empty
+/// Changes the row of an active member, if there is one.
+let internal changeRow
+    (rules: Rules<'Id>)
+    (identity: 'Id)
+    (change: Row<'Id> -> Row<'Id>)
+    (state: State<'Id>)
+    =
+    let position = MemberTable.findActive rules.Identities identity state.Members
+
+    if position >= 0 then
+        let row = change state.Members.Rows[position]
+        state.Members <- MemberTable.setRow (Owner()) position &row state.Members

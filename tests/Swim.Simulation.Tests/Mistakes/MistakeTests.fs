@@ -2,18 +2,9 @@
 module Swim.Simulation.Tests.MistakeTests
 
 open Expecto
+open Swim.Core.Tests
 
-let private all =
-    [
-        ReceiveMistakes.all
-        SendMistakes.all
-        TimerMistakes.all
-        RefutationMistakes.all
-        HealthMistakes.all
-        SuspicionMistakes.all
-        SyncMistakes.all
-    ]
-    |> List.concat
+
 
 // How many cases are tried for each mistake. Sizes begin at 1, so the first few cases are tiny.
 [<Literal>]
@@ -30,9 +21,11 @@ let tests =
         testList
         "Mistakes"
         [
-            for mistake in all do
-                testCase $"{mistake.Rule} random traces or scenarios find that {mistake.Name}"
+            for name, _ in Mistakes.all<TestId>() do
+                testCase $"{name}: random traces or scenarios find it"
                 <| fun () ->
+                    let mistake = Mistakes.protocol name
+
                     let isFound =
                         Search.finds (Traces.search mistake ignore) MostTraces RandomSeed
                         || Search.finds (Scenarios.search mistake ignore) MostScenarios RandomSeed

@@ -9,7 +9,7 @@ open Swim.Core
 open Swim.Simulation
 open Swim.TestKit
 
-let private randomSeeds = Search.randomSeeds 3UL
+let private randomSeeds = Swim.Core.Tests.Seeds.upTo 3UL
 
 let private scenario (name: string) : Scenario =
     let text = File.ReadAllText(RepositoryFiles.PathOf("spec", "scenarios", name + ".txt"))
@@ -191,7 +191,7 @@ let tests =
             for name, members, seconds in [ "started-together", 300, 5.0; "joins-many", 400, 12.0 ] do
                 long testCase $"{name}.txt: all {members} members know all others after {seconds} s"
                 <| fun () ->
-                    for randomSeed in Search.randomSeeds 1UL do
+                    for randomSeed in Swim.Core.Tests.Seeds.upTo 1UL do
                         let isWhole = isWholeAt seconds (scenario name) randomSeed
                         Expect.isTrue isWhole $"random seed {randomSeed}"
 

@@ -157,7 +157,7 @@ type private ScenarioDraw() =
         }
         |> Scenario.withActions [ for _ in 1 .. draw.From(0, 12) -> time (), draw.ScenarioAction nodes ]
 
-let private randomSeeds = Search.randomSeeds 500UL
+let private randomSeeds = Swim.Core.Tests.Seeds.upTo 500UL
 
 let private replay randomSeed =
     $"SWIM_SEED={randomSeed} dotnet run --project tests/Swim.Simulation.Tests -- --filter-test-list \"scenario text\""

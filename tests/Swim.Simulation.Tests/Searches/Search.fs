@@ -32,20 +32,6 @@ module Search =
     /// How long a failing case is shrunk at most.
     let private shrinkTime = TimeSpan.FromSeconds 60.0
 
-    let private variable name =
-        match Environment.GetEnvironmentVariable name with
-        | null
-        | "" -> None
-        | text -> Some(UInt64.Parse text)
-
-    /// So many random seeds: always the same, so that each run of the suite is the same.
-    /// SWIM_SEED=n selects a single one, SWIM_SEEDS=n those from 1 to n.
-    let randomSeeds (usual: uint64) : uint64 list =
-        match variable "SWIM_SEED", variable "SWIM_SEEDS" with
-        | Some randomSeed, _ -> [ randomSeed ]
-        | None, Some count -> [ 1UL .. count ]
-        | None, None -> [ 1UL .. usual ]
-
     /// The command that replays a case.
     let command (name: string) (recheck: string) : string =
         $"dotnet run -c Release --project tests/Swim.Simulation.Tests -- replay {name} {recheck}"

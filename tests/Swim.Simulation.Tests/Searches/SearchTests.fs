@@ -5,7 +5,7 @@ open Expecto
 
 let private findsNoFailure (name: string) (search: Search<'Case>) (few: int) (many: int) =
     let tries cases () =
-        for randomSeed in Search.randomSeeds 1UL do
+        for randomSeed in Swim.Core.Tests.Seeds.upTo 1UL do
             (Search.run search cases randomSeed).Failure |> Option.iter failtest
 
     TestList([ testCase name (tries few); long testCase name (tries many) ], Normal)
