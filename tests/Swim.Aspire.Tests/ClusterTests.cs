@@ -70,7 +70,7 @@ public sealed class ClusterTests
     }
 
     private static void Refuses(string reason, Action action) =>
-        Assert.Contains(reason, Assert.Throws<ArgumentException>(action).Message, StringComparison.Ordinal);
+        Assert.Contains(reason, Assert.Throws<ArgumentException>(action).Message);
 
     private static IDistributedApplicationBuilder CreateBuilder(params string[] arguments) =>
         DistributedApplication.CreateBuilder(

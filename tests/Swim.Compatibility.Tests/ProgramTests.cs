@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Compatibility.Tests;
 
 /// <summary>Programs of users keep working when only the libraries beside them change.</summary>
@@ -46,7 +44,7 @@ public sealed class ProgramTests
             process.ExitCode == 0,
             $"{program} ended with {process.ExitCode}: {output}{await errors}"
         );
-        Assert.EndsWith("the tour is over: True", output.TrimEnd(), StringComparison.Ordinal);
+        Assert.EndsWith("the tour is over: True", output.TrimEnd());
         return output;
     }
 }

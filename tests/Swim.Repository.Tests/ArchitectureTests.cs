@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Swim.Repository.Tests;
 
 /// <summary>Arrows point down: which project of production may refer to which is one table.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Swim.Repository.Tests;
 
 /// <summary>What the documents say of the repository is so.</summary>

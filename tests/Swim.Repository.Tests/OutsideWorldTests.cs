@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Swim.Repository.Tests;
 
 /// <summary>Sockets, files, meters and frameworks each have their rooms, and the others keep away from them.</summary>

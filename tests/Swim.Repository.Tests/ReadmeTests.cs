@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Swim.Repository.Tests;
 
 /// <summary>

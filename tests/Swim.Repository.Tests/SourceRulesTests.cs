@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Swim.Repository.Tests;
 
 /// <summary>Rules of the house that the sources themselves can be asked about.</summary>

@@ -1,6 +1,3 @@
-using System.Net;
-using Swim.Host;
-
 namespace Swim.Compatibility.Tests.Files;
 
 /// <summary>The small files beside a member give it what is in them.</summary>

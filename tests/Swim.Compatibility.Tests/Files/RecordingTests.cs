@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Swim.Compatibility.Tests.Files;
 
 /// <summary>Recordings of the release replay to their end.</summary>

@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Text.Json;
-
 namespace Swim.Compatibility.Tests.Files;
 
 /// <summary>The files of users of the release, in <c>tests/Released/files</c>, and the tool of today that opens them.</summary>

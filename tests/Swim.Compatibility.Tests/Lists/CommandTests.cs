@@ -1,7 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net;
-using Swim.Host;
-
 namespace Swim.Compatibility.Tests.Lists;
 
 /// <summary>What commands print with <c>--json</c>, and with which code they end, taken from running them.</summary>

@@ -1,6 +1,4 @@
-using System.Net;
 using Swim.AspNetCore;
-using Swim.Host;
 using static Swim.AspNetCore.EnumNames;
 
 namespace Swim.Compatibility.Tests.Lists;

@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Swim.Compatibility.Tests.Lists;
 
 /// <summary>The assemblies of the libraries and of the tool.</summary>

@@ -1,6 +1,4 @@
-using System.Net;
 using System.Net.Sockets;
-using Swim.Host;
 
 namespace Swim.Compatibility.Tests.Lists;
 

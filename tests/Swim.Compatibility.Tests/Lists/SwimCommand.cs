@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Compatibility.Tests.Lists;
 
 /// <summary>A command of <c>swim</c> as a process of its own. Disposing kills it, unless it ended before.</summary>

@@ -1,10 +1,5 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Net;
-using System.Reflection;
 using Microsoft.Extensions.Logging;
-using Swim.Host;
 
 namespace Swim.Compatibility.Tests.Lists;
 

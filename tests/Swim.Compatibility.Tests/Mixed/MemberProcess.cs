@@ -1,7 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
-using System.Net;
-using System.Text.Json;
 using System.Threading.Channels;
 
 namespace Swim.Compatibility.Tests.Mixed;

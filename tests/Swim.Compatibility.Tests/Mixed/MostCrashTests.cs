@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>R14.7 to R14.9 among members of the release, which do not have them.</summary>

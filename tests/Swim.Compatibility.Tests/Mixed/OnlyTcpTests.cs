@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>R16.8: members of two releases between which no datagram gets through.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>

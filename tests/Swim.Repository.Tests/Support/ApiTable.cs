@@ -1,6 +1,3 @@
-using System.Reflection;
-using System.Text.RegularExpressions;
-
 namespace Swim.Repository.Tests.Support;
 
 /// <summary>One row of a table of the README: what it is about, C# members, and words.</summary>

@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Swim.Repository.Tests.Support;
 
 /// <summary>The public API of an assembly as text: one line for each type and member, sorted.</summary>

@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Swim.Repository.Tests.Support;
 
 /// <summary>The members that a type itself declares, and which of them other assemblies can use.</summary>

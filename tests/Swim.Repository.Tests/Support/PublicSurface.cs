@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.FSharp.Core;
 
 namespace Swim.Repository.Tests.Support;

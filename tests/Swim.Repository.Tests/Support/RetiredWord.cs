@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Swim.Repository.Tests.Support;
 
 /// <summary>A word that is no longer written, as <c>spec/retired-words.txt</c> lists it.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Swim.Repository.Tests.Support;
 
 /// <summary>The rooms of a project: the folders of its sources, and the types that each declares.</summary>
