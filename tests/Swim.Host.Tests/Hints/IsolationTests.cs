@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Diagnostics.HealthChecks;
-
 namespace Swim.Host.Tests.Hints;
 
 /// <summary>What a member on real sockets says when no other answers it.</summary>
@@ -29,10 +27,7 @@ public sealed class IsolationTests : NodeTests
         Assert.Equal(SwimCause.OthersGone, Why(survivor, survivor).Cause);
         Assert.All(others, other => Assert.Equal(SwimCause.Crashed, Why(other, survivor).Cause));
 
-        var report = await host
-            .Services.GetRequiredService<HealthCheckService>()
-            .CheckHealthAsync(Deadline.Token);
-        var health = report.Entries["swim"];
+        var health = await host.HealthAsync();
         Assert.Equal(HealthStatus.Healthy, health.Status);
         Assert.StartsWith($"1 member. {survivor.Identity.EndPoint} is left alone", health.Description);
         Assert.Equal("OthersGone", health.Data["isolation"]);

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Host.Tests.Hostile;
 
 /// <summary>Forty thousand datagrams a second, for three seconds or for SWIM_FLOOD_SECONDS.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Swim.Host.Tests.Streams;
 
 namespace Swim.Host.Tests.Hostile;

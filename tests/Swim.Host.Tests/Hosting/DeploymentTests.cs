@@ -1,6 +1,5 @@
 using k8s;
 using k8s.Models;
-using Microsoft.Extensions.Options;
 
 namespace Swim.Host.Tests.Hosting;
 

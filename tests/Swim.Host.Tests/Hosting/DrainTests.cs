@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Options;
 using Swim.Foca;
 
 namespace Swim.Host.Tests.Hosting;
@@ -43,7 +40,9 @@ public sealed class DrainTests
 
         Assert.Equal("eu-1", said.Tags["zone"]);
         Assert.False(worker.Stopped.IsCompleted);
-        await DrainsAsync(second);
+        var health = await second.HealthAsync();
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Contains("draining", health.Description);
 
         // A service that is still busy may say what it likes.
         await second
@@ -107,14 +106,6 @@ public sealed class DrainTests
         var options = host.Services.GetRequiredService<IOptions<SwimOptions>>();
         var exception = Assert.Throws<OptionsValidationException>(() => options.Value);
         Assert.Contains("DrainTime", exception.Message);
-    }
-
-    private static async Task DrainsAsync(IHost host)
-    {
-        var health = host.Services.GetRequiredService<HealthCheckService>();
-        var report = await health.CheckHealthAsync(Deadline.Token);
-        Assert.Equal(HealthStatus.Unhealthy, report.Status);
-        Assert.Contains("draining", report.Entries["swim"].Description);
     }
 
     /// <summary>Another service of the host, such as its server.</summary>

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Diagnostics.HealthChecks;
-
 namespace Swim.Host.Tests.Hosting;
 
 /// <summary>What a service's health says of its place in the cluster.</summary>
@@ -82,10 +80,7 @@ public sealed class HealthCheckTests
         string check = "swim"
     )
     {
-        var report = await host
-            .Services.GetRequiredService<HealthCheckService>()
-            .CheckHealthAsync(Deadline.Token);
-        var entry = report.Entries[check];
+        var entry = await host.HealthAsync(check);
         Assert.Equal((status, description), (entry.Status, entry.Description));
         return entry;
     }

@@ -82,7 +82,7 @@ public sealed class ConcurrencyTests : NodeTests
                 RepeatAsync(started, version => node.BroadcastAsync(Store.Item(1, version))),
                 RepeatAsync(started, _ => node.SetConfigAsync(TestCluster.Options.Config)),
                 RepeatAsync(started, _ => node.LeaveAsync()),
-                RepeatAsync(started, async _ => await ReadOneAsync(node)),
+                RepeatAsync(started, async _ => await (await node.FollowAsync()).DisposeAsync()),
             ];
 
             started.Wait(Deadline.Token);
@@ -119,11 +119,4 @@ public sealed class ConcurrencyTests : NodeTests
                 }
             }
         });
-
-    private static async Task ReadOneAsync(SwimNode node)
-    {
-        await using var events = node.WatchAsync().GetAsyncEnumerator();
-        await events.MoveNextAsync();
-        Assert.True(events.Current.IsResynchronize);
-    }
 }

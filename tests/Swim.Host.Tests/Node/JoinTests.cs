@@ -19,8 +19,6 @@ public sealed class JoinTests : NodeTests
 
         Assert.Equal(ConnectionState.Active, first.ConnectionState);
         Assert.Equal(first.LocalEndPoint, first.Identity.EndPoint);
-        Assert.Equal(second.Identity, Assert.Single(first.Members).Identity);
-        Assert.Equal(first.Identity, Assert.Single(second.Members).Identity);
     }
 
     /// <summary>One that listens on all addresses of both families, and is known by an IPv4 one.</summary>

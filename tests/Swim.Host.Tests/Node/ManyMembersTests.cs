@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Host.Tests.Node;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Host.Tests.Recording;
 
 /// <summary>Live nodes on loopback that are recorded replay exactly, and are the same nodes all along.</summary>

@@ -64,12 +64,7 @@ public sealed class RotationTests : NodeTests
         await File.WriteAllTextAsync(Folder["keys"], Old.Reveal(), Deadline.Token);
         using var provider = new FileKeyProvider(Folder["keys"]);
         var changes = 0;
-        var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        provider.KeysChanged += (_, _) =>
-        {
-            Interlocked.Increment(ref changes);
-            changed.TrySetResult();
-        };
+        provider.KeysChanged += (_, _) => Interlocked.Increment(ref changes);
 
         for (var line = 0; line < 100; line++)
         {
@@ -78,7 +73,7 @@ public sealed class RotationTests : NodeTests
 
         // Changes arrive in their order.
         provider.SaveKeys([SwimKey.Create()]);
-        await changed.Task.Within("the change of the keys arrives");
+        await Deadline.UntilAsync(() => changes > 0, () => "the change of the keys arrives");
         Assert.Equal(1, Volatile.Read(ref changes));
     }
 

@@ -27,7 +27,7 @@ public sealed class FailureTests
     [Fact]
     public async Task A_member_opens_only_so_many_connections()
     {
-        await using var sender = new TestStreams(new StreamSettings { MaxOutgoing = 1 });
+        await using var sender = new TestStreams(new() { MaxOutgoing = 1 });
         using RawListener first = new(),
             second = new();
         sender.Transport.Send(first.Identity, [1], null);
@@ -39,7 +39,7 @@ public sealed class FailureTests
     public async Task A_member_that_cannot_be_reached_is_tried_once_a_minute_and_logged_as_often()
     {
         var clock = new FakeTimeProvider();
-        await using var sender = new TestStreams(new StreamSettings { Clock = clock });
+        await using var sender = new TestStreams(new() { Clock = clock });
         var blocked = new RawListener();
         blocked.Dispose();
         sender.Transport.Send(blocked.Identity, [1], answer: null);
@@ -85,7 +85,7 @@ public sealed class FailureTests
     public async Task A_member_that_has_too_many_connections_is_not_taken_for_unreachable()
     {
         await using var sender = new TestStreams();
-        await using var busy = new TestStreams(new StreamSettings { MaxIncoming = 0 });
+        await using var busy = new TestStreams(new() { MaxIncoming = 0 });
 
         for (var attempt = 1; attempt <= 20; attempt++)
         {
@@ -101,9 +101,7 @@ public sealed class FailureTests
     [Fact]
     public async Task A_member_that_does_not_answer_fails_when_the_time_to_connect_is_over()
     {
-        await using var sender = new TestStreams(
-            new StreamSettings { ConnectTimeout = TimeSpan.FromMilliseconds(200) }
-        );
+        await using var sender = new TestStreams(new() { ConnectTimeout = TimeSpan.FromMilliseconds(200) });
         using var silent = new RawListener(backlog: 0);
         using var first = await RawStream.ConnectAsync(silent.EndPoint);
         sender.Transport.Send(silent.Identity, [1], answer: null);
@@ -117,7 +115,7 @@ public sealed class FailureTests
     [Fact]
     public async Task Only_so_many_unreachable_members_are_remembered()
     {
-        await using var sender = new TestStreams(new StreamSettings { MaxUnreachable = 2 });
+        await using var sender = new TestStreams(new() { MaxUnreachable = 2 });
         var blocked = Enumerable.Range(0, 3).Select(_ => new RawListener()).ToArray();
 
         foreach (var member in blocked)
@@ -139,7 +137,7 @@ public sealed class FailureTests
     [Fact]
     public async Task A_peer_that_is_killed_while_it_reads_is_reported()
     {
-        await using var sender = new TestStreams(new StreamSettings { MaxQueuedBytes = 16 << 20 });
+        await using var sender = new TestStreams(new() { MaxQueuedBytes = 16 << 20 });
         using var peer = new RawListener();
         SendUntilRefused(sender, peer);
         Assert.Equal(peer.Identity, await sender.FailureAsync());
@@ -157,9 +155,7 @@ public sealed class FailureTests
     public async Task A_peer_that_does_not_read_is_given_up_after_ten_seconds()
     {
         var clock = new FakeTimeProvider();
-        await using var sender = new TestStreams(
-            new StreamSettings { Clock = clock, MaxQueuedBytes = 16 << 20 }
-        );
+        await using var sender = new TestStreams(new() { Clock = clock, MaxQueuedBytes = 16 << 20 });
         using var peer = new RawListener();
         SendUntilRefused(sender, peer);
         Assert.Equal(peer.Identity, await sender.FailureAsync());
@@ -177,7 +173,7 @@ public sealed class FailureTests
     public async Task All_connections_share_a_bound_for_what_waits()
     {
         await using var sender = new TestStreams(
-            new StreamSettings { MaxQueuedBytesInAll = 100_000, ConnectTimeout = TimeSpan.FromMinutes(1) }
+            new() { MaxQueuedBytesInAll = 100_000, ConnectTimeout = TimeSpan.FromMinutes(1) }
         );
         using var silent = new RawListener(backlog: 0);
         using var first = await RawStream.ConnectAsync(silent.EndPoint);
@@ -192,7 +188,7 @@ public sealed class FailureTests
     [Fact]
     public async Task The_queue_of_failures_has_a_bound()
     {
-        await using var sender = new TestStreams(new StreamSettings { MaxFailures = 3 });
+        await using var sender = new TestStreams(new() { MaxFailures = 3 });
         using var peer = new RawListener();
         sender.Transport.CutOff(true);
 

@@ -25,7 +25,7 @@ public sealed class HostileStreamTests
     {
         const int Size = 100_000;
         var clock = new FakeTimeProvider();
-        await using var member = new TestStreams(new StreamSettings { Clock = clock, MaxReceivedFrames = 4 });
+        await using var member = new TestStreams(new() { Clock = clock, MaxReceivedFrames = 4 });
         using var hostile = await RawStream.ConnectAsync(member.EndPoint);
         var frame = RawStream.Frame(Size, Size);
         var sending = SendAllAsync(hostile, frame, count: 300);
@@ -49,7 +49,7 @@ public sealed class HostileStreamTests
     [Fact]
     public async Task One_address_has_a_limited_number_of_connections()
     {
-        await using var member = new TestStreams(new StreamSettings { MaxIncomingPerAddress = 3 });
+        await using var member = new TestStreams(new() { MaxIncomingPerAddress = 3 });
         var hostile = new List<RawStream>();
 
         for (var number = 0; number < 3; number++)
@@ -78,7 +78,7 @@ public sealed class HostileStreamTests
     [Fact]
     public async Task All_addresses_together_have_a_limited_number_of_connections()
     {
-        await using var member = new TestStreams(new StreamSettings { MaxIncoming = 2 });
+        await using var member = new TestStreams(new() { MaxIncoming = 2 });
         using var one = await RawStream.ConnectAsync(member.EndPoint, from: "127.0.0.2");
         var two = await RawStream.ConnectAsync(member.EndPoint, from: "127.0.0.3");
         await RawStream.RefusedAsync(member.EndPoint, from: "127.0.0.4");
@@ -108,7 +108,7 @@ public sealed class HostileStreamTests
     {
         const int Count = 500;
         await using var member = new TestStreams(
-            new StreamSettings { MaxIncoming = Count, MaxIncomingPerAddress = Count }
+            new() { MaxIncoming = Count, MaxIncomingPerAddress = Count }
         );
 
         for (var number = 0; number < Count; number++)

@@ -3,12 +3,8 @@ using System.Buffers.Binary;
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>A TCP connection that sends what the test says.</summary>
-internal sealed class RawStream : IDisposable
+internal sealed class RawStream(Socket socket) : IDisposable
 {
-    private readonly Socket _socket;
-
-    public RawStream(Socket socket) => _socket = socket;
-
     /// <summary>Connects, from another address of the loopback network if one is given.</summary>
     public static async Task<RawStream> ConnectAsync(IPEndPoint to, string? from = null)
     {
@@ -46,12 +42,12 @@ internal sealed class RawStream : IDisposable
     }
 
     public Task SendAsync(params byte[] data) =>
-        _socket.SendAsync(data, Deadline.Token).AsTask().Within("the bytes are sent");
+        socket.SendAsync(data, Deadline.Token).AsTask().Within("the bytes are sent");
 
     /// <summary>Reads exactly so many bytes.</summary>
     public async Task<byte[]> ReadAsync(int count)
     {
-        using var stream = new NetworkStream(_socket, ownsSocket: false);
+        using var stream = new NetworkStream(socket, ownsSocket: false);
         var data = new byte[count];
         await stream.ReadExactlyAsync(data, Deadline.Token).Within($"{count} bytes arrive");
         return data;
@@ -62,7 +58,7 @@ internal sealed class RawStream : IDisposable
     {
         try
         {
-            var count = await _socket
+            var count = await socket
                 .ReceiveAsync(new byte[1], Deadline.Token)
                 .AsTask()
                 .Within("the connection is closed");
@@ -75,9 +71,9 @@ internal sealed class RawStream : IDisposable
     }
 
     /// <summary>Ends as the connection of a process that is killed with data unread.</summary>
-    public void Abort() => _socket.Close(timeout: 0);
+    public void Abort() => socket.Close(timeout: 0);
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose() => socket.Dispose();
 }
 
 /// <summary>A member that accepts connections when the test says so.</summary>

@@ -66,7 +66,6 @@ internal sealed class Collected : IMeterFactory
             foreach (var point in metric.MetricPoints)
             {
                 var attributes = new Dictionary<string, object?>();
-
                 foreach (var (name, value) in point.Tags)
                 {
                     attributes[name] = value;

@@ -38,6 +38,11 @@ internal static class TestHost
 
     public static ISwimCluster Cluster(this IHost host) => host.Services.GetRequiredService<ISwimCluster>();
 
+    public static async Task<HealthReportEntry> HealthAsync(this IHost host, string check = "swim") =>
+        (
+            await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Deadline.Token)
+        ).Entries[check];
+
     /// <summary>A configuration of these values.</summary>
     public static IConfiguration Configuration(params (string Key, string Value)[] values) =>
         new ConfigurationBuilder()

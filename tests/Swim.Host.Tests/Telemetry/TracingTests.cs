@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Host.Tests.Telemetry;
 
 /// <summary>Joining and leaving are spans.</summary>
