@@ -6,14 +6,13 @@ namespace Swim.Host;
 /// Gives items to any number of readers, each at its own pace. One that falls behind by more than the capacity loses the oldest, and
 /// learns how many; the writer never waits for it.
 /// </summary>
-internal sealed class Feed<T>(int capacity)
+/// <param name="capacity">How many items wait for one reader.</param>
+/// <param name="fellBehind">Called when a reader that had missed nothing loses an item.</param>
+internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
 {
     private readonly Lock _lock = new();
     private readonly List<Reader> _readers = [];
     private bool _isComplete;
-
-    /// <summary>Called when a reader that had missed nothing loses an item.</summary>
-    public Action? FellBehind { get; init; }
 
     public void Publish(T item)
     {
@@ -21,10 +20,7 @@ internal sealed class Feed<T>(int capacity)
 
         foreach (var reader in _readers)
         {
-            if (reader.Wants(item))
-            {
-                reader.Queue.Writer.TryWrite(item);
-            }
+            reader.Offer(item);
         }
     }
 
@@ -33,56 +29,62 @@ internal sealed class Feed<T>(int capacity)
     {
         using var scope = _lock.EnterScope();
         _isComplete = true;
-        _readers.ToList().ForEach(Remove);
+        _readers.ToList().ForEach(reader => reader.Dispose());
     }
 
     public Reader Add(Func<T, bool> wants)
     {
         using var scope = _lock.EnterScope();
-        var reader = new Reader(capacity, wants, FellBehind);
+        var reader = new Reader(this, capacity, wants, fellBehind);
         _readers.Add(reader);
 
         if (_isComplete)
         {
-            Remove(reader);
+            reader.Dispose();
         }
 
         return reader;
     }
 
-    public void Remove(Reader reader)
+    internal sealed class Reader : IDisposable
     {
-        using var scope = _lock.EnterScope();
-        _readers.Remove(reader);
-        reader.Queue.Writer.TryComplete();
-    }
+        private readonly Feed<T> _feed;
+        private readonly Func<T, bool> _wants;
+        private readonly Channel<T> _queue;
+        private int _missed;
 
-    /// <summary>Takes the next item, if there is one, with the number of those that were lost before it.</summary>
-    public (T Item, int Missed) Take(Reader reader, bool skipsAllAfterLoss)
-    {
-        using var scope = _lock.EnterScope();
-        (var missed, reader.Missed) = (reader.Missed, 0);
-        reader.Queue.Reader.TryRead(out var item);
-
-        while (skipsAllAfterLoss && missed > 0 && reader.Queue.Reader.TryRead(out _)) { }
-
-        return (item!, missed);
-    }
-
-    internal sealed class Reader
-    {
-        public Reader(int capacity, Func<T, bool> wants, Action? fellBehind)
+        public Reader(Feed<T> feed, int capacity, Func<T, bool> wants, Action? fellBehind)
         {
             var options = new BoundedChannelOptions(capacity)
             {
                 FullMode = BoundedChannelFullMode.DropOldest,
             };
-            Queue = Channel.CreateBounded<T>(options, _ => (Missed++ == 0 ? fellBehind : null)?.Invoke());
-            Wants = wants;
+            _queue = Channel.CreateBounded<T>(options, _ => (_missed++ == 0 ? fellBehind : null)?.Invoke());
+            (_feed, _wants) = (feed, wants);
         }
 
-        public Channel<T> Queue { get; }
-        public Func<T, bool> Wants { get; }
-        public int Missed { get; set; }
+        public bool Offer(T item) => _wants(item) && _queue.Writer.TryWrite(item);
+
+        /// <summary>False at the end.</summary>
+        public ValueTask<bool> WaitAsync(CancellationToken stop) => _queue.Reader.WaitToReadAsync(stop);
+
+        /// <summary>Takes the next item, if there is one, with the number of those that were lost before it.</summary>
+        public (T Item, int Missed) Take(bool skipsAllAfterLoss)
+        {
+            using var scope = _feed._lock.EnterScope();
+            (var missed, _missed) = (_missed, 0);
+            _queue.Reader.TryRead(out var item);
+
+            while (skipsAllAfterLoss && missed > 0 && _queue.Reader.TryRead(out _)) { }
+
+            return (item!, missed);
+        }
+
+        public void Dispose()
+        {
+            using var scope = _feed._lock.EnterScope();
+            _feed._readers.Remove(this);
+            _queue.Writer.TryComplete();
+        }
     }
 }

@@ -5,7 +5,7 @@ namespace Swim.Host;
 /// <summary>Hands what a member tells to the callers that wait for it, on their threads.</summary>
 internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Feature
 {
-    private readonly Feed<WatchedEvent> _watched = new(capacity) { FellBehind = telemetry.Resynchronized };
+    private readonly Feed<WatchedEvent> _watched = new(capacity, telemetry.Resynchronized);
     private readonly Feed<ClusterEvent> _published = new(capacity);
     private readonly TaskCompletionSource _active = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -46,21 +46,13 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     )
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var reader = _watched.Add(_ => true);
+        using var reader = _watched.Add(_ => true);
+        yield return new WatchedEvent(null, instance.Snapshot);
 
-        try
+        while (await reader.WaitAsync(cancellationToken).ConfigureAwait(false))
         {
-            yield return new WatchedEvent(null, instance.Snapshot);
-
-            while (await reader.Queue.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
-            {
-                var (next, missed) = _watched.Take(reader, skipsAllAfterLoss: true);
-                yield return missed == 0 ? next : new WatchedEvent(null, instance.Snapshot);
-            }
-        }
-        finally
-        {
-            _watched.Remove(reader);
+            var (next, missed) = reader.Take(skipsAllAfterLoss: true);
+            yield return missed == 0 ? next : new WatchedEvent(null, instance.Snapshot);
         }
     }
 
@@ -68,32 +60,27 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     public IAsyncEnumerable<ClusterEvent> SubscribeAsync(
         string? name,
         bool withGaps,
-        CancellationToken cancellationToken
+        CancellationToken stop
+    ) => ReadAsync(_published.Add(next => name is null || name == next.Name || next.IsGap), withGaps, stop);
+
+    private static async IAsyncEnumerable<ClusterEvent> ReadAsync(
+        Feed<ClusterEvent>.Reader subscribed,
+        bool withGaps,
+        [EnumeratorCancellation] CancellationToken stop
     )
     {
-        var reader = _published.Add(next => name is null || name == next.Name || next.IsGap);
-        return ReadAsync(cancellationToken);
+        using var reader = subscribed;
 
-        async IAsyncEnumerable<ClusterEvent> ReadAsync([EnumeratorCancellation] CancellationToken stop)
+        for (var missed = 0; await reader.WaitAsync(stop).ConfigureAwait(false); )
         {
-            try
-            {
-                for (var missed = 0; await reader.Queue.Reader.WaitToReadAsync(stop).ConfigureAwait(false); )
-                {
-                    var (next, lost) = _published.Take(reader, skipsAllAfterLoss: false);
-                    missed += lost + (next is { IsGap: true } ? 1 : 0);
+            var (next, lost) = reader.Take(skipsAllAfterLoss: false);
+            missed += lost + (next is { IsGap: true } ? 1 : 0);
 
-                    // Callers that share a sequence wake together, and one gets the event.
-                    if (next is not null && (withGaps || !next.IsGap))
-                    {
-                        yield return missed == 0 ? next : next with { Missed = missed };
-                        missed = 0;
-                    }
-                }
-            }
-            finally
+            // Callers that share a sequence wake together, and one gets the event.
+            if (next is not null && (withGaps || !next.IsGap))
             {
-                _published.Remove(reader);
+                yield return missed == 0 ? next : next with { Missed = missed };
+                missed = 0;
             }
         }
     }
