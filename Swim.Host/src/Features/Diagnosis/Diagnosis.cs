@@ -100,17 +100,11 @@ internal sealed class Diagnosis : Feature
                 Joining.End();
                 break;
             case SwimEventKind.AddressConflict:
-                Hints.Add(
-                    SwimHintKind.AddressConflict,
-                    $"Another process uses the address {Self.EndPoint} of this member: others know it as {occurred.Identity}, and this one is {occurred.Before.Identity}. End one of the two, or give it another address with Bind or Advertise."
-                );
+                Hints.Add(Trouble.AddressConflict(Self.EndPoint));
                 break;
             case SwimEventKind.LinkImpaired:
-                Hints.Add(
-                    SwimHintKind.LostLink,
-                    $"{occurred.Identity.EndPoint} answers {Self.EndPoint} only through other members, or over TCP. {CauseText.OpenLink}",
-                    AddressOf(occurred.Identity)
-                );
+                var other = AddressOf(occurred.Identity);
+                Hints.Add(Trouble.LostLink(other.EndPoint, Self.EndPoint), other);
                 break;
             case SwimEventKind.LinkRestored or SwimEventKind.MemberDown or SwimEventKind.MemberRenamed:
                 Hints.End(SwimHintKind.LostLink, AddressOf(occurred.Identity));
@@ -135,17 +129,15 @@ internal sealed class Diagnosis : Feature
                 Hints.End(SwimHintKind.Silence);
                 break;
             case EvidenceKind.OwnIsolation:
-                var isolation = new Isolation(piece, Evidence.Read());
-                Hints.Add(isolation.HintKind, isolation.Summary);
+                Hints.Add(new Isolation(piece, Evidence.Read()).Trouble);
                 break;
             // After a split that is over, many speak at once, and all of them have answered before.
             case EvidenceKind.SpokeWhileDown
                 when Evidence.Read() is var all
                     && all.Any(IsUnansweredProbe)
                     && Incident.Last(piece.Member.EndPoint, all) is { } incident
-                    && CauseFinder.Find(incident) == SwimCause.WrongAddress:
-                var text = CauseText.Of(SwimCause.WrongAddress, incident);
-                Hints.Add(SwimHintKind.WrongAddress, text, AddressOf(piece.Member));
+                    && Trouble.Of(incident) is { Cause: SwimCause.WrongAddress } trouble:
+                Hints.Add(trouble, AddressOf(piece.Member));
                 break;
         }
 
@@ -171,7 +163,7 @@ internal sealed class Diagnosis : Feature
         }
 
         var now = (_member.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
-        var seconds = Math.Floor((_generation - now) / 1e6);
+        var seconds = (long)Math.Floor((_generation - now) / 1e6);
 
         if (seconds <= ClockToleranceSeconds)
         {
@@ -179,12 +171,9 @@ internal sealed class Diagnosis : Feature
         }
         else
         {
-            Hints.Add(
-                SwimHintKind.ClockBehind,
-                FormattableString.Invariant(
-                    $"The clock of this machine is at least {seconds} s behind: an earlier process at {Self.EndPoint} started later than now. Set the clock, and let NTP keep it right."
-                )
-            );
+            var sign =
+                $"{Self.EndPoint} has a clock that is at least {seconds} s behind: an earlier process at that address started later than now";
+            Hints.Add(Trouble.ClockBehind(sign));
         }
     }
 

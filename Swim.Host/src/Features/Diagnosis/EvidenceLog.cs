@@ -74,36 +74,60 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
         {
             foreach (var piece in evidence)
             {
-                var staysDown = StaysDown(piece, time);
-
-                if (!IsKnown(piece, time))
-                {
-                    Take(SwimEvidence.Of(time, self, piece));
-                }
-
-                if (staysDown)
-                {
-                    judge(SwimEvidence.Of(time, self, piece));
-                }
+                Take(SwimEvidence.Of(time, self, piece));
             }
         }
     }
 
     private void Take(SwimEvidence piece)
     {
-        // The core has no clock, and can only count the periods of its last roll call.
-        if (
-            piece.Kind == EvidenceKind.OwnIsolation
-            && clock.GetElapsedTime(_heardAt) is var silence
-            && silence > piece.Allowed
-        )
+        switch (piece.Kind)
         {
-            piece = piece with { Allowed = silence };
+            case EvidenceKind.SpokeWhileDown or EvidenceKind.SpokeAsOlder:
+                TakeRepeated(piece);
+                return;
+            // The core has no clock, and can only count the periods of its last roll call.
+            case EvidenceKind.OwnIsolation when clock.GetElapsedTime(_heardAt) > piece.Allowed:
+                piece = piece with { Allowed = clock.GetElapsedTime(_heardAt) };
+                break;
         }
 
         Keep(piece);
 
         if (piece.Kind is EvidenceKind.OwnIsolation or EvidenceKind.OwnContact)
+        {
+            judge(piece);
+        }
+    }
+
+    private void TakeRepeated(SwimEvidence piece)
+    {
+        var key = (piece.Kind, piece.Member);
+        TimeSpan? age = _repeats.TryGetValue(key, out var last) ? clock.GetElapsedTime(last.KeptAt) : null;
+
+        // A member that was paused or cut off speaks while it is Down too, but only until it is told so.
+        var staysDown =
+            piece.Kind == EvidenceKind.SpokeWhileDown
+            && age >= Incident.Refutation
+            && last.Incarnation == piece.Incarnation
+            && !last.IsReported;
+
+        if (age < Pause)
+        {
+            _repeats[key] = last with { IsReported = last.IsReported || staysDown };
+        }
+        else
+        {
+            if (_repeats.Count >= Capacity)
+            {
+                _repeats.Clear();
+            }
+
+            _repeats[key] = new Repeat(clock.GetTimestamp(), piece.Incarnation, IsReported: false);
+            Keep(piece);
+        }
+
+        if (staysDown)
         {
             judge(piece);
         }
@@ -138,46 +162,5 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
         }
     }
 
-    /// <summary>A member that was paused or cut off speaks while it is Down too, but only until it is told so.</summary>
-    private bool StaysDown(Evidence<NodeIdentity> piece, DateTimeOffset time)
-    {
-        var key = (piece.Kind, piece.Identity);
-
-        if (
-            piece.Kind != EvidenceKind.SpokeWhileDown
-            || !_repeats.TryGetValue(key, out var last)
-            || last.IsReported
-            || last.Incarnation != piece.Incarnation
-            || time - last.KeptAt < CauseFinder.Refutation
-        )
-        {
-            return false;
-        }
-
-        _repeats[key] = last with { IsReported = true };
-        return true;
-    }
-
-    private bool IsKnown(Evidence<NodeIdentity> piece, DateTimeOffset time)
-    {
-        if (piece.Kind is not (EvidenceKind.SpokeWhileDown or EvidenceKind.SpokeAsOlder))
-        {
-            return false;
-        }
-
-        if (_repeats.TryGetValue((piece.Kind, piece.Identity), out var last) && time - last.KeptAt < Pause)
-        {
-            return true;
-        }
-
-        if (_repeats.Count >= Capacity)
-        {
-            _repeats.Clear();
-        }
-
-        _repeats[(piece.Kind, piece.Identity)] = new Repeat(time, piece.Incarnation, IsReported: false);
-        return false;
-    }
-
-    private readonly record struct Repeat(DateTimeOffset KeptAt, ushort Incarnation, bool IsReported);
+    private readonly record struct Repeat(long KeptAt, ushort Incarnation, bool IsReported);
 }

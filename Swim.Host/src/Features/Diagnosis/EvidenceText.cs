@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swim.Host;
 
-/// <summary>What a member noticed, in words that follow its name.</summary>
+/// <summary>What a member noticed, in words that follow its name; and how members and times are written.</summary>
 internal static class EvidenceText
 {
     // Timers fire that much late without a reason worth telling.
@@ -19,9 +19,10 @@ internal static class EvidenceText
             EvidenceKind.ProbeFailed => $"got no answer from {member}{Helpers(piece)}",
             EvidenceKind.ProbedThroughHelpers => $"reached {member} only {Way(piece)}",
             EvidenceKind.Suspected => $"suspects {member}{AccusedBy(piece)}",
-            EvidenceKind.Confirmed when piece.Witnesses[^1].HasSameAddress(piece.Observer) =>
-                $"confirms the suspicion of {member} by a probe of its own",
-            EvidenceKind.Confirmed => $"learns that {piece.Witnesses[^1].EndPoint} suspects {member} too",
+            EvidenceKind.Confirmed
+                when piece.Witnesses is [.., var last] && !last.HasSameAddress(piece.Observer) =>
+                $"learns that {last.EndPoint} suspects {member} too",
+            EvidenceKind.Confirmed => $"confirms the suspicion of {member} by a probe of its own",
             EvidenceKind.Refuted => $"hears {member} refute that",
             EvidenceKind.Expired when piece.Silent.Count > 0 =>
                 $"declares {member} down for itself alone, as no member answers",
@@ -48,22 +49,14 @@ internal static class EvidenceText
         };
     }
 
-    private static string Helpers(SwimEvidence piece)
-    {
-        var parts = new List<string>();
-
-        if (piece.Witnesses.Count > 0)
+    private static string Helpers(SwimEvidence piece) =>
+        (Names(piece.Witnesses), Names(piece.Silent)) switch
         {
-            parts.Add($"{Names(piece.Witnesses)} got none either");
-        }
-
-        if (piece.Silent.Count > 0)
-        {
-            parts.Add($"{Names(piece.Silent)} said nothing");
-        }
-
-        return parts.Count == 0 ? "" : $"; asked to try, {string.Join(", and ", parts)}";
-    }
+            ("", "") => "",
+            (var failed, "") => $"; asked to try, {failed} got none either",
+            ("", var silent) => $"; asked to try, {silent} said nothing",
+            var (failed, silent) => $"; asked to try, {failed} got none either, and {silent} said nothing",
+        };
 
     /// <summary>R16.5: without helpers, the member answered over a stream.</summary>
     private static string Way(SwimEvidence piece) =>
@@ -92,25 +85,30 @@ internal static class EvidenceText
             (_, 0) => "",
             (0, _) when isLonger => ", though no other member agreed",
             (1, _) when isLonger => ", when 1 other had agreed",
-            _ when isLonger => string.Create(
-                CultureInfo.InvariantCulture,
-                $", when {agreed} others had agreed"
-            ),
+            _ when isLonger => $", when {agreed} others had agreed",
             (0, _) => ", the longest time, as no other member agreed",
             var (some, wanted) when some >= wanted => ", the shortest time, as enough others agreed",
-            _ => string.Create(
-                CultureInfo.InvariantCulture,
-                $", with {agreed} of the {piece.Wanted} confirmations that the shortest time needs"
-            ),
+            _ => $", with {agreed} of the {piece.Wanted} confirmations that the shortest time needs",
         };
 
         return $" after {(lasted is null ? "at least " : "")}{seconds} s without a refutation{reason}";
+    }
+
+    /// <summary>The time of the day.</summary>
+    public static string Time(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>The addresses of these members, or of the first of many.</summary>
+    public static string Few(IEnumerable<NodeIdentity> members)
+    {
+        var names = members.Select(member => member.EndPoint.ToString()).Distinct().ToList();
+        return Listed(names.Count <= 4 ? names : [.. names[..3], $"{names.Count - 3} others"]);
     }
 
     private static string Names(IEnumerable<NodeIdentity> members) =>
         Listed([.. members.Select(member => member.EndPoint.ToString())]);
 
     /// <summary>As in <c>a, b and c</c>.</summary>
-    public static string Listed(IReadOnlyList<string> names) =>
+    private static string Listed(List<string> names) =>
         names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
 }

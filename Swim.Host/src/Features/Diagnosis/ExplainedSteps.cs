@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Swim.Host;
 
 /// <summary>The steps of an explanation: the evidence that matters, with what several members noticed alike in one.</summary>
@@ -28,18 +26,11 @@ internal static class ExplainedSteps
                     and not (EvidenceKind.OwnContact or EvidenceKind.OwnConnectionRefused)
             || IsOfSplit(piece)
         );
+        var pieces = about.Concat(own).Concat(around).OrderBy(piece => piece.Time);
 
-        return
-        [
-            .. about
-                .Concat(own)
-                .Concat(around)
-                .OrderBy(piece => piece.Time)
-                // A hiccup before the trouble must not stand for the pause that caused it.
-                .GroupBy(piece => (object)(KeyOf(piece), piece.Time < incident.About[0].Time))
-                .Select(alike => Step(alike, incident))
-                .OrderBy(step => step.Time),
-        ];
+        // A hiccup before the trouble must not stand for the pause that caused it.
+        var alike = pieces.GroupBy(piece => (KeyOf(piece), piece.Time < incident.About[0].Time));
+        return Steps(alike, [.. incident.About, .. incident.Own, .. incident.Around]);
 
         // A roll call ends with all members Down, which one step says.
         bool IsOfSplit(SwimEvidence piece) =>
@@ -50,16 +41,14 @@ internal static class ExplainedSteps
     public static IReadOnlyList<ExplainedStep> Of(Isolation isolation)
     {
         const int OfKind = 4;
-        var incident = new Incident(isolation.Member, [], isolation.Evidence, [], isolation.Evidence);
-        return
-        [
-            .. isolation
-                .Evidence.GroupBy(piece => piece.Kind)
-                .SelectMany(alike => alike.GroupBy(KeyOf).Take(OfKind))
-                .Select(alike => Step(alike, incident))
-                .OrderBy(step => step.Time),
-        ];
+        var kinds = isolation.Evidence.GroupBy(piece => piece.Kind);
+        return Steps(kinds.SelectMany(kind => kind.GroupBy(KeyOf).Take(OfKind)), isolation.Evidence);
     }
+
+    private static IReadOnlyList<ExplainedStep> Steps(
+        IEnumerable<IEnumerable<SwimEvidence>> groups,
+        IReadOnlyList<SwimEvidence> all
+    ) => [.. groups.Select(alike => Step([.. alike], all)).OrderBy(step => step.Time)];
 
     /// <summary>
     /// News reaches many members, and a member may probe often: the first of each is told, and how many followed.
@@ -67,7 +56,11 @@ internal static class ExplainedSteps
     private static object KeyOf(SwimEvidence piece) =>
         piece.Kind switch
         {
-            EvidenceKind.Confirmed => (piece.Member, piece.Incarnation, piece.Witnesses[^1]),
+            EvidenceKind.Confirmed => (
+                piece.Member,
+                piece.Incarnation,
+                piece.Witnesses is [.., var last] ? last : default
+            ),
             EvidenceKind.ProbeFailed or EvidenceKind.ProbedThroughHelpers => (
                 piece.Kind,
                 piece.Observer,
@@ -78,32 +71,34 @@ internal static class ExplainedSteps
             < EvidenceKind.OwnRefutation => (piece.Kind, piece.Member),
             // A loaded machine is late again and again.
             EvidenceKind.OwnImpairment or EvidenceKind.OwnRecovery => (piece.Kind, piece.Observer),
-            EvidenceKind.OwnConnectionRefused => (piece.Kind, piece.Witnesses[0]),
+            EvidenceKind.OwnConnectionRefused => (
+                piece.Kind,
+                piece.Witnesses is [var first, ..] ? first : default
+            ),
             EvidenceKind.OwnSendFailure => (piece.Kind, piece.Observer),
             // What members notice of themselves.
             _ => piece,
         };
 
-    private static ExplainedStep Step(IGrouping<object, SwimEvidence> alike, Incident incident)
+    private static ExplainedStep Step(List<SwimEvidence> alike, IReadOnlyList<SwimEvidence> all)
     {
-        var first = alike.First();
-        var observers = alike.Select(piece => piece.Observer).Distinct().ToList();
-        var others = observers.Count switch
+        var (first, observers) = (alike[0], alike.Select(piece => piece.Observer).Distinct().ToList());
+        var more = observers.Count switch
         {
-            1 => "",
+            1 => alike.Count > 1 ? $", {alike.Count} times in all" : "",
             2 => " (and so does 1 other)",
-            var count => string.Create(CultureInfo.InvariantCulture, $" (and so do {count - 1} others)"),
+            var count => $" (and so do {count - 1} others)",
         };
-        var again =
-            observers.Count == 1 && alike.Count() > 1
-                ? string.Create(CultureInfo.InvariantCulture, $", {alike.Count()} times in all")
-                : "";
-        var lasted = first.Kind == EvidenceKind.Expired ? incident.LengthOf(first) : null;
-        return new ExplainedStep(
-            first.Time,
-            observers,
-            first.Kind,
-            $"{first.Observer.EndPoint} {EvidenceText.Of(first, lasted)}{again}{others}"
-        );
+        var lasted =
+            first.Kind == EvidenceKind.Expired ? first.Time - all.LastOrDefault(IsStart)?.Time : null;
+        var text = $"{first.Observer.EndPoint} {EvidenceText.Of(first, lasted)}{more}";
+        return new ExplainedStep(first.Time, observers, first.Kind, text);
+
+        // Of the suspicion that expired.
+        bool IsStart(SwimEvidence piece) =>
+            piece.Kind == EvidenceKind.Suspected
+            && piece.Time <= first.Time
+            && (piece.Observer, piece.Member, piece.Incarnation)
+                == (first.Observer, first.Member, first.Incarnation);
     }
 }

@@ -92,6 +92,9 @@ internal sealed class HintBoard(HostedMember member) : Feature
         }
     }
 
+    public void Add(Trouble trouble, NodeIdentity address = default) =>
+        Add(trouble.HintKind, trouble.Text, address);
+
     /// <summary>The trouble is over, if it was there.</summary>
     public void End(SwimHintKind kind, NodeIdentity address = default)
     {
@@ -127,25 +130,20 @@ internal sealed class HintBoard(HostedMember member) : Feature
         return new SwimHint(kind, since ?? member.Clock.GetUtcNow(), self, endPoint, text);
     }
 
-    /// <summary>Events, jobs and files have entries of their own in the log.</summary>
     private void Write(SwimHintKind kind, string text)
     {
-        if (kind == SwimHintKind.NoSeeds)
+        switch (kind)
         {
-            Log.BeginsCluster(member.Logger, text);
-        }
-        else if (
-            kind
-            is not (
-                SwimHintKind.AddressConflict
-                or SwimHintKind.LostLink
-                or SwimHintKind.JobWaits
-                or SwimHintKind.NotSaved
-                or SwimHintKind.BadKeys
-            )
-        )
-        {
-            Log.Hint(member.Logger, text, kind);
+            case SwimHintKind.NoSeeds:
+                Log.BeginsCluster(member.Logger, text);
+                break;
+            // Events, jobs and files have entries of their own in the log.
+            case SwimHintKind.AddressConflict or SwimHintKind.LostLink:
+            case SwimHintKind.JobWaits or SwimHintKind.NotSaved or SwimHintKind.BadKeys:
+                break;
+            default:
+                Log.Hint(member.Logger, text, kind);
+                break;
         }
     }
 

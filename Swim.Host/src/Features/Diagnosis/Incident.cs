@@ -8,7 +8,7 @@ namespace Swim.Host;
 /// <param name="Own">What it noticed itself meanwhile.</param>
 /// <param name="Around">What others noticed meanwhile that is not about it.</param>
 /// <param name="All">All evidence, in order of time.</param>
-internal sealed record Incident(
+internal sealed partial record Incident(
     IPEndPoint Member,
     IReadOnlyList<SwimEvidence> About,
     IReadOnlyList<SwimEvidence> Own,
@@ -27,9 +27,9 @@ internal sealed record Incident(
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(15);
 
     /// <summary>The last trouble of the member; null if there was none.</summary>
-    public static Incident? Last(IPEndPoint member, IEnumerable<SwimEvidence> evidence)
+    public static Incident? Last(IPEndPoint member, IReadOnlyList<SwimEvidence> evidence)
     {
-        var all = WithHelpers([.. evidence]).OrderBy(piece => piece.Time).ToList();
+        var all = WithHelpers(evidence).OrderBy(piece => piece.Time).ToList();
         var about = WithoutFalseSigns(all.Where(piece => IsAbout(piece, member)));
         var last = about.FindLastIndex(IsTrouble);
 
@@ -41,14 +41,15 @@ internal sealed record Incident(
         var first = 0;
         var isOpen = false;
 
+        // While the member is Suspect or Down, what follows belongs to the same trouble, however late.
         for (var index = 1; index <= last; index++)
         {
-            isOpen = IsOpen(about[index - 1], isOpen);
-
-            if (!isOpen && about[index].Time - about[index - 1].Time > Calm)
-            {
-                first = index;
-            }
+            var before = about[index - 1];
+            isOpen =
+                IsAccusation(before)
+                || before.Kind == EvidenceKind.SpokeWhileDown
+                || (isOpen && !IsSettling(before));
+            first = !isOpen && about[index].Time - before.Time > Calm ? index : first;
         }
 
         // News that it is well belongs to the trouble before it, not to the next one.
@@ -166,14 +167,6 @@ internal sealed record Incident(
             .Select(own => own.Last())
             .Where(last => last.Kind != EvidenceKind.OwnRecovery);
 
-    /// <summary>The addresses of members that something went wrong with, the latest first.</summary>
-    public static IEnumerable<IPEndPoint> Members(IEnumerable<SwimEvidence> evidence) =>
-        evidence
-            .Where(piece => piece.Kind < EvidenceKind.OwnRefutation && IsTrouble(piece))
-            .OrderByDescending(piece => piece.Time)
-            .Select(piece => piece.Member.EndPoint)
-            .Distinct();
-
     /// <summary>Whether another member noticed this of the one at the address.</summary>
     private static bool IsAbout(SwimEvidence piece, IPEndPoint member) =>
         piece.Kind < EvidenceKind.OwnRefutation
@@ -184,111 +177,11 @@ internal sealed record Incident(
     public static bool IsTrouble(SwimEvidence piece) =>
         piece.Kind is not (EvidenceKind.Joined or EvidenceKind.Refuted or EvidenceKind.AckForwarded);
 
-    /// <summary>Whether the member is Suspect or Down after this, so that what follows belongs to it, however late.</summary>
-    private static bool IsOpen(SwimEvidence piece, bool wasOpen) =>
-        piece.Kind switch
-        {
-            EvidenceKind.Suspected
-            or EvidenceKind.Confirmed
-            or EvidenceKind.Expired
-            or EvidenceKind.ToldDown
-            or EvidenceKind.SpokeWhileDown => true,
-            EvidenceKind.Refuted or EvidenceKind.Left or EvidenceKind.Joined or EvidenceKind.Renamed => false,
-            _ => wasOpen,
-        };
-
-    /// <summary>The pieces of these kinds about the member.</summary>
-    public IEnumerable<SwimEvidence> Of(params EvidenceKind[] kinds) =>
-        About.Where(piece => kinds.Contains(piece.Kind));
-
-    /// <summary>The pieces by which it is Down.</summary>
-    public IReadOnlyList<SwimEvidence> Downs =>
-        field ??= [.. Of(EvidenceKind.Expired, EvidenceKind.ToldDown)];
-
-    /// <summary>The other members that went down at about the same time.</summary>
-    public IReadOnlySet<NodeIdentity> Companions =>
-        field ??= Around
-            .Where(piece =>
-                piece.Kind is EvidenceKind.Expired or EvidenceKind.ToldDown
-                && Downs.Count > 0
-                && (piece.Time - Downs[0].Time).Duration() < Together
-            )
-            .Select(piece => piece.Member)
-            .ToHashSet();
-
-    /// <summary>The last change of its record.</summary>
-    public SwimEvidence? LastChange =>
-        Of(
-                EvidenceKind.Joined,
-                EvidenceKind.Suspected,
-                EvidenceKind.Refuted,
-                EvidenceKind.Renamed,
-                EvidenceKind.Left,
-                EvidenceKind.Expired,
-                EvidenceKind.ToldDown
-            )
-            .LastOrDefault();
-
-    /// <summary>Whether it is Alive again.</summary>
-    public bool IsBack => LastChange?.Kind is EvidenceKind.Joined or EvidenceKind.Refuted;
-
-    /// <summary>Whether the process that was declared Down ran after that. What it noticed before proves nothing.</summary>
-    public bool RanWhileDown =>
-        Of(EvidenceKind.SpokeWhileDown).Any()
-        || (
-            Downs.Count > 0
-            && Own.Any(piece => piece.Observer == Downs[0].Member && piece.Time > Downs[0].Time)
-        );
-
-    /// <summary>Whether it declared one of those Down that hold it to be Down.</summary>
-    public bool IsMutual =>
-        Own.Where(piece => piece.Kind == EvidenceKind.Expired)
-            .Select(piece => (piece.Observer, piece.Member))
-            .Intersect(Downs.Select(piece => (piece.Member, piece.Observer)))
-            .Any();
-
-    /// <summary>Whether its machine refused a connection to the process that is Down, so that none listened.</summary>
-    public bool IsRefusing => Around.Any(IsRefusal);
-
-    /// <summary>Whether this piece says so.</summary>
-    public bool IsRefusal(SwimEvidence piece) =>
-        piece.Kind == EvidenceKind.OwnConnectionRefused
-        && Downs.Count > 0
-        && piece.Witnesses.Contains(Downs[^1].Member)
-        && !Around.Any(own => own.Kind == EvidenceKind.OwnSendFailure && own.Observer == piece.Observer);
-
-    /// <summary>The isolation of a member that holds it to be Down, if no member that does heard any other.</summary>
-    public Isolation? LoneAccuser =>
-        field ??=
-            Downs.Count > 0 && Downs.All(down => Isolation.At(down.Observer, All, down.Time) is not null)
-                ? Isolation.At(Downs[^1].Observer, All, Downs[^1].Time)
-                : null;
-
-    /// <summary>The isolation of the member that was cut off, if that explains the incident: this one, or its only accuser.</summary>
-    public Isolation? CutOff =>
-        About.LastOrDefault(IsAccusation) is { } last
-        && Isolation.At(last.Member, All, (Downs.Count > 0 ? Downs[0] : last).Time)
-            is { Cause: SwimCause.Partition, IsTelling: true } own
-            ? own
-        : LoneAccuser is { Cause: SwimCause.Partition, IsTelling: true } accuser
-        && (IsBack || !accuser.IsOver)
-            ? accuser
-        : null;
-
-    /// <summary>How long the suspicion lasted that ended with this piece; null if its beginning is not known.</summary>
-    public TimeSpan? LengthOf(SwimEvidence expired) =>
-        expired.Time
-        - About
-            .Concat(Own)
-            .Concat(Around)
-            .LastOrDefault(piece =>
-                piece.Kind == EvidenceKind.Suspected
-                && piece.Time <= expired.Time
-                && (piece.Observer, piece.Member, piece.Incarnation)
-                    == (expired.Observer, expired.Member, expired.Incarnation)
-            )
-            ?.Time;
-
-    /// <summary>Whether the member noticed this of itself.</summary>
-    public bool Noticed(EvidenceKind kind) => Own.Any(piece => piece.Kind == kind);
+    /// <summary>Whether the member is neither Suspect nor Down after this, but for its farewell.</summary>
+    private static bool IsSettling(SwimEvidence piece) =>
+        piece.Kind
+            is EvidenceKind.Refuted
+                or EvidenceKind.Left
+                or EvidenceKind.Joined
+                or EvidenceKind.Renamed;
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using static Swim.Host.EvidenceText;
 
 namespace Swim.Host;
 
@@ -20,7 +21,7 @@ internal sealed class Isolation
     {
         _noticed = noticed;
         var own = all.Where(piece =>
-                piece.Time >= Since && CauseFinder.IsSameProcess(noticed.Observer, piece.Observer)
+                piece.Time >= Since && Incident.IsSameProcess(noticed.Observer, piece.Observer)
             )
             .ToList();
         _contact = all.FirstOrDefault(piece =>
@@ -43,12 +44,9 @@ internal sealed class Isolation
         // A process that stood still notices that when it runs again, just before it answers.
         var woken = all.Where(piece =>
             piece.Kind == EvidenceKind.OwnImpairment
-            && (piece.Time - _contact?.Time)?.Duration() < CauseFinder.Refutation
+            && (piece.Time - _contact?.Time)?.Duration() < Incident.Refutation
         );
-        (Cause, Summary) = Judge(
-            [.. accusers.Select(piece => piece.Observer)],
-            [.. woken.Select(piece => piece.Observer)]
-        );
+        Trouble = Judge([.. accusers.Select(piece => piece.Observer)], woken.Select(piece => piece.Observer));
     }
 
     /// <summary>The address of the member that was alone.</summary>
@@ -64,18 +62,11 @@ internal sealed class Isolation
     public IReadOnlyList<SwimEvidence> Evidence { get; }
 
     /// <summary>Partition if the member was cut off, Paused if the others were, OthersGone, or Silence if nothing tells.</summary>
-    public SwimCause Cause { get; }
+    public SwimCause Cause => Trouble.Cause;
 
-    public SwimHintKind HintKind =>
-        Cause switch
-        {
-            SwimCause.Partition => SwimHintKind.CutOff,
-            SwimCause.OthersGone => SwimHintKind.OthersGone,
-            _ => SwimHintKind.Silence,
-        };
+    public Trouble Trouble { get; }
 
-    /// <summary>The same in words, with the reason and what to do.</summary>
-    public string Summary { get; }
+    public bool IsCutOff => Cause == SwimCause.Partition && IsTelling;
 
     /// <summary>Whether it says more than that one other member stopped answering, as each does that crashes or is paused.</summary>
     public bool IsTelling =>
@@ -103,12 +94,12 @@ internal sealed class Isolation
     private IEnumerable<SwimEvidence> Of(EvidenceKind kind) => Evidence.Where(piece => piece.Kind == kind);
 
     /// <summary>The surest sign decides.</summary>
-    private (SwimCause, string) Judge(List<NodeIdentity> accusers, List<NodeIdentity> woken)
+    private Trouble Judge(List<NodeIdentity> accusers, IEnumerable<NodeIdentity> woken)
     {
-        var since = CauseText.Time(Since);
+        var (isOrWas, areOrWere) = IsOver ? ("was", "were") : ("is", "are");
         var silence = _contact is null
-            ? $"no other member has answered it since {since}"
-            : $"no other member answered it from {since} to {CauseText.Time(_contact.Time)}";
+            ? $"no other member has answered it since {Time(Since)}"
+            : $"no other member answered it from {Time(Since)} to {Time(_contact.Time)}";
         var unsent = Of(EvidenceKind.OwnSendFailure).SelectMany(piece => piece.Witnesses).ToList();
 
         // A firewall of this machine that rejects packets refuses connections too.
@@ -117,58 +108,41 @@ internal sealed class Isolation
             .Except(unsent)
             .ToList();
         var (same, restarted) = Returned();
-        var cutOff = $"{Member} {(IsOver ? "was" : "is")} cut off: {silence}";
-        var gone =
-            $"{Member} {(IsOver ? "was" : "is")} left alone, as the others most likely ended: {silence}";
 
-        if (unsent.Count > 0 && refusing.Count == 0)
+        return (unsent, refusing, accusers, same, restarted) switch
         {
-            return (
-                SwimCause.Partition,
-                $"{cutOff}, and its own system did not send its packets. Look at the network interface, the routes and the firewall of its machine."
-            );
-        }
-
-        if (same.Count > 0 && same.Concat(accusers).All(woken.Contains))
-        {
-            return (
+            { unsent.Count: > 0, refusing.Count: 0 } => CutOff(
+                "and its own system did not send its packets. Look at the network interface, the routes and the firewall of its machine."
+            ),
+            { same.Count: > 0 } when same.Concat(accusers).All(woken.Contains) => new(
                 SwimCause.Paused,
-                $"{Member} was left alone while {CauseText.Few(same)} stood still: {silence}. Look for machines that were suspended or overloaded."
-            );
-        }
-
-        if (accusers.Count > 0)
-        {
-            return (
-                SwimCause.Partition,
-                $"{cutOff}, while {CauseText.Few(accusers)} ran and missed it. Look at its network."
-            );
-        }
-
-        if (same.Count > 0)
-        {
-            return (
-                SwimCause.Partition,
-                $"{cutOff}, and then {CauseText.Few(same)} answered again without a restart. Look at its network, unless all others were paused."
-            );
-        }
-
-        if (refusing.Count > 0)
-        {
-            return (
-                SwimCause.OthersGone,
-                $"{gone}, and connections to {CauseText.Few(refusing)} were refused, so the network works and no process listened there. Find out what ended them. If they never ended, a firewall rejects the packets."
-            );
-        }
-
-        return restarted.Count > 0
-            ? (
-                SwimCause.OthersGone,
-                $"{gone}, and then {CauseText.Few(restarted)} started again. Look at what the old processes logged last."
-            )
-            : (
+                $"{Member} was left alone while {Few(same)} stood still: {silence}. Look for machines that were suspended or overloaded."
+            ),
+            { accusers.Count: > 0 } => CutOff(
+                $"while {Few(accusers)} ran and missed it. Look at its network."
+            ),
+            { same.Count: > 0 } => CutOff(
+                $"and then {Few(same)} answered again without a restart. Look at its network, unless all others were paused."
+            ),
+            { refusing.Count: > 0 } => OthersGone(
+                $"and connections to {Few(refusing)} were refused, so the network works and no process listened there. Find out what ended them. If they never ended, a firewall rejects the packets."
+            ),
+            { restarted.Count: > 0 } => OthersGone(
+                $"and then {Few(restarted)} started again. Look at what the old processes logged last."
+            ),
+            _ => new(
                 SwimCause.Silence,
-                $"Either {Member} {(IsOver ? "was" : "is")} cut off, or all others {(IsOver ? "were" : "are")} gone: {silence}, and nothing tells which. Check whether its machine reaches theirs, and whether their processes run."
+                $"Either {Member} {isOrWas} cut off, or all others {areOrWere} gone: {silence}, and nothing tells which. Check whether its machine reaches theirs, and whether their processes run."
+            ),
+        };
+
+        Trouble CutOff(string sign) =>
+            new(SwimCause.Partition, $"{Member} {isOrWas} cut off: {silence}, {sign}");
+
+        Trouble OthersGone(string sign) =>
+            new(
+                SwimCause.OthersGone,
+                $"{Member} {isOrWas} left alone, as the others most likely ended: {silence}, {sign}"
             );
     }
 
@@ -182,7 +156,7 @@ internal sealed class Isolation
             .ToList();
         var back = arrived
             .Where(member => lost.Contains(member.EndPoint))
-            .ToLookup(member => CauseFinder.IsSameProcess(lost[member.EndPoint].Last(), member));
+            .ToLookup(member => Incident.IsSameProcess(lost[member.EndPoint].Last(), member));
 
         // In a large cluster a member may answer before it is declared Down.
         var stayed = _contact?.Observer == _noticed.Observer ? _contact.Witnesses.Except(arrived) : [];

@@ -60,54 +60,9 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
             Begin(hasSeeds: seeds.Count + unresolved.Count > 0);
         }
 
-        var names = string.Join(", ", seeds.Take(5).Select(seed => seed.EndPoint));
-
-        if (_rounds - _refusedAt < PatientRounds)
+        if (_rounds - _refusedAt >= PatientRounds && WhyUnanswered(unresolved) is var (kind, text))
         {
-            return;
-        }
-
-        if (seeds.Count == 0)
-        {
-            if (_rounds >= PatientRounds && unresolved.Count > 0)
-            {
-                Explain(
-                    SwimHintKind.NoAnswer,
-                    $"No seed can be asked, as these names cannot be resolved: {string.Join(", ", unresolved.Take(5))}. Correct Seeds, or the name server."
-                );
-            }
-
-            return;
-        }
-
-        if (!seeds.Any(CanSendTo))
-        {
-            Explain(SwimHintKind.NoAnswer, OtherFamily(names));
-        }
-        else if (
-            IPAddress.IsLoopback(local.Address)
-            && _rounds > 1
-            && !seeds.Any(seed => IPAddress.IsLoopback(seed.EndPoint.Address))
-        )
-        {
-            Explain(
-                SwimHintKind.NoAnswer,
-                $"No seed answers ({names}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one."
-            );
-        }
-        else if (_rounds >= PatientRounds && _seenFrom.Port != 0)
-        {
-            Explain(
-                SwimHintKind.WrongAddress,
-                $"{_seenFrom.EndPoint} hears this member, but its answers do not arrive: they go to {self().EndPoint}, the address that this member advertises. Set Advertise to the address at which others reach it, and let UDP through to its port."
-            );
-        }
-        else if (_rounds >= PatientRounds)
-        {
-            Explain(
-                SwimHintKind.NoAnswer,
-                $"No seed answers ({names}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {self().EndPoint}? If it does not, set Advertise."
-            );
+            Explain(kind, text);
         }
     }
 
@@ -154,11 +109,7 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
         _seenFrom = default;
         _rounds = 0;
         _refusedAt = -PatientRounds;
-
-        foreach (var kind in Kinds)
-        {
-            board.End(kind);
-        }
+        Array.ForEach(Kinds, kind => board.End(kind));
     }
 
     private void Refused(string text)
@@ -170,23 +121,46 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     /// <summary>Gives a hint in the place of those that knew less.</summary>
     private void Explain(SwimHintKind kind, string text)
     {
-        if (!board.IsNews(kind))
+        if (board.IsNews(kind))
         {
-            return;
+            Array.ForEach(Kinds, other => board.End(other));
+            board.Add(kind, text);
         }
-
-        foreach (var other in Kinds)
-        {
-            board.End(other);
-        }
-
-        board.Add(kind, text);
     }
 
-    private string OtherFamily(string seeds) =>
-        local.AddressFamily == AddressFamily.InterNetwork
-            ? $"The seeds have IPv6 addresses ({seeds}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
-            : $"The seeds have IPv4 addresses ({seeds}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds.";
+    /// <summary>Null while it is too early to tell.</summary>
+    private (SwimHintKind, string)? WhyUnanswered(IReadOnlyList<string> unresolved)
+    {
+        var names = string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
+        var hasWaited = _rounds >= PatientRounds;
+        var areElsewhere = !_seeds.Any(seed => IPAddress.IsLoopback(seed.EndPoint.Address));
+
+        return _seeds switch
+        {
+            [] when hasWaited && unresolved.Count > 0 => NoAnswer(
+                $"No seed can be asked, as these names cannot be resolved: {string.Join(", ", unresolved.Take(5))}. Correct Seeds, or the name server."
+            ),
+            [] => null,
+            _ when !_seeds.Any(CanSendTo) => NoAnswer(
+                local.AddressFamily == AddressFamily.InterNetwork
+                    ? $"The seeds have IPv6 addresses ({names}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
+                    : $"The seeds have IPv4 addresses ({names}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds."
+            ),
+            _ when IPAddress.IsLoopback(local.Address) && areElsewhere && _rounds > 1 => NoAnswer(
+                $"No seed answers ({names}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one."
+            ),
+            _ when !hasWaited => null,
+            _ when _seenFrom.Port != 0 => (SwimHintKind.WrongAddress, Trouble.WrongAddress(Unheard).Text),
+            _ => NoAnswer(
+                $"No seed answers ({names}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {self().EndPoint}? If it does not, set Advertise."
+            ),
+        };
+
+        static (SwimHintKind, string) NoAnswer(string text) => (SwimHintKind.NoAnswer, text);
+    }
+
+    private string Unheard =>
+        $"{_seenFrom.EndPoint} hears this member, but no answer reaches it at the address {self().EndPoint}";
 
     private bool CanSendTo(NodeIdentity seed) =>
         local.AddressFamily == AddressFamily.InterNetwork

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 
 namespace Swim.Host;
@@ -12,18 +11,10 @@ public sealed class SwimExplanation
 {
     private SwimExplanation(
         IPEndPoint member,
-        SwimCause cause,
-        string summary,
-        IReadOnlyList<SwimHint> hints,
+        Trouble trouble,
+        List<SwimHint> hints,
         IReadOnlyList<ExplainedStep> steps
-    )
-    {
-        Member = member;
-        Cause = cause;
-        Summary = summary;
-        Hints = hints;
-        Steps = steps;
-    }
+    ) => (Member, Cause, Summary, Hints, Steps) = (member, trouble.Cause, trouble.Text, hints, steps);
 
     /// <summary>The address of the member.</summary>
     public IPEndPoint Member { get; }
@@ -67,68 +58,55 @@ public sealed class SwimExplanation
         if (
             Isolation.Last(member, all, DateTimeOffset.MaxValue) is { } own
             && (own.IsTelling || !own.IsOver)
-            && (
-                incident is null
-                || !incident.About.Any(piece => Incident.IsTrouble(piece) && piece.Time >= own.Since)
-            )
+            && incident?.About.Any(piece => Incident.IsTrouble(piece) && piece.Time >= own.Since) != true
         )
         {
-            return new SwimExplanation(member, own.Cause, own.Summary, now, ExplainedSteps.Of(own));
+            return new(member, own.Trouble, now, ExplainedSteps.Of(own));
         }
 
-        if (
-            incident is null
-            && all.FindLast(piece => piece.Kind is EvidenceKind.OwnIsolation or EvidenceKind.OwnContact)
-                is { Kind: EvidenceKind.OwnIsolation } alone
-            && now.Count == 0
-            && all.TrueForAll(piece => piece.Observer.HasSameAddress(alone.Observer))
-        )
+        if (incident is null)
         {
-            return new SwimExplanation(
+            return new(
                 member,
-                SwimCause.None,
-                $"Nothing is known of {member} itself. {new Isolation(alone, all).Summary}",
+                new(SwimCause.None, now.Count > 0 ? now[0].Text : NothingKnown(member, all)),
                 now,
                 []
             );
         }
 
-        if (incident is null)
-        {
-            var others = Incident.Members(all).Take(5).ToList();
-            var elsewhere = others.Count == 0 ? "" : $" There was trouble with {string.Join(", ", others)}.";
-            var summary =
-                now.Count == 0 ? $"Nothing is known that went wrong with {member}.{elsewhere}" : now[0].Text;
-            return new SwimExplanation(member, SwimCause.None, summary, now, []);
-        }
-
-        var cause = CauseFinder.Find(incident);
-        return new SwimExplanation(
-            member,
-            cause,
-            CauseText.Of(cause, incident),
-            now,
-            ExplainedSteps.Of(cause, incident)
-        );
+        var trouble = Trouble.Of(incident);
+        return new(member, trouble, now, ExplainedSteps.Of(trouble.Cause, incident));
     }
 
     /// <summary>The summary, and below it the hints and the steps.</summary>
-    public override string ToString() =>
-        string.Join(
-            Environment.NewLine,
-            Hints
-                .Select(hint => hint.Text)
-                .Prepend(Summary)
-                .Distinct()
-                .Concat(
-                    Steps.Select(step =>
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"{step.Time.UtcDateTime:HH:mm:ss.fff}  {step.Text}"
-                        )
-                    )
-                )
+    public override string ToString()
+    {
+        var steps = Steps.Select(step =>
+            FormattableString.Invariant($"{step.Time.UtcDateTime:HH:mm:ss.fff}  {step.Text}")
         );
+        var texts = Hints.Select(hint => hint.Text).Prepend(Summary).Distinct();
+        return string.Join(Environment.NewLine, texts.Concat(steps));
+    }
+
+    /// <summary>Says why, if the only witness is alone; and otherwise where there was trouble, the latest first.</summary>
+    private static string NothingKnown(IPEndPoint member, List<SwimEvidence> all)
+    {
+        if (
+            all.FindLast(piece => piece.Kind is EvidenceKind.OwnIsolation or EvidenceKind.OwnContact)
+                is { Kind: EvidenceKind.OwnIsolation } alone
+            && all.TrueForAll(piece => piece.Observer.HasSameAddress(alone.Observer))
+        )
+        {
+            return $"Nothing is known of {member} itself. {new Isolation(alone, all).Trouble.Text}";
+        }
+
+        var others = all.Where(piece => piece.Kind < EvidenceKind.OwnRefutation && Incident.IsTrouble(piece))
+            .OrderByDescending(piece => piece.Time)
+            .Select(piece => piece.Member.EndPoint)
+            .Distinct();
+        var elsewhere = others.Any() ? $" There was trouble with {string.Join(", ", others.Take(5))}." : "";
+        return $"Nothing is known that went wrong with {member}.{elsewhere}";
+    }
 }
 
 /// <summary>A step of an explanation.</summary>
