@@ -117,7 +117,9 @@ internal sealed partial class HostedMember
     }
 
     /// <summary>Does what is due.</summary>
-    public void Tick(Moment now)
+    /// <param name="now">Timers that come due after it wait for the next call, and so for the packets that may stop them.</param>
+    /// <param name="later">Tells the time after each timer: a slow one must not shorten the waits that the next ones begin.</param>
+    public void Tick(Moment now, Func<Moment> later)
     {
         SetTime(now);
         Guard.DropStale();
@@ -135,6 +137,8 @@ internal sealed partial class HostedMember
                 Telemetry.TimerFault(error);
                 Log.TimerFault(Repeats, error);
             }
+
+            SetTime(later());
         }
 
         foreach (var feature in _features)

@@ -4,7 +4,9 @@ namespace Swim.Host;
 internal sealed class OwnMetadata(HostedMember member)
 {
     private readonly Guid _instanceId = Guid.NewGuid();
-    private IReadOnlyDictionary<string, string> _tags = member.Options.Tags;
+
+    // A copy, as the user may change the dictionary of the options, and then hand it in as the new tags.
+    private Dictionary<string, string> _tags = member.Options.Tags.ToDictionary();
     private KeyClaim _keys = member.Guard.Credentials.Keys.Claim;
     private MemberTraits? _saidTraits;
 
@@ -23,7 +25,7 @@ internal sealed class OwnMetadata(HostedMember member)
     }
 
     /// <exception cref="ArgumentException">The tags are out of bounds; they stay as they were.</exception>
-    public void SetTags(IReadOnlyDictionary<string, string> tags)
+    public void SetTags(Dictionary<string, string> tags)
     {
         // Unchanged tags are no news. After leaving, the instance refuses them all the same.
         if (tags.Count != _tags.Count || !tags.All(_tags.Contains) || member.IsDefunct)
@@ -48,7 +50,7 @@ internal sealed class OwnMetadata(HostedMember member)
         }
     }
 
-    private void Say(IReadOnlyDictionary<string, string> tags, KeyClaim keys, string field = "Tags")
+    private void Say(Dictionary<string, string> tags, KeyClaim keys, string field = "Tags")
     {
         var said = MetadataFormat.Encode(
             member.Options.Name,

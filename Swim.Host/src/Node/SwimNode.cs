@@ -222,11 +222,10 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         _readers.End(new ObjectDisposedException(nameof(SwimNode)));
         Member.Telemetry.Dispose();
         Log.Stopped(Member.Logger, Identity);
+        var logged = (Member.Logger as QueuedLog)?.FlushAsync() ?? Task.CompletedTask;
 
-        await Task.WhenAll(
-                _recording.FlushAsync(),
-                (Member.Logger as QueuedLog)?.FlushAsync() ?? Task.CompletedTask
-            )
+        // After this the user may dispose what the node was given.
+        await Task.WhenAll(_recording.FlushAsync(), logged, _loop.Providers)
             .WaitAsync(limit.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -58,7 +58,17 @@ internal static class Errands
         {
             using var limit = new CancellationTokenSource(time, options.TimeProvider);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
-            return await call(either.Token).AsTask().WaitAsync(either.Token).ConfigureAwait(false);
+            var running = call(either.Token).AsTask();
+
+            try
+            {
+                return await running.WaitAsync(either.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                // A node that is disposed may wait for its end.
+                return await running.WaitAsync(limit.Token).ConfigureAwait(false);
+            }
         }
     }
 

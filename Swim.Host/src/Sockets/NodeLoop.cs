@@ -27,6 +27,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private readonly Channel<Action> _requests = Channel.CreateBounded<Action>(RequestBatch);
     private readonly ConcurrentQueue<Action> _posted = [];
     private HostedMember _member = null!;
+    private Func<Moment>? _readNow;
     private UInt128 _advertised;
 
     // When the loop was woken first since it last looked.
@@ -48,6 +49,9 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     /// <summary>Ends when the member has stopped and saved what it had to, or with the exception that ended the loop.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Ends when the calls of providers of seeds have, which the stop cancels.</summary>
+    public Task Providers { get; private set; } = Task.CompletedTask;
 
     public CancellationToken Stopping => _stopping.Token;
 
@@ -153,8 +157,9 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     public void Close(StreamConnection connection) => Streams!.Close(connection);
 
-    public void Begin(Errand errand, Action<object?> ended) =>
-        _ = Task.Run(async () =>
+    public void Begin(Errand errand, Action<object?> ended)
+    {
+        var running = Task.Run(async () =>
         {
             try
             {
@@ -168,6 +173,12 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
                 Post(() => ended(exception));
             }
         });
+
+        if (errand is ReadSeeds)
+        {
+            Providers = Providers.IsCompleted ? running : Task.WhenAll(Providers, running);
+        }
+    }
 
     private Task StartThread(string name, Action work)
     {
@@ -250,7 +261,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
             return false;
         }
 
-        _member.Tick(now);
+        _member.Tick(now, _readNow ??= () => Now);
 
         if (!hasMore && !_stopping.IsCancellationRequested)
         {

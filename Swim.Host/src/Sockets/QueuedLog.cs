@@ -25,7 +25,18 @@ internal sealed class QueuedLog(ILogger logger) : ILogger
 
     public Task FlushAsync() => _output.FlushAsync();
 
-    public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
+    public bool IsEnabled(LogLevel logLevel)
+    {
+        try
+        {
+            return logger.IsEnabled(logLevel);
+        }
+        catch (Exception)
+        {
+            // Other providers of the logger may work. If writing fails too, the entry counts as lost.
+            return logLevel > LogLevel.Debug;
+        }
+    }
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => logger.BeginScope(state);

@@ -22,8 +22,9 @@ internal sealed class StreamTransport(
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortCheckPeriod = TimeSpan.FromMilliseconds(100);
 
-    private readonly Socket _listener = NodeSockets.Listen(endPoint, SocketType.Stream);
-    private readonly Socket _wake = WakeSocket.Open();
+    private readonly (Socket Listener, Socket Wake) _sockets = WakeSocket.OpenBeside(
+        NodeSockets.Listen(endPoint, SocketType.Stream)
+    );
     private readonly long _startedAt = settings.Clock.GetTimestamp();
     private readonly ConcurrentQueue<StreamFrame> _frames = [];
     private readonly ConcurrentQueue<NodeIdentity> _failures = [];
@@ -164,8 +165,8 @@ internal sealed class StreamTransport(
             Wake();
             CutOff(true);
             _isDisposed = true;
-            _listener.Dispose();
-            _wake.Dispose();
+            _sockets.Listener.Dispose();
+            _sockets.Wake.Dispose();
             _links.ToList().ForEach(End);
 
             while (_frames.TryDequeue(out var frame))
@@ -187,12 +188,14 @@ internal sealed class StreamTransport(
 
         Span<byte> signal = [0];
 
-        while (ready.Contains(_wake) && _wake.Receive(signal, SocketFlags.None, out _) > 0) { }
+        while (ready.Contains(_sockets.Wake) && _sockets.Wake.Receive(signal, SocketFlags.None, out _) > 0)
+        { }
 
-        for (var count = 0; count < AcceptBatch && ready.Contains(_listener) && TryAccept(); count++) { }
+        for (var count = 0; count < AcceptBatch && ready.Contains(_sockets.Listener) && TryAccept(); count++)
+        { }
 
         var isAccepting = Now >= _acceptAt;
-        reading.AddRange(isAccepting ? [_wake, _listener] : [_wake]);
+        reading.AddRange(isAccepting ? [_sockets.Wake, _sockets.Listener] : [_sockets.Wake]);
 
         for (var index = _links.Count - 1; index >= 0; index--)
         {
@@ -251,7 +254,7 @@ internal sealed class StreamTransport(
 
         try
         {
-            socket = _listener.Accept();
+            socket = _sockets.Listener.Accept();
             (socket.Blocking, socket.NoDelay) = (false, true);
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
             var incoming = _links.FindAll(link => link.IsIncoming);
@@ -272,7 +275,7 @@ internal sealed class StreamTransport(
                 socket = null;
             }
 
-            return _listener.Poll(0, SelectMode.SelectRead);
+            return _sockets.Listener.Poll(0, SelectMode.SelectRead);
         }
         catch (SocketException)
         {
@@ -357,7 +360,7 @@ internal sealed class StreamTransport(
     {
         if (!_isDisposed)
         {
-            _wake.Send("!"u8, SocketFlags.None, out _);
+            _sockets.Wake.Send("!"u8, SocketFlags.None, out _);
         }
     }
 }

@@ -6,7 +6,21 @@ namespace Swim.Host;
 /// <summary>Makes a socket that sends to itself, by which one thread ends the wait of another for its sockets.</summary>
 internal static class WakeSocket
 {
-    public static Socket Open()
+    /// <exception cref="SwimStartException">The process has no handle left. The port of the listener is free again.</exception>
+    public static (Socket Listener, Socket Wake) OpenBeside(Socket listener)
+    {
+        try
+        {
+            return (listener, Open());
+        }
+        catch (SocketException exception)
+        {
+            listener.Dispose();
+            throw new SwimStartException($"Cannot open a socket: {exception.Message}", exception);
+        }
+    }
+
+    private static Socket Open()
     {
         var loopback = new IPEndPoint(IPAddress.Loopback, 0);
 

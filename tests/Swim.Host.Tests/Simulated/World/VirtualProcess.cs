@@ -243,7 +243,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         else if (dueAt == _tickAt)
         {
             _tickAt = MemberClock.Never;
-            Call(Member.Tick);
+            Call(now => Member.Tick(now, () => now));
         }
     }
 
