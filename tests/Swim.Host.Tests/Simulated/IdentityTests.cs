@@ -160,4 +160,16 @@ public sealed class IdentityTests
         _cluster.Run(40);
         Assert.Equal((one.EndPoint, moves, true), (one.Identity.EndPoint, one.Logged(82), _cluster.IsWhole));
     }
+
+    [Fact]
+    public void A_member_that_moved_asks_its_seeds_at_once()
+    {
+        var hour = TimeSpan.FromHours(1);
+        var one = _cluster.Add(Defaults with { JoinRetryMin = hour, JoinRetryMax = hour }, _cluster.Start());
+        (one.Addresses, one.HasRoute) = ([Docker], false);
+        one.Start();
+        _cluster.Run(20);
+        (one.Addresses, one.HasRoute) = ([Docker, new(one.EndPoint.Address, "eth0")], true);
+        _cluster.Within(4, () => _cluster.IsWhole);
+    }
 }

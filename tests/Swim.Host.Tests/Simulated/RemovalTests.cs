@@ -140,6 +140,16 @@ public sealed class RemovalTests
         var frames = Exchanges();
         _cluster.Run(700);
         Assert.Equal(frames, Exchanges());
+
+        // A few quick tries, and then one in a minute.
+        Assert.InRange(
+            all[1]
+                .Process.Items.Count(item =>
+                    QueryFormat.Decode(item.Content)?.Name == RemovalsFormat.Confirm
+                ),
+            10,
+            15
+        );
         Assert.True(AllKeep((Room / 2) + 1));
         all[2].Stop();
         _cluster.Within(180, () => AllKeep(Room / 2));
