@@ -35,6 +35,46 @@ public sealed class ReferenceTableTests
             Rows(Protocol, "error").Select(row => $"{row["error"]} {row["code"]}")
         );
 
+    [Theory]
+    [InlineData(nameof(SwimConfig.Lan))]
+    [InlineData(nameof(SwimConfig.Wan))]
+    [InlineData(nameof(SwimConfig.Local))]
+    [InlineData(nameof(SwimConfig.Simple))]
+    public void The_protocol_has_the_values_of_a_preset(string preset)
+    {
+        var config = typeof(SwimConfig).GetMethod(preset)!.Invoke(null, null);
+
+        AssertSame(
+            from name in NamesOf(typeof(SwimConfig))
+            select $"{name} {Shown(typeof(SwimConfig).GetProperty(name)!.GetValue(config))}",
+            from row in Rows(Protocol, "parameter")
+            from name in Find(@"`(\w+)`", row["parameter"])
+            select $"{name} {row[preset]}"
+        );
+    }
+
+    [Fact]
+    public void The_page_on_the_model_has_every_module() =>
+        AssertSame(
+            from file in Directory.GetFiles(RepositoryFiles.PathOf("tla"), "*.tla")
+            select Path.GetFileNameWithoutExtension(file),
+            Rows("tla/README.md", "module").SelectMany(row => Find(@"`(\w+)`", row["module"]))
+        );
+
+    [Fact]
+    public void Every_model_or_family_of_models_that_a_page_names_exists()
+    {
+        var files = Directory.GetFiles(RepositoryFiles.PathOf("tla/models"), "*.json");
+        var models = string.Concat(files.Select(File.ReadAllText));
+
+        Offenders.AssertNone(
+            from page in RepositoryFiles.Files(".", ".md")
+            from name in Find(@"\b(MC[A-Z]\w+)", RepositoryFiles.Read(page))
+            where !models.Contains($"\"model\": \"{name}", StringComparison.Ordinal)
+            select $"{page}: {name}"
+        );
+    }
+
     [Fact]
     public void The_wire_format_has_every_message_with_its_number() =>
         AssertSame(
@@ -90,6 +130,18 @@ public sealed class ReferenceTableTests
             Rows("docs/settings.md", "setting").SelectMany(row => UnknownOptions(agent, row["`swim agent`"]))
         );
     }
+
+    private static string Shown(object? value) =>
+        value switch
+        {
+            null => "off",
+            bool isOn => isOn ? "yes" : "no",
+            PeriodicSetting setting => $"{Shown(setting.Frequency)} x {setting.Members}",
+            TimeSpan { TotalHours: >= 1 } time => $"{Shown(time.TotalHours)} h",
+            TimeSpan { Milliseconds: 0 } time => $"{Shown(time.TotalSeconds)} s",
+            TimeSpan time => $"{Shown(time.TotalMilliseconds)} ms",
+            _ => FormattableString.Invariant($"{value:#,0.###}"),
+        };
 
     private static IEnumerable<string> UnknownOptions(Cli.CommandEntry command, string text) =>
         Find("(--[a-z-]+)", text).Except(command.Options.Select(option => option.Name).Append("--help"));
