@@ -85,7 +85,7 @@ public sealed class EndpointTests : TwoMembers
     }
 
     [Fact]
-    public async Task It_is_read_only_unless_the_host_opts_in()
+    public async Task The_dashboard_is_read_only_unless_the_host_opts_in()
     {
         await using var server = await DashboardServer.StartAsync(Nodes[0]);
         (await server.LeaveAsync(Control)).AssertError(HttpStatusCode.Forbidden, "AllowControl");

@@ -10,7 +10,7 @@ public sealed class FocaTests()
     )
 {
     [Fact]
-    public async Task It_shows_what_its_own_member_believes()
+    public async Task The_dashboard_shows_what_its_own_member_believes()
     {
         await using var server = await DashboardServer.StartAsync(Nodes[0]);
         var about = Nodes[1].Identity.EndPoint.ToString();

@@ -41,7 +41,7 @@ public sealed class MemberPageTests(Chromium browser) : PageTests(browser)
 
     /// <summary>In the words of <c>swim why</c>, with names, and while the page is open.</summary>
     [Fact]
-    public async Task It_says_why_the_member_went_down()
+    public async Task The_page_says_why_the_member_went_down()
     {
         Cluster.Learn(Web, MemberStatus.Alive);
         Cluster.Describe(Web, "web-1");
@@ -109,7 +109,7 @@ public sealed class MemberPageTests(Chromium browser) : PageTests(browser)
     }
 
     [Fact]
-    public async Task It_says_what_others_believe_and_who_cannot_reach_the_member()
+    public async Task The_page_says_what_others_believe_and_who_cannot_reach_the_member()
     {
         Cluster.Learn(Web, MemberStatus.Alive);
         Cluster.Learn(Db, MemberStatus.Alive);

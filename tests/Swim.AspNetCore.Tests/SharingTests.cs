@@ -37,7 +37,7 @@ public sealed class SharingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task It_publishes_and_asks_if_its_host_allows_control()
+    public async Task The_dashboard_publishes_and_asks_if_its_host_allows_control()
     {
         await using var server = await DashboardServer.StartAsync(_node, new() { AllowControl = true });
         await using var events = _node

@@ -191,7 +191,7 @@ let tests =
                 Expect.stringContains (JsonReport.write view []) ""","hints":["It is cut off."]""" "in JSON"
             }
 
-            long testCase "it asks a running agent"
+            long testCase "top asks a running agent"
             <| fun () ->
                 use first = new Agent("--name web-1 --tag zone=eu-1")
                 use second = new Agent($"--join {first.EndPoint} --name web-2")
@@ -242,7 +242,7 @@ let tests =
                 Expect.equal (press "/web\rq" initial) None "the end"
             }
 
-            long testCase "it takes the whole terminal, and leaves it as it was"
+            long testCase "top takes the whole terminal, and leaves it as it was"
             <| fun () ->
                 use agent = new Agent("--name web-1")
 

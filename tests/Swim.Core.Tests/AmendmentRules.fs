@@ -80,7 +80,7 @@ let private falseAlarmTests =
             cluster.RunSeconds 30.0
             cluster.ExpectAgreement "by announcing to those that are Down"
 
-        testCase "R12.3 it begins with the first record, and ends with the last"
+        testCase "R12.3 asking Down members begins with the first record, and ends with the last"
         <| fun () ->
             let config = { Given.simple with PeriodicAnnounceToDown = Given.every 5000 2 }
 
@@ -116,7 +116,7 @@ let private reuseTests =
             core.Step ReuseDownIdentity |> ignore
             Expect.isEmpty (Seen.backlog core) "nothing waits"
 
-        testCase "R12.5 so does any way to an identity of which the end waits to be told"
+        testCase "R12.5 taking an identity withdraws a queued Down of it"
         <| fun () ->
             // Down of the next generation waits, as another member claimed to have it.
             let core = Given.coreWith Given.simple Given.renewableMe

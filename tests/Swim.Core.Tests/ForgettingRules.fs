@@ -38,7 +38,7 @@ let private tombstoneTests =
                 Expect.isEmpty (core.Step word) $"%A{word}"
                 Expect.equal (Seen.records core) [ Given.alive 3 ] "no member came back"
 
-        testCase "R12.7 it is told that it is Down if NotifyDownMembers"
+        testCase "R12.7 a forgotten member is told that it is Down if NotifyDownMembers"
         <| fun () ->
             let core = forgottenWith Given.notifying two
 
@@ -233,7 +233,7 @@ let private buddyTests =
             Expect.equal (pinged waiting) [ Given.suspect 2 ] "in it, and yet once"
             Expect.equal (Seen.backlog waiting) [ Given.suspect 2, 9 ] "charged"
 
-        testCase "R12.14 it goes first, whatever the backlog holds"
+        testCase "R12.14 the Suspect record goes first, whatever the backlog holds"
         <| fun () ->
             let config = { Given.simple with MaxPacketSize = 128 }
 

@@ -88,7 +88,7 @@ let private senderTests =
                 let event = Given.fromWith [ Given.down 3; Given.alive 4 ] two message
                 Expect.isEmpty (refused core event) $"%A{message}"
 
-        testCase "R9.4 nor what a sender says who lost a conflict"
+        testCase "R9.4 a packet of an older identity is ignored"
         <| fun () ->
             let winner = MemberRecord.alive (Given.newer two) 0us
             let core = Given.knowing [ winner ]

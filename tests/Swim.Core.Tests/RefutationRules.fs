@@ -158,7 +158,7 @@ let private turnUndeadTests =
             Expect.equal (Message.ofHeader packet.Header) Message.turnUndead "it is told"
             Expect.equal (Seen.updates packet) [ MemberRecord.down two 7us ] "and why"
 
-        testCase "R13.4 it carries the newer identity at the address of its receiver"
+        testCase "R13.4 a TurnUndead carries the newer identity at the address of its receiver"
         <| fun () ->
             let newer = MemberRecord.alive (Given.newer two) 0us
             let core = knowing [ newer; Given.alive 3 ]

@@ -60,7 +60,7 @@ let private removalTests =
             Expect.equal (Seen.wholeEvents effects) [ forgotten ] "told"
             Expect.equal forgotten.Kind SwimEventKind.MemberForgotten "as forgotten"
 
-        testCase "R7.6 a member that came back is not"
+        testCase "R7.6 a member that came back is not forgotten"
         <| fun () ->
             let second = MemberRecord.alive (Given.newer two) 0us
             let core = Given.knowing [ Given.down 2 ]
@@ -68,7 +68,7 @@ let private removalTests =
             Expect.isEmpty (core.Fire(RemoveDown(two, 0us))) "nothing happens"
             Expect.equal (Seen.records core) [ second ] "it stays"
 
-        testCase "R7.6 nor is another identity that is Down"
+        testCase "R7.6 another identity that is Down is not forgotten"
         <| fun () ->
             let core = Given.knowing [ Given.down 2 ]
             core.Step(Given.apply [ MemberRecord.down (Given.newer two) 0us ]) |> ignore

@@ -16,7 +16,7 @@ let private backlogTests =
             let core = Given.heardBy Given.me Given.simple [ Given.alive 2 ]
             Expect.isEmpty (Seen.backlog core) "nothing waits"
 
-        testCase "R3.1 it takes the place of any entry about the address, with a fresh budget"
+        testCase "R3.1 an update takes the place of any entry about the address, with a fresh budget"
         <| fun () ->
             let core = Given.coreWith Given.simple Given.me
             core.Step(Given.apply [ Given.alive 2 ]) |> ignore

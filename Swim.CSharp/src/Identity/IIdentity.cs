@@ -38,7 +38,7 @@ public interface IIdentity<TSelf> : IEquatable<TSelf>
 
     /// <summary>
     /// Makes an identity for the same address that wins over this one and over <paramref name="rival"/>. A member
-    /// whose process restarted with a clock behind continues with it, as others know its earlier life (R13.5).
+    /// whose process restarted with a clock behind continues with it, as others know its old one (R13.5).
     /// </summary>
     /// <remarks>
     /// Unless implemented, it is the renewal of the rival. Implement it if identities hold more than an address and

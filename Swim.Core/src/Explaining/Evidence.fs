@@ -284,7 +284,7 @@ module Evidence =
 
     /// A TurnUndead answers a member that is not active here, and says why (R13.4): it is Down, or a newer identity is known
     /// at its address. One that goes to another member than the speaker tells that one that its suspicion just expired.
-    let private ofOutcast (rules: Rules<'Id>) (speaker: 'Id) (packet: Packet<'Id>) =
+    let private ofSentDown (rules: Rules<'Id>) (speaker: 'Id) (packet: Packet<'Id>) =
         if
             packet.Header.Kind <> MessageKind.TurnUndead
             || packet.Updates.Count = 0
@@ -354,7 +354,7 @@ module Evidence =
                         | Notify event -> yield! ofEvent rules before input after event
                         | Send packet ->
                             match input with
-                            | PacketReceived heard -> yield! ofOutcast rules heard.Header.Source packet
+                            | PacketReceived heard -> yield! ofSentDown rules heard.Header.Source packet
                             | _ -> ()
                         | _ -> ()
                 ]

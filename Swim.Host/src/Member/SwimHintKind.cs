@@ -21,7 +21,7 @@ public enum SwimHintKind
     /// <summary>Long packets get lost, while short ones arrive.</summary>
     LongPacketsLost,
 
-    /// <summary>The clock of this machine is behind that of an earlier life of the member (R13.5).</summary>
+    /// <summary>The clock of this machine is behind that of an earlier start of the member (R13.5).</summary>
     ClockBehind,
 
     /// <summary>This member refuses the packets of a stranger, which may be meant to join.</summary>

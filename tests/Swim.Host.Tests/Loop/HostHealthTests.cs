@@ -25,7 +25,7 @@ public sealed class HostHealthTests
     }
 
     [Fact]
-    public void It_keeps_up_again_after_a_probe_period_without_a_sign()
+    public void A_process_keeps_up_again_after_a_probe_period_without_a_sign()
     {
         var period = Config.ProbePeriod.Ticks;
         (long At, int Dropped)[] looks = [(0, 1), (5, 2), (period + 4, 2), (period + 5, 2), (period + 6, 2)];

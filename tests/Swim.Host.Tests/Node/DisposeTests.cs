@@ -4,7 +4,7 @@ namespace Swim.Host.Tests.Node;
 public sealed class DisposeTests : NodeTests
 {
     [Fact]
-    public async Task It_frees_the_port_and_every_waiting_or_later_operation_says_that_the_node_is_disposed()
+    public async Task Disposing_frees_the_port_and_fails_every_waiting_or_later_operation()
     {
         var node = Cluster.Start();
         var waiting = node.WaitUntilActiveAsync(Deadline.Token);
@@ -36,7 +36,7 @@ public sealed class DisposeTests : NodeTests
 
     /// <summary>No answer, no such name: the joiner is in the middle of asking.</summary>
     [Fact]
-    public async Task It_does_not_wait_for_seeds_that_cannot_be_reached()
+    public async Task Disposing_does_not_wait_for_seeds_that_cannot_be_reached()
     {
         using var silent = new RawPeer();
 
@@ -54,7 +54,7 @@ public sealed class DisposeTests : NodeTests
 
     /// <summary>When the hanging loop continues, its socket is closed; that is no failure of the node.</summary>
     [Fact]
-    public async Task It_gives_up_on_a_loop_that_hangs_which_ends_later_without_an_exception()
+    public async Task Disposing_gives_up_on_a_loop_that_hangs_which_ends_later_without_an_exception()
     {
         using var gate = new Gate();
         var node = Cluster.Start(

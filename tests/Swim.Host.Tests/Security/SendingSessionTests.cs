@@ -4,7 +4,7 @@ namespace Swim.Host.Tests.Security;
 public sealed class SendingSessionTests
 {
     [Fact]
-    public void It_knows_for_some_seconds_when_it_sent_each_packet_however_many_there_are()
+    public void A_session_knows_for_some_seconds_when_it_sent_each_packet_however_many_there_are()
     {
         var clock = new FakeTimeProvider();
         var session = new SendingSession(clock);

@@ -55,7 +55,7 @@ public sealed class ConnectionTests
     [InlineData(false, "19 queue, 25 queue", 29, "SlowReader")]
     [InlineData(false, "1 queue, 2 queue, 9 write", 19, "SlowReader")]
     [InlineData(false, "19 queue, 25 write", 45, "")]
-    public void It_is_closed_on_time_and_never_as_idle_while_it_is_busy(
+    public void A_connection_is_closed_on_time_and_never_as_idle_while_it_is_busy(
         bool isIncoming,
         string story,
         int closedAt,

@@ -27,7 +27,7 @@ public sealed class OwnersTests
 
     [Theory]
     [MemberData(nameof(Strategies))]
-    public void They_are_spread_over_zones_as_evenly_as_the_members_allow(OwnershipStrategy strategy)
+    public void Owners_are_spread_over_zones_as_evenly_as_the_members_allow(OwnershipStrategy strategy)
     {
         // Zone a has one member, and b and c share the others.
         var members = TestMembers.Create(
