@@ -14,7 +14,7 @@ internal static class RandomLives
     /// <param name="tape">Where to record.</param>
     /// <param name="before">Is told before each step, with the time, how the member is then.</param>
     public static List<LivedStep<NodeIdentity>> Live(
-        int randomSeed,
+        int runSeed,
         RecordingWriter<NodeIdentity> tape,
         Action<int, long, SwimConfig, State<NodeIdentity>>? before = null
     )
@@ -23,7 +23,7 @@ internal static class RandomLives
         var rules = new Rules<NodeIdentity>[Members];
         var states = new State<NodeIdentity>[Members];
         var events = new AnyEvents[Members];
-        var (now, random, lived) = (0L, new Random(randomSeed), new List<LivedStep<NodeIdentity>>());
+        var (now, random, lived) = (0L, new Random(runSeed), new List<LivedStep<NodeIdentity>>());
 
         void Start(int member)
         {
