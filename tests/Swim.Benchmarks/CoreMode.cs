@@ -9,7 +9,7 @@ namespace Swim.Benchmarks;
 /// <param name="List">The property of <see cref="Catalog"/> that has the works.</param>
 /// <param name="Sizes">The numbers of members.</param>
 /// <param name="Against">The folder of another build of the benchmarks, if any.</param>
-/// <param name="CountsInstructions">Whether each work is also run under valgrind.</param>
+/// <param name="CountsInstructions">Whether the instructions of this build are counted too.</param>
 internal sealed record CoreMode(
     string List,
     IReadOnlyList<int> Sizes,
@@ -52,7 +52,7 @@ internal sealed record CoreMode(
 
         foreach (var work in ours.Keys.Cast<string>().Where(work => work == (only ?? work)))
         {
-            Console.Error.Write($"{work} ...\r");
+            Console.Error.Write(Console.IsErrorRedirected ? "" : $"{work} ...\r");
 
             foreach (var row in Measure(work, ours, theirs?.Contains(work) == true ? theirs : null))
             {
@@ -113,6 +113,8 @@ internal sealed record CoreMode(
             }
         }
 
+        var bytes = Array.ConvertAll(all, contender => Math.Round(contender.Bytes));
+
         foreach (var (own, members) in Sizes.Index())
         {
             var other = own + Sizes.Count;
@@ -120,16 +122,16 @@ internal sealed record CoreMode(
                 work,
                 members,
                 Median(times[own], 1),
-                Math.Round(all[own].Bytes),
+                bytes[own],
                 Ratio(own, 0),
-                CountsInstructions ? Instructions.Count(List, work, members) : null
+                CountsInstructions ? Instructions.Count(all[own], times[own].Min()) : null
             );
             yield return theirs is null
                 ? row
                 : row with
                 {
                     OtherNs = Median(times[other], 1),
-                    OtherBytes = Math.Round(all[other].Bytes),
+                    OtherBytes = bytes[other],
                     OtherGrowth = Ratio(other, Sizes.Count),
                     Ratio = Ratio(own, other),
                 };

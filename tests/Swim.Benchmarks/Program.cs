@@ -7,8 +7,8 @@ using Swim.Host;
 const string Usage = """
     core [--work NAME] [--members N] [--against DIR] [--instructions] [--json] [--plot FILE.svg]
                                                       every work at every size, in two minutes; beside the build
-                                                      of these benchmarks in DIR; counted by valgrind too, which
-                                                      takes a minute for each line
+                                                      of these benchmarks in DIR; on Linux with counts of instructions,
+                                                      which take seconds each
     ownership [--json]                                who owns a key, at 10 to 1,000 members
     load [--members N] [--json]                       one member that is told of a million others
     cluster [--nodes N] [--seconds N] [--no-streams] [--encrypted] [--small] [--json]
@@ -35,7 +35,7 @@ switch (args.FirstOrDefault())
         ).Run(Text("--work"), isJson, Text("--plot"));
         return 0;
     case Instructions.Mode:
-        Instructions.Run(args[1], args[2], int.Parse(args[3], CultureInfo.InvariantCulture));
+        Instructions.StepThrough(int.Parse(args[1], CultureInfo.InvariantCulture));
         return 0;
     case "cluster"
         when Number("--nodes", 200) is >= 3 and <= 1000 and var nodes
