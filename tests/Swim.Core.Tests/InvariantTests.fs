@@ -230,7 +230,7 @@ let private untrueEvents: (string * (Observation<TestId> -> Observation<TestId>)
 
     let removed (state: State<TestId>) =
         let position = MemberTable.find TestId.operations two state.Members
-        state.Members <- MemberTable.remove comparer (Owner()) position state.Members
+        state.Members <- MemberTable.remove (Owner()) position state.Members
 
     [
         "a change without an event", after (knowing suspicion)

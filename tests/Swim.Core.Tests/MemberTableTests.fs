@@ -64,7 +64,7 @@ type private Run(randomSeed: uint64, operationsPerStep: int) =
         let position = MemberTable.find identities (Given.peer address) table
 
         if position >= 0 then
-            table <- MemberTable.remove comparer (step ()) position table
+            table <- MemberTable.remove (step ()) position table
 
         model <- Map.remove address model
         probed <- Set.remove address probed
@@ -75,7 +75,7 @@ type private Run(randomSeed: uint64, operationsPerStep: int) =
         if table.Cursor >= table.ActiveCount then
             probed <- Set.empty
 
-        let struct (after, position) = MemberTable.next comparer owner &random table
+        let struct (after, position) = MemberTable.next owner &random table
 
         table <- after
         let record = after[position]

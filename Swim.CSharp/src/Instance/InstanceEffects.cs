@@ -16,9 +16,10 @@ internal sealed class InstanceEffects<TIdentity>(
 ) : IEffectHandler<TIdentity>
     where TIdentity : IIdentity<TIdentity>
 {
+    private static byte[]? _spareStreamBuffer;
+
     private readonly Queue<TIdentity> _unreachable = new();
     private byte[] _buffer = new byte[maxPacketSize];
-    private byte[]? _streamBuffer;
     private int _maxPacketSize = maxPacketSize;
     private ISwimRuntime<TIdentity>? _runtime;
     private ExceptionDispatchInfo? _thrown;
@@ -67,47 +68,55 @@ internal sealed class InstanceEffects<TIdentity>(
         }
     }
 
-    public SwimError Send(in Packet<TIdentity> packet)
-    {
-        int length;
-        ref readonly var header = ref Packet.header(packet);
-        var isStream = packet.Channel == PacketChannel.Stream;
+    public SwimError Send(in Packet<TIdentity> packet) =>
+        packet.Channel == PacketChannel.Stream
+            ? SendOverStream(packet)
+            : Send(packet, _buffer.AsSpan(0, _maxPacketSize));
 
-        var buffer = isStream
-            ? _streamBuffer ??= new byte[Sending.MaxStreamPacketSize]
-            : _buffer.AsSpan(0, _maxPacketSize);
+    // Few packets go over streams, and a buffer of their own would be half of the memory of a member.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private SwimError SendOverStream(in Packet<TIdentity> packet)
+    {
+        var buffer =
+            Interlocked.Exchange(ref _spareStreamBuffer, null) ?? new byte[Sending.MaxStreamPacketSize];
+        var error = Send(packet, buffer);
+        Volatile.Write(ref _spareStreamBuffer, buffer);
+        return error;
+    }
+
+    private SwimError Send(in Packet<TIdentity> packet, Span<byte> buffer)
+    {
+        var isEncoded = false;
 
         try
         {
-            if (!format.TryEncode(packet, buffer, out length))
+            if (!format.TryEncode(packet, buffer, out var length))
             {
                 return SwimError.Encode;
             }
-        }
-#pragma warning disable CA1031 // A user's codec that throws is one that cannot write the packet.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return SwimError.Encode;
-        }
 
-        Watcher?.Sent(header.Kind, length);
+            isEncoded = true;
+            ref readonly var header = ref Packet.header(packet);
+            Watcher?.Sent(header.Kind, length);
 
-        try
-        {
-            if (!isStream)
+            if (packet.Channel == PacketChannel.Stream)
             {
-                _runtime!.SendTo(header.Destination, buffer[..length]);
+                WriteToStream(header.Destination, buffer[..length]);
             }
             else
             {
-                SendOverStream(header.Destination, buffer[..length]);
+                _runtime!.SendTo(header.Destination, buffer[..length]);
             }
         }
-#pragma warning disable CA1031 // Thrown by End.
+#pragma warning disable CA1031 // A user's codec that throws cannot write the packet. What the runtime throws, End does.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
+            if (!isEncoded)
+            {
+                return SwimError.Encode;
+            }
+
             Keep(exception);
         }
 
@@ -115,7 +124,7 @@ internal sealed class InstanceEffects<TIdentity>(
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void SendOverStream(in TIdentity destination, ReadOnlySpan<byte> data)
+    private void WriteToStream(in TIdentity destination, ReadOnlySpan<byte> data)
     {
         if (
             !_runtime!.TrySendOverStream(

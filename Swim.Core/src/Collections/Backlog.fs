@@ -23,12 +23,14 @@ type Backlog<'Item>
         pool: EntryPool<'Item>
     ) =
 
+    let mutable entries = entries
+
     member internal _.Owner = owner
 
     /// Null but for the updates of a running member.
     member val internal Pool = pool with get, set
 
-    member val internal Entries = entries with get, set
+    member internal _.Entries: byref<Vector<BacklogEntry<'Item>>> = &entries
     member val internal Index = index with get, set
     member val internal Buckets = buckets with get, set
 
@@ -163,16 +165,15 @@ module internal Backlog =
         retire owner top owned
         slotOf top owned
 
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let private setEntry
         (owner: Owner)
         (slot: int)
         (entry: BacklogEntry<'Item>)
         (owned: Backlog<'Item>)
         : unit =
-        let entries = Vector.set owner slot entry owned.Entries
-
-        if not (obj.ReferenceEquals(entries, owned.Entries)) then
-            owned.Entries <- entries
+        let place = &Vector.edit owner slot &owned.Entries
+        place <- entry
 
     [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private rebuildPiles (owner: Owner) (owned: Backlog<'Item>) : unit =
@@ -218,6 +219,11 @@ module internal Backlog =
         drop owner slot owned
         tidy owner owned
 
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private append (owner: Owner) (entry: BacklogEntry<'Item>) (owned: Backlog<'Item>) : unit =
+        owned.Index <- SlotIndex.add owner entry.Hash entry.Slot owned.Index
+        owned.Entries <- Vector.push owner entry owned.Entries
+
     /// Puts a new entry at its slot: in the place of one with the same hash, or behind the last.
     [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let put (owner: Owner) (entry: BacklogEntry<'Item>) (backlog: Backlog<'Item>) : Backlog<'Item> =
@@ -226,8 +232,7 @@ module internal Backlog =
         if entry.Slot < owned.Count then
             setEntry owner entry.Slot entry owned
         else
-            owned.Index <- SlotIndex.add owner entry.Hash entry.Slot owned.Index
-            owned.Entries <- Vector.push owner entry owned.Entries
+            append owner entry owned
 
         pile owned entry
         tidy owner owned

@@ -31,7 +31,14 @@ type internal Buffer<'T> =
 
     member buffer.Keep() : unit = buffer.Count <- buffer.Count + 1
 
-    /// Both in one.
+    /// So many places behind the last value, as they were left. A higher `Count` makes them part of the list.
+    member buffer.Reserve(places: int) : Span<'T> =
+        if buffer.Values.Length < buffer.Count + places then
+            Array.Resize(&buffer.Values, max (buffer.Count + places) (buffer.Count * 2))
+
+        Span(buffer.Values, buffer.Count, places)
+
+    /// `Next` and `Keep` in one.
     [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     member buffer.Append() : byref<'T> =
         let place = &buffer.Next()

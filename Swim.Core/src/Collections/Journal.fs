@@ -33,12 +33,13 @@ type internal Journal<'T>() =
     /// Another step begins to change the member.
     member _.Clear() : unit = entries.Clear()
 
-    /// The step is about to overwrite a value.
+    /// The step is about to overwrite this value, which it gets back.
     [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
-    member _.Note(index: int, value: inref<'T>) : unit =
+    member _.Note(index: int, value: byref<'T>) : byref<'T> =
         let entry = &entries.Append()
         entry.Index <- index
         entry.Value <- value
+        &value
 
     /// What the step overwrote, in its order.
     member _.Entries: System.ArraySegment<Overwritten<'T>> = entries.From 0

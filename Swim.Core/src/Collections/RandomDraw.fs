@@ -105,37 +105,52 @@ type internal RandomDraw() =
     /// Whether all positions were drawn.
     member _.IsOver: bool = left = 0
 
+    /// The same for a small shuffle, of which so many places are left after this.
+    static member inline private TakeDense(dense: byte[], place: int, left: int) : int =
+        let position = dense[place]
+        dense[place] <- dense[left]
+        int position
+
     /// The next position, or -1 when all were drawn.
-    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     member draw.Next(random: byref<RandomGenerator>) : int =
         if left = 0 then
             -1
         else
+            let place = RandomGenerator.below &random left
             left <- left - 1
-            let drawn = RandomGenerator.below &random (left + 1)
 
-            if isDense then
-                let position = dense[drawn]
-                dense[drawn] <- dense[left]
-                first + int position
-            else
-                first + draw.TakeSparse drawn
+            first
+            + if isDense then
+                  RandomDraw.TakeDense(dense, place, left)
+              else
+                  draw.TakeSparse place
 
     /// The next few positions, valid until the next call; none when all were drawn. For a caller that reads a row for each:
     /// a loop that does nothing else reads several at once.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
     member draw.Several(random: byref<RandomGenerator>) : ReadOnlySpan<int> =
         if batch.Length = 0 then
             batch <- Array.zeroCreate 16
 
         let positions = Span(batch, 0, min batch.Length left)
-        let mutable generator = random
         randomBefore <- random
         leftBefore <- left
 
-        for at in 0 .. positions.Length - 1 do
-            positions[at] <- draw.Next &generator
+        if isDense then
+            // With all that it needs in registers.
+            let mutable generator = random
+            let dense, first, before = dense, first, left
 
-        random <- generator
+            for at in 0 .. positions.Length - 1 do
+                let place = RandomGenerator.below &generator (before - at)
+                positions[at] <- first + RandomDraw.TakeDense(dense, place, before - at - 1)
+
+            random <- generator
+            left <- left - positions.Length
+        else
+            for at in 0 .. positions.Length - 1 do
+                positions[at] <- draw.Next &random
+
         Span.op_Implicit positions
 
     /// Ends the draw after so many of the last few positions, with the generator as if no more had been drawn.

@@ -157,33 +157,37 @@ module internal Vector =
         if isNull owner.Lasting || isNull vector.Journal then owner else owner.Lasting
 
     [<MethodImpl(MethodImplOptions.NoInlining)>]
-    let private ownPath (maker: Owner) (index: int) (vector: Vector<'T>) : Vector<'T> =
+    let private ownPath (maker: Owner) (index: int) (vector: byref<Vector<'T>>) : 'T[] =
         let mutable leaf: 'T[] = [||]
         let root = descend maker vector.Shift vector.Root index &leaf
 
-        if obj.ReferenceEquals(root, vector.Root) then
-            vector
+        if not (obj.ReferenceEquals(root, vector.Root)) then
+            vector <- Vector(vector.Count, vector.Shift, root, vector.Journal)
+
+        leaf
+
+    /// The leaf of this index, which the step may change. `vector` becomes one that has it.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let private leafToEdit (maker: Owner) (index: int) (vector: byref<Vector<'T>>) : 'T[] =
+        let slot = slotAt VectorShape.LeafBits index
+        let node = vector.NodeOf index
+
+        if obj.ReferenceEquals(node.Owner, maker) && node.OwnLeaves &&& (1u <<< slot) <> 0u then
+            node.Leaves[slot]
         else
-            Vector(vector.Count, vector.Shift, root, vector.Journal)
+            ownPath maker index &vector
 
     /// The value at `index`, to be changed in place. `vector` becomes one in which the step may do that.
     [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let edit (owner: Owner) (index: int) (vector: byref<Vector<'T>>) : byref<'T> =
-        let maker = ownerIn owner vector
-        let slot = slotAt VectorShape.LeafBits index
-        let mutable node = vector.NodeOf index
+        let journal = vector.Journal
 
-        if not (obj.ReferenceEquals(node.Owner, maker)) || node.OwnLeaves &&& (1u <<< slot) = 0u then
-            vector <- ownPath maker index vector
-            node <- vector.NodeOf index
-
-        let leaf = node.Leaves[slot]
-        let at = index &&& VectorShape.LeafMask
-
-        if not (obj.ReferenceEquals(maker, owner)) then
-            vector.Journal.Note(index, &leaf[at])
-
-        &leaf[at]
+        if isNull owner.Lasting || isNull journal then
+            let leaf = leafToEdit owner index &vector
+            &leaf[index &&& VectorShape.LeafMask]
+        else
+            let leaf = leafToEdit owner.Lasting index &vector
+            &journal.Note(index, &leaf[index &&& VectorShape.LeafMask])
 
     /// With this value in the place of the one at `index`.
     let set (owner: Owner) (index: int) (value: 'T) (vector: Vector<'T>) : Vector<'T> =
@@ -214,7 +218,8 @@ module internal Vector =
         let maker = ownerIn owner vector
 
         if not (obj.ReferenceEquals(maker, owner)) then
-            vector.Journal.Note(count, &vector.Reference count)
+            vector.Journal.Note(count, &vector.LeafOf(count)[count &&& VectorShape.LeafMask])
+            |> ignore
 
         if vector.Shift > VectorShape.LeafBits && count = capacity below then
             Vector(count, below, vector.Root.Children[0], vector.Journal)

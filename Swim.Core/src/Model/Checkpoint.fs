@@ -117,11 +117,11 @@ module internal Checkpoint =
             |> Array.mapi (fun position row -> struct (position, row.Identity))
             |> tryIndex identities owner
             |> ValueOption.map (fun index ->
-                let kept = MemberRows.ofArray identities owner rows
+                let kept = MemberRows.ofArray (IdentityComparer.Of identities) owner rows
                 let mutable digest = Digest.empty
 
                 for position in 0 .. rows.Length - 1 do
-                    let place = HashIndex.place (identities.AddressHash rows[position].Identity)
+                    let place = HashIndex.place (kept.Cells[position].Hash)
                     Digest.addTo owner place (kept.DigestOf(&kept.Cells.Reference position)) &digest
 
                 MemberTable(

@@ -152,7 +152,8 @@ type internal Cell<'Id> =
         mutable Slot: int
         /// Where the extra is, or -1.
         mutable Extra: int
-        /// That of the identity, which every change of the digest needs (R16.1).
+        /// The hash of the address and the fingerprint of the identity, which every change of the digest needs (R16.1).
+        mutable Hash: int
         mutable Fingerprint: uint64
         mutable Identity: 'Id
     }
@@ -269,9 +270,9 @@ module internal MemberRows =
             cell.Extra <- keep owner cell.Extra extra &rows
 
     let push
+        (comparer: IdentityComparer<'Id>)
         (owner: Owner)
         (row: inref<Row<'Id>>)
-        (fingerprint: uint64)
         (rows: byref<MemberRows<'Id>>)
         : unit =
         let cell: Cell<'Id> =
@@ -281,7 +282,8 @@ module internal MemberRows =
                 Incarnation = row.Incarnation
                 Slot = row.Slot
                 Extra = keep owner -1 row.Extra &rows
-                Fingerprint = fingerprint
+                Hash = comparer.HashOf &row.Identity
+                Fingerprint = comparer.FingerprintOf &row.Identity
                 Identity = row.Identity
             }
 
@@ -299,10 +301,10 @@ module internal MemberRows =
         first <- second
         second <- cell
 
-    let ofArray (identities: IIdentityOperations<'Id>) (owner: Owner) (all: Row<'Id>[]) : MemberRows<'Id> =
+    let ofArray (comparer: IdentityComparer<'Id>) (owner: Owner) (all: Row<'Id>[]) : MemberRows<'Id> =
         let mutable rows = empty ()
 
         for at in 0 .. all.Length - 1 do
-            push owner &all[at] (identities.Fingerprint all[at].Identity) &rows
+            push comparer owner &all[at] &rows
 
         rows

@@ -101,24 +101,23 @@ module MemberTable =
         if obj.ReferenceEquals(table.Owner, owner) then table else table.Copy owner
 
     /// R16.1: adds a difference to the sum of the range of this address.
-    let private count
-        (comparer: IdentityComparer<'Id>)
+    let inline private count
         (owner: Owner)
-        (identity: inref<'Id>)
+        (hash: int)
         (difference: uint64)
         (owned: MemberTable<'Id>)
         : unit =
-        Digest.addTo owner (HashIndex.place (comparer.HashOf &identity)) difference &owned.DigestInPlace
+        Digest.addTo owner (HashIndex.place hash) difference &owned.DigestInPlace
 
     let private countView (change: int) (remarks: Remarks) (owned: MemberTable<'Id>) : unit =
         if remarks.IsOurViewAlone then
             owned.OurViewAloneCount <- owned.OurViewAloneCount + change
 
     [<MethodImpl(MethodImplOptions.NoInlining)>]
-    let private swap (comparer: IdentityComparer<'Id>) owner left right (owned: MemberTable<'Id>) : unit =
+    let private swap owner left right (owned: MemberTable<'Id>) : unit =
         if left <> right then
-            let first = comparer.HashOf(&owned.Rows.Cells.Reference(left).Identity)
-            let second = comparer.HashOf(&owned.Rows.Cells.Reference(right).Identity)
+            let first = owned.Rows.Cells.Reference(left).Hash
+            let second = owned.Rows.Cells.Reference(right).Hash
             MemberRows.swap owner left right &owned.Rows
 
             owned.Index <-
@@ -128,28 +127,42 @@ module MemberTable =
 
     /// Moves the record at the first Down position to the active part, at a random position of the probe order
     /// (R2.4): among those already probed in this pass, or among the others.
-    let private admit comparer owner (random: byref<RandomGenerator>) (owned: MemberTable<'Id>) : unit =
+    let private admit owner (random: byref<RandomGenerator>) (owned: MemberTable<'Id>) : unit =
         let last = owned.ActiveCount
         let drawn = RandomGenerator.below &random (last + 1)
 
         if drawn < owned.Cursor then
-            swap comparer owner owned.Cursor last owned
+            swap owner owned.Cursor last owned
             owned.Cursor <- owned.Cursor + 1
 
         owned.ActiveCount <- last + 1
 
-    let private expel comparer owner position (owned: MemberTable<'Id>) : unit =
+    let private expel owner position (owned: MemberTable<'Id>) : unit =
         let last = owned.ActiveCount - 1
 
         if position < owned.Cursor then
             let probed = owned.Cursor - 1
-            swap comparer owner position probed owned
-            swap comparer owner probed last owned
+            swap owner position probed owned
+            swap owner probed last owned
             owned.Cursor <- probed
         else
-            swap comparer owner position last owned
+            swap owner position last owned
 
         owned.ActiveCount <- last
+
+    /// Moves an active row to the Down ones, or a Down one to the active ones.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private changeSides
+        (owner: Owner)
+        (random: byref<RandomGenerator>)
+        (position: int)
+        (owned: MemberTable<'Id>)
+        : unit =
+        if position < owned.ActiveCount then
+            expel owner position owned
+        else
+            swap owner owned.ActiveCount position owned
+            admit owner &random owned
 
     /// R2.4: adds a row whose address is not in the table.
     let internal insert
@@ -161,20 +174,19 @@ module MemberTable =
         : MemberTable<'Id> =
         let owned = own owner table
         let position = owned.Count
-        owned.Index <- HashIndex.add owner (comparer.HashOf &row.Identity) position owned.Index
-        MemberRows.push owner &row (comparer.FingerprintOf &row.Identity) &owned.Rows
-        count comparer owner &row.Identity (owned.Rows.DigestOf(&owned.Rows.Cells.Reference position)) owned
+        MemberRows.push comparer owner &row &owned.Rows
+        let cell = &owned.Rows.Cells.Reference position
+        owned.Index <- HashIndex.add owner cell.Hash position owned.Index
+        count owner cell.Hash (owned.Rows.DigestOf &cell) owned
 
         if MemberRecord.isActiveStatus row.Status then
-            swap comparer owner owned.ActiveCount position owned
-            admit comparer owner &random owned
+            changeSides owner &random position owned
 
         owned
 
     /// Puts `record` in the place of the one at `position`, which has the same address; `isSame` tells whether the identity
     /// stays. Beside it are kept the slot of its update, the remarks and the extra.
-    // A caller that had all this in it would clear a large frame for each update.
-    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let internal replace
         (comparer: IdentityComparer<'Id>)
         (owner: Owner)
@@ -187,7 +199,6 @@ module MemberTable =
         (extra: RowExtra<'Id>)
         (table: MemberTable<'Id>)
         : MemberTable<'Id> =
-        let isActive = MemberRecord.isActiveStatus record.Status
         let wasActive = position < table.ActiveCount
         let owned = own owner table
         let cell = &Vector.edit owner position &owned.Rows.Cells
@@ -207,13 +218,10 @@ module MemberTable =
             cell.Identity <- record.Identity
             cell.Fingerprint <- comparer.FingerprintOf &record.Identity
 
-        count comparer owner &record.Identity (owned.Rows.DigestOf &cell - digestBefore) owned
+        count owner cell.Hash (owned.Rows.DigestOf &cell - digestBefore) owned
 
-        if wasActive && not isActive then
-            expel comparer owner position owned
-        elif isActive && not wasActive then
-            swap comparer owner owned.ActiveCount position owned
-            admit comparer owner &random owned
+        if wasActive <> record.IsActive then
+            changeSides owner &random position owned
 
         owned
 
@@ -239,28 +247,26 @@ module MemberTable =
         owned
 
     /// Forgets the record at `position`.
-    let internal remove (comparer: IdentityComparer<'Id>) owner position (table: MemberTable<'Id>) =
+    let internal remove owner position (table: MemberTable<'Id>) =
         let owned = own owner table
         let removed = owned.Rows.Cells[position]
-        let hash = comparer.HashOf &removed.Identity
-        count comparer owner &removed.Identity (0UL - owned.Rows.DigestOf &removed) owned
+        count owner removed.Hash (0UL - owned.Rows.DigestOf &removed) owned
         countView -1 removed.Remarks owned
         let mutable position = position
 
         if position < owned.ActiveCount then
-            expel comparer owner position owned
+            expel owner position owned
             position <- owned.ActiveCount
 
         let last = owned.Count - 1
-        swap comparer owner position last owned
+        swap owner position last owned
         MemberRows.pop owner &owned.Rows
-        owned.Index <- HashIndex.remove owner hash last owned.Index
+        owned.Index <- HashIndex.remove owner removed.Hash last owned.Index
         owned
 
     /// R7.1: the position of the next member to probe, drawn from those not yet probed in this pass. If all were
     /// probed, a new pass begins. The table must have an active member.
     let internal next
-        comparer
         owner
         (random: byref<RandomGenerator>)
         (table: MemberTable<'Id>)
@@ -268,6 +274,6 @@ module MemberTable =
         let cursor = if table.Cursor >= table.ActiveCount then 0 else table.Cursor
         let drawn = cursor + RandomGenerator.below &random (table.ActiveCount - cursor)
         let owned = own owner table
-        swap comparer owner cursor drawn owned
+        swap owner cursor drawn owned
         owned.Cursor <- cursor + 1
         struct (owned, cursor)

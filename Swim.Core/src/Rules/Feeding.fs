@@ -18,31 +18,29 @@ module internal Feeding =
         (left: byref<int>)
         : int =
         let rows = &step.State.Members.Rows
-        let records = &step.Outbox.Records
+        let cells = rows.Cells
         let sizes = step.Rules.Sizes
+        let places = step.Outbox.Records.Reserve positions.Length
+        let mutable taken = 0
         let mutable at = 0
-        let mutable room = left
 
-        while room >= 0 && uint32 at < uint32 positions.Length do
+        while left >= 0 && uint32 at < uint32 positions.Length do
             if positions[at] <> except then
-                let record = &records.Next()
-                rows.CopyRecord(&rows.Cells.Reference positions[at], &record)
-                let size = sizes.MemberSize &record
-
-                if size <= room then
-                    records.Keep()
-                    room <- room - size
-                else
-                    left <- room
-                    room <- -1
+                let record = &places[taken]
+                rows.CopyRecord(&cells.Reference positions[at], &record)
+                left <- left - sizes.MemberSize &record
+                taken <- taken + 1
 
             at <- at + 1
 
-        if room < 0 then
-            at
-        else
-            left <- room
-            0
+        let isFull = left < 0
+
+        if isFull then
+            taken <- taken - 1
+            left <- left + sizes.MemberSize &places[taken]
+
+        step.Outbox.Records.Count <- step.Outbox.Records.Count + taken
+        if isFull then at else 0
 
     /// Adds to the records of the outbox random active members except the receiver, as many as fit. Returns the bytes
     /// that they take.

@@ -194,36 +194,64 @@ module internal Merging =
             step.Outbox.Event <- SwimEvent.renamed &known &record
             follow step &record suspicion remarks
 
-    // Most updates that arrive are known already. All else is in functions of its own, so that this one clears no frame.
+    /// R2.2: a record of the identity that the row at `position` has.
+    let inline private mergeInto
+        (step: StepContext<'Id>)
+        (position: int)
+        (row: inref<Cell<'Id>>)
+        (record: inref<MemberRecord<'Id>>)
+        (origin: UpdateOrigin)
+        : Merged =
+        if MemberRecord.isSurpassed step.DownIsFinal row.Incarnation row.Status &record then
+            revise step position &row &record origin
+        else
+            // A late Down of an earlier incarnation was refuted, and says nothing of this one.
+            if
+                record.Status = MemberStatus.Down
+                && row.Remarks.IsOurViewAlone
+                && record.Incarnation = row.Incarnation
+            then
+                agree step position
+
+            unchanged &row
+
     [<MethodImpl(MethodImplOptions.NoInlining)>]
     let private merge
         (step: StepContext<'Id>)
         (origin: UpdateOrigin)
         (record: inref<MemberRecord<'Id>>)
         : Merged =
-        let hinted = Finding.hinted step &record.Identity
-        let position = if hinted >= 0 then hinted else Finding.search step &record.Identity
+        let position = Finding.search step &record.Identity
 
         if position < 0 then
             admit step &record origin
         else
             let row = &step.State.Members.Rows.Cells.Reference position
 
-            if hinted >= 0 || step.Comparer.IsSame(&row.Identity, &record.Identity) then
-                if MemberRecord.isSurpassed step.DownIsFinal row.Incarnation row.Status &record then
-                    revise step position &row &record origin
-                else
-                    // A late Down of an earlier incarnation was refuted, and says nothing of this one.
-                    if
-                        record.Status = MemberStatus.Down
-                        && row.Remarks.IsOurViewAlone
-                        && record.Incarnation = row.Incarnation
-                    then
-                        agree step position
-
-                    unchanged &row
+            if step.Comparer.IsSame(&row.Identity, &record.Identity) then
+                mergeInto step position &row &record origin
             else
                 contest step position &record origin
+
+    /// The same without a search, for a member that was found lately.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
+    let private mergeHinted
+        (step: StepContext<'Id>)
+        (origin: UpdateOrigin)
+        (record: inref<MemberRecord<'Id>>)
+        : Merged =
+        let cells = step.State.Members.Rows.Cells
+        let position = step.Hints.Find(step.Comparer.HashOf &record.Identity)
+
+        if uint32 position >= uint32 cells.Count then
+            merge step origin &record
+        else
+            let row = &cells.Reference position
+
+            if step.Comparer.IsSame(&row.Identity, &record.Identity) then
+                mergeInto step position &row &record origin
+            else
+                merge step origin &record
 
     /// R7.5: a suspicion expired: the member is Down. Where others could confirm that and none did, it is no news for
     /// them (R14.2).
@@ -289,9 +317,10 @@ module internal Merging =
         merged
 
     /// R2, R3: merges one update about another member into the table.
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let update (step: StepContext<'Id>) (origin: UpdateOrigin) (update: inref<MemberRecord<'Id>>) : Merged =
         if update.Status = MemberStatus.Alive && update.Incarnation < MemberRecord.Highest then
-            merge step origin &update
+            mergeHinted step origin &update
         else
             mergeUnusual step origin &update
 
@@ -369,7 +398,7 @@ module internal Merging =
 
                     step.SetTombstones(Tombstones.add step.Identities step.Owner known step.State.Tombstones)
 
-                step.SetMembers(MemberTable.remove step.Comparer step.Owner position step.State.Members)
+                step.SetMembers(MemberTable.remove step.Owner position step.State.Members)
                 step.Notify(SwimEvent.removed known ChangeCause.Timer)
 
     /// R12.7: a tombstone expires.

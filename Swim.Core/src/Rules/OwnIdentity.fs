@@ -48,7 +48,7 @@ module internal OwnIdentity =
             let known = step.State.Members[position]
 
             if step.Identities.SameIdentity(known.Identity, next) then
-                step.SetMembers(MemberTable.remove step.Comparer step.Owner position step.State.Members)
+                step.SetMembers(MemberTable.remove step.Owner position step.State.Members)
                 step.Notify(SwimEvent.removed known ChangeCause.IdentityChange)
             else
                 let record = step.Departed known.Identity

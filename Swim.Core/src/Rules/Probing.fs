@@ -56,8 +56,7 @@ module internal Probing =
 
     /// R7.1, R7.2: pings the next member.
     let private start (step: StepContext<'Id>) =
-        let struct (members, position) =
-            MemberTable.next step.Comparer step.Owner &step.Random step.State.Members
+        let struct (members, position) = MemberTable.next step.Owner &step.Random step.State.Members
 
         step.SetMembers members
         let target = members[position]

@@ -66,7 +66,7 @@ module internal Sending =
         match firstFor step pinged with
         | ValueNone -> takeUpdates step -1 room
         | ValueSome record ->
-            let slot = UpdateQueue.slotOf step &record.Identity -1
+            let slot = UpdateQueue.slotOf step &record.Identity
 
             if slot >= 0 && isSame step step.State.Updates.Entries[slot].Item record then
                 takeUpdates step slot room

@@ -80,7 +80,7 @@ module internal Strangers =
 
             if leaver >= 0 then
                 let known = step.State.Members[leaver]
-                step.SetMembers(MemberTable.remove step.Comparer step.Owner leaver step.State.Members)
+                step.SetMembers(MemberTable.remove step.Owner leaver step.State.Members)
                 step.Notify(SwimEvent.removed known ChangeCause.Displacement)
 
             leaver >= 0

@@ -16,47 +16,45 @@ module internal UpdateQueue =
         if step.Rules.Config.Syncs && step.State.Updates.Count >= MaxUpdates then
             step.SetUpdates(Backlog.removeMostSent step.Owner step.State.Updates)
 
+    [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
     let private isAbout (step: StepContext<'Id>) (identity: inref<'Id>) (slot: int) : bool =
         step.Comparer.HasSameAddress(&step.State.Updates.Entries[slot].Item.Identity, &identity)
 
-    /// The slot of the update about the address of `identity`, or -1. It is `likely`, or found by a search.
-    let slotOf (step: StepContext<'Id>) (identity: inref<'Id>) (likely: int) : int =
-        let updates = step.State.Updates
-
-        if updates.Count = 0 then
-            -1
-        elif likely >= 0 && likely < updates.Count && isAbout step &identity likely then
-            likely
-        else
-            let hash = step.Comparer.HashOf &identity
-            let index = updates.Index
-            let mutable place = SlotIndex.seek hash (SlotIndex.home hash index) index
-
-            while place >= 0 && not (isAbout step &identity (SlotIndex.slotAt place index)) do
-                place <- SlotIndex.seek hash (place + 1) index
-
-            if place < 0 then -1 else SlotIndex.slotAt place index
-
-    /// R3.1: queues an update with a fresh budget, in place of any about the same address, which most likely
-    /// waits at `likely`. Returns its slot.
-    // On its own for the sake of its callers' frames, as `MemberTable.replace` is.
+    /// The slot of the update about the address of `identity`, or -1.
     [<MethodImpl(MethodImplOptions.NoInlining)>]
-    let enqueue (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) likely : int =
-        let size = step.Rules.Sizes.MemberSize &record
-        let known = slotOf step &record.Identity likely
+    let slotOf (step: StepContext<'Id>) (identity: inref<'Id>) : int =
+        let hash = step.Comparer.HashOf &identity
+        let index = step.State.Updates.Index
+        let mutable place = SlotIndex.seek hash (SlotIndex.home hash index) index
+
+        while place >= 0 && not (isAbout step &identity (SlotIndex.slotAt place index)) do
+            place <- SlotIndex.seek hash (place + 1) index
+
+        if place < 0 then -1 else SlotIndex.slotAt place index
+
+    /// The slot for an update about this address: that of an earlier one, or else the one behind the last.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let private slotFor (step: StepContext<'Id>) (identity: inref<'Id>) : int =
+        let known = slotOf step &identity
 
         if known < 0 then
             makeRoom step
 
-        let owner = step.Owner
-        let updates = step.State.Updates
-        let slot = if known < 0 then updates.Count else known
+        if known < 0 then step.State.Updates.Count else known
 
-        let entry =
-            Backlog.blank owner (step.Comparer.HashOf &record.Identity) size step.Transmissions slot updates
+    /// R3.1: queues an update with a fresh budget, in place of any about the same address, which most likely
+    /// waits at `likely`. Returns its slot.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    let enqueue (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) (likely: int) : int =
+        let isLikely =
+            uint32 likely < uint32 step.State.Updates.Count && isAbout step &record.Identity likely
 
+        let slot = if isLikely then likely else slotFor step &record.Identity
+        let hash = step.Comparer.HashOf &record.Identity
+        let size = step.Rules.Sizes.MemberSize &record
+        let entry = Backlog.blank step.Owner hash size step.Transmissions slot step.State.Updates
         MemberRecord.copy &record &entry.Item
-        step.SetUpdates(Backlog.put owner entry updates)
+        step.SetUpdates(Backlog.put step.Owner entry step.State.Updates)
         slot
 
     /// R3.1, for an update about an address without a row in the table.
@@ -65,7 +63,7 @@ module internal UpdateQueue =
 
     /// Withdraws the update about exactly this identity (R12.5).
     let withdrawUpdate (step: StepContext<'Id>) (identity: 'Id) : unit =
-        let slot = slotOf step &identity -1
+        let slot = slotOf step &identity
 
         if
             slot >= 0

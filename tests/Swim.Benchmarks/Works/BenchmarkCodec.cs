@@ -44,29 +44,23 @@ internal sealed class BenchmarkCodec : ICodec<BenchmarkIdentity>
         out int bytesRead
     )
     {
-        header = default;
-        bytesRead = Plain;
+        var kind = source.Length < Plain ? default : (MessageKind)source[22];
+        var size = bytesRead = SizeOf(kind);
 
-        if (source.Length < Plain || source[22] > (byte)MessageKind.ItemRequest)
+        if (source.Length < size || kind > MessageKind.ItemRequest)
         {
+            header = default;
             return false;
         }
 
-        var kind = (MessageKind)source[22];
-        bytesRead = SizeOf(kind);
-
-        if (source.Length < bytesRead)
-        {
-            return false;
-        }
-
+        var plain = source[..Plain];
         header = new PacketHeader<BenchmarkIdentity>(
-            BenchmarkIdentity.Read(source),
-            BinaryPrimitives.ReadUInt16BigEndian(source[10..]),
-            BenchmarkIdentity.Read(source[12..]),
+            BenchmarkIdentity.Read(plain),
+            BinaryPrimitives.ReadUInt16BigEndian(plain[10..]),
+            BenchmarkIdentity.Read(plain[12..]),
             kind,
-            bytesRead > Plain + 4 ? BenchmarkIdentity.Read(source[(Plain + 4)..]) : default,
-            bytesRead > Plain ? BinaryPrimitives.ReadUInt32BigEndian(source[Plain..]) : 0,
+            size > Plain + 4 ? BenchmarkIdentity.Read(source[(Plain + 4)..]) : default,
+            size > Plain ? BinaryPrimitives.ReadUInt32BigEndian(source[Plain..]) : 0,
             0
         );
         return true;

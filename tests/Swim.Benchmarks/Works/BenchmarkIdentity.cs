@@ -39,8 +39,8 @@ internal readonly record struct BenchmarkIdentity(
 
     public static BenchmarkIdentity Read(ReadOnlySpan<byte> source) =>
         new(
-            BinaryPrimitives.ReadUInt32BigEndian(source),
-            BinaryPrimitives.ReadUInt16BigEndian(source[4..]),
-            BinaryPrimitives.ReadUInt32BigEndian(source[6..])
+            BinaryPrimitives.ReadUInt32BigEndian(source[..4]),
+            BinaryPrimitives.ReadUInt16BigEndian(source[4..6]),
+            BinaryPrimitives.ReadUInt32BigEndian(source[6..Size])
         );
 }
