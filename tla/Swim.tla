@@ -466,7 +466,7 @@ Expire(me, timer) ==
             ELSE Start(me)    \* scheduled again (R12.11)
        ELSE IF known.st # "none" THEN Tell(plain) ELSE Start(fired)
 
-(* R7.6, R12.7: a Down member is forgotten.  Merging.forget *)
+(* R7.6, R12.7: a Down member is forgotten.  Forgetting.forget *)
 Forget(me, timer) ==
     LET known == me.mem[timer.a]
         fired == [me EXCEPT !.rem = @ \ {timer}]
@@ -475,7 +475,7 @@ Forget(me, timer) ==
                                 !.tomb[timer.a] = IF By(me, "R12.7") THEN [g |-> timer.g, i |-> timer.i] ELSE NoTomb]
              ELSE fired)
 
-(* R12.7: a tombstone expires.  Merging.expireTombstone *)
+(* R12.7: a tombstone expires.  Forgetting.expireTombstone *)
 Unbury(me, address) == Start([me EXCEPT !.tomb[address] = NoTomb])
 
 (* R8.1.  Generation 0 stands for any identity at the address.             *)

@@ -238,7 +238,7 @@ Expire(member, subject, status) ==
        /\ declared' = IF status = "down" THEN declared \cup {<<subject, incarnation>>} ELSE declared
 
 (* R7.6, R12.7: a Down member is forgotten; it leaves a tombstone, unless  *)
-(* it was Down in our view alone (R16.1).  Merging.forget                  *)
+(* it was Down in our view alone (R16.1).  Forgetting.forget               *)
 Forget(member, subject) ==
     LET record == views[member][subject]
     IN /\ record.st \in {"lone", "down"}

@@ -49,8 +49,8 @@ module Protocol =
         | PeriodicAnnounce token -> PeriodicTasks.announce step token
         | PeriodicAnnounceDown token -> PeriodicTasks.announceDown step token
         | PeriodicGossip token -> PeriodicTasks.gossip step token
-        | RemoveDown(identity, incarnation) -> Merging.forget step identity incarnation
-        | RemoveTombstone sequence -> Merging.expireTombstone step sequence
+        | RemoveDown(identity, incarnation) -> Forgetting.forget step identity incarnation
+        | RemoveTombstone sequence -> Forgetting.expireTombstone step sequence
         | ResetRenewals -> OwnIdentity.resetRenewals step
         | ResetReminders -> Receiving.resetReminders step
         | SendNack(origin, number) -> Helping.giveUp step origin number
