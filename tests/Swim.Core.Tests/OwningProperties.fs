@@ -89,8 +89,13 @@ let private crowd (dice: Dice) (core: CheckedMember) : Event<TestId> =
             (uint16 (dice.Below 9))
             (dice.Pick [ MemberStatus.Alive; MemberStatus.Alive; MemberStatus.Down ])
 
+    // One more accuser of the same suspect shows in no event, only in the evidence.
+    let accusation = MemberRecord.accused (Given.peer 98) 0us (Given.peer (100 + dice.Below 400))
+
+    let records = if dice.Chance 40 then [ accusation ] else List.init 60 record
+
     let event =
-        PacketReceived(Given.packet (Given.peer 99) 0us core.Identity Message.gossip (List.init 60 record) [])
+        PacketReceived(Given.packet (Given.peer 99) 0us core.Identity Message.gossip records [])
 
     core.Step event |> ignore
     event
@@ -125,7 +130,7 @@ let private play
 
     for step in 1..150 do
         let event =
-            if randomSeed % 8UL = 0UL && dice.Chance 10 then
+            if randomSeed % 4UL = 0UL && dice.Chance 25 then
                 crowd dice core
             else
                 fst (AnyEvent.step dice core)
@@ -149,6 +154,9 @@ let private play
                     (Digest.ofState before)
                     $"undone at {step}: {context}"
 
+                // The same event again would hide what the broken step left behind.
+                let other = crowd dice core
+                Expect.equal (owning.Handle other) (pure'.Handle other) $"after step {step}: {context}"
                 owning.Handle event
 
         countdown.Value <- 0
@@ -171,11 +179,21 @@ let tests =
                 None
             traces "is as it was after an identity threw" (Some(fun _ _ -> raise (TimeoutException())))
 
+            testCase "does not use an entry again that a broken step retired"
+            <| fun () ->
+                let pool = EntryPool<int>()
+                pool.Begin(Owner())
+                let entry = pool.Take()
+                pool.Retire entry
+                pool.Begin(Owner())
+                Expect.isFalse (obj.ReferenceEquals(pool.Take(), entry)) "the state may still have it"
+
             testCase "gives code of the user the state before the step in progress"
             <| fun () ->
                 let seen = ResizeArray()
                 let look (driver: MemberDriver<TestId>) before = seen.Add((driver.State, before))
                 Seeds.upTo 40UL |> Seq.iter (play "gives code of the user" (Some look))
+                Expect.isNonEmpty seen "it was called"
 
                 for state, before in seen do
                     Expect.equal (Digest.ofState state) before "then and later"

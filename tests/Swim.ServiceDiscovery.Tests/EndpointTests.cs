@@ -139,15 +139,15 @@ public sealed class EndpointTests
     {
         await using var peers = new Peers();
         peers.Start(("service.catalog", "http://10.0.0.1:80 8080"));
-        using var log = new Warnings();
-        await using var caller = await Caller.StartAsync(
-            peers,
-            services => services.AddLogging(logging => logging.AddProvider(log))
-        );
+        await using var caller = await Caller.StartAsync(peers, services => services.AddFakeLogging());
+        var log = caller.Services.GetFakeLogCollector();
         await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
-        await Deadline.UntilAsync(() => !log.Of("Swim.ServiceDiscovery").IsEmpty, () => "it is named");
-        var warning = Assert.Single(log.Of("Swim.ServiceDiscovery"));
-        Assert.Contains("service.catalog, 'http://10.0.0.1:80 8080'", warning);
+        await Deadline.UntilAsync(() => Warnings().Any(), () => "it is named");
+        Assert.Contains("service.catalog, 'http://10.0.0.1:80 8080'", Assert.Single(Warnings()).Message);
+
+        IEnumerable<Microsoft.Extensions.Logging.Testing.FakeLogRecord> Warnings() =>
+            log.GetSnapshot()
+                .Where(it => it is { Category: "Swim.ServiceDiscovery", Level: LogLevel.Warning });
     }
 
     /// <summary>YARP keeps the token, and the library disposes a provider that is not asked for some seconds.</summary>

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Swim.Host.Tests.Node;
 
 /// <summary>A node and the loggers and providers that it was given.</summary>
@@ -8,8 +6,8 @@ public sealed class UserCodeTests : NodeTests
     [Fact]
     public async Task A_logger_that_throws_when_asked_for_a_level_does_not_end_the_node()
     {
-        using var factory = LoggerFactory.Create(logging => logging.AddProvider(new BrokenLog()));
-        var node = SwimNode.Start(TestCluster.Options with { LoggerFactory = factory });
+        using var log = new TestLog { IsBroken = true };
+        var node = SwimNode.Start(TestCluster.Options with { LoggerFactory = log });
         await node.SeesAsync([Cluster.Start(node)]);
         await node.DisposeAsync().Within("it is disposed");
         await node.Completion.Within("it ends");
@@ -49,25 +47,5 @@ public sealed class UserCodeTests : NodeTests
             await MayEnd.Task;
             return [];
         }
-    }
-
-    private sealed class BrokenLog : ILoggerProvider, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public bool IsEnabled(LogLevel logLevel) => throw new InvalidOperationException();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => throw new InvalidOperationException();
-
-        public void Dispose() { }
     }
 }

@@ -64,14 +64,13 @@ public sealed class RecordingFileTests : NodeTests
     {
         var stall = new TaskCompletionSource();
         var log = new TestLog { OnLog = _ => stall.Task.Wait() };
-        await using var node = SwimNode.Start(
-            TestCluster.Options with
-            {
-                LoggerFactory = log,
-                RecordingPath = Folder["node"],
-                CreateRecording = path => new FailingDisk(path) { Ready = stall.Task },
-            }
-        );
+        var options = TestCluster.Options with
+        {
+            LoggerFactory = log,
+            RecordingPath = Folder["node"],
+            CreateRecording = path => new FailingDisk(path) { Ready = stall.Task },
+        };
+        await using var node = await Task.Run(() => SwimNode.Start(options)).Within("it starts");
 
         for (var count = 0; count < QueuedLog.Capacity; count++)
         {

@@ -52,6 +52,8 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     /// <summary>Called for each refused packet, on the node's loop; may throw.</summary>
     public Action OnRefused { get; set; } = () => { };
 
+    public bool IsBroken { get; init; }
+
     public List<LogEntry> Entries(int? id = null) =>
         [.. _entries.Where(entry => id is null || entry.Id == id)];
 
@@ -69,7 +71,7 @@ internal sealed class TestLog : ILoggerFactory, ILogger
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
-    public bool IsEnabled(LogLevel logLevel) => true;
+    public bool IsEnabled(LogLevel logLevel) => IsBroken ? throw new InvalidOperationException() : true;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
