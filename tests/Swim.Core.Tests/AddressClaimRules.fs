@@ -165,6 +165,12 @@ let private finalTests =
                 undead core |> ignore
                 Expect.equal core.Identity (life 41) "in one leap"
 
+        testCase "R19.4 a newer identity that takes the place of the last active member leaves it idle"
+        <| fun () ->
+            let core = Given.heardBy (life 1) { Given.final with MaxMembers = 1 } [ Given.alive 2 ]
+            core.Step(Given.fromTo (life 40) [] two Message.gossip) |> ignore
+            Expect.equal core.State.Connection ConnectionState.Idle "R4.3"
+
         testCase "R19.4 what it hears while it may not renew counts for the next renewal"
         <| fun () ->
             let core = member' [ Given.alive 2 ]

@@ -259,7 +259,7 @@ let rules (dice: Dice) : Rules<TestId> =
 let private reconfigure (dice: Dice) (core: CheckedMember) =
     let config =
         { core.Rules.Config with
-            MaxMembers = dice.Pick [ 2; 4; 65536 ]
+            MaxMembers = dice.Pick [ 1; 2; 4; 65536 ]
             MaxPacketSize = dice.Pick [ 128; 200; 1400 ]
             MaxTransmissions = dice.Pick [ 1; 3; 255 ]
             IndirectProbes = dice.Pick [ 1; 2; 5 ]

@@ -181,6 +181,10 @@ module internal Receiving =
             let life = MemberRecord.alive header.Destination 0us
             mergeOwn step UpdateOrigin.known &life
 
+            // In a full table the record may have taken the place of the last active member (R4.3).
+            if step.State.Connection = ConnectionState.Active && step.State.Members.ActiveCount = 0 then
+                ConnectionRules.adjust step ChangeCause.Gossip
+
     /// R9.3: whether the third member of an indirect message is at our address: under this identity, or under
     /// one that we gave up, it is us.
     let private namesUs (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) =
