@@ -86,11 +86,6 @@ internal static class SwimOptionsReading
     /// <summary>The member would write over its keys or its seeds.</summary>
     private static void RequireOwnFiles(SwimOptions options, SwimNodeOptions node)
     {
-        Require(
-            options.KeysFile is null || node.Keys.Count == 0,
-            nameof(options.KeysFile),
-            "and Keys are both set. Set one of them"
-        );
         (string Name, string? Path)[] files =
         [
             (nameof(options.MembersFile), node.MembersPath),

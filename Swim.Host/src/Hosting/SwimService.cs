@@ -169,6 +169,12 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     private SwimNodeOptions Prepare(SwimOptions options)
     {
         var node = options.ToNodeOptions();
+        // Not part of the validation: a program may read such options, as long as it starts no member with them.
+        Bounds.Require(
+            options.KeysFile is null || node.Keys.Count == 0,
+            nameof(options.KeysFile),
+            "and Keys are both set. Set one of them"
+        );
         _seedsFile = options.SeedsFile is null ? null : new FileSeedProvider(options.SeedsFile);
         _keysFile = options.KeysFile is null ? null : new FileKeyProvider(options.KeysFile);
         _tags = new LastingTags(

@@ -26,9 +26,8 @@ public sealed class SlipTests : IDisposable
     public async Task What_would_cost_keys_or_a_file_stops_the_start(string settings, string message)
     {
         using var host = Create(settings);
-        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
-            host.StartAsync(Deadline.Token)
-        );
+        var refused = await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync(Deadline.Token));
+        Assert.True(refused is OptionsValidationException or ArgumentException, refused.ToString());
         Assert.Contains(message, refused.Message);
     }
 
