@@ -104,8 +104,5 @@ let tests: Test =
             testCase "bash is told to load completions in the way that version 3.2 knows too"
             <| fun () ->
                 for command in [ "completion bash"; "completion --help" ] do
-                    Expect.stringContains
-                        (Tool.succeed command).Output
-                        "eval \"$(swim completion bash)\""
-                        command
+                    (Tool.succeed command).Shows "eval \"$(swim completion bash)\""
         ]

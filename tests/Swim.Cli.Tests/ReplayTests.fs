@@ -124,10 +124,7 @@ let tests =
 
                 let text = Tool.succeed $"replay {trace} --member 3"
 
-                Expect.stringContains
-                    text.Output
-                    ": asked to change its identity to 10.0.0.1:3#2\n    > "
-                    "in text"
+                text.Shows ": asked to change its identity to 10.0.0.1:3#2\n    > "
 
                 Expect.stringContains text.Output "    * is 10.0.0.1:3#2 now, was 10.0.0.1:3#1\n" "in text"
                 Expect.stringContains text.Output "every step is as recorded" "and the summary"
@@ -141,10 +138,7 @@ let tests =
                 let printed = Tool.run $"replay {trace}"
                 Expect.equal printed.Code 1 "it is damaged"
 
-                Expect.stringContains
-                    printed.Output
-                    "every step is as recorded"
-                    "the undamaged part is replayed"
+                printed.Shows "every step is as recorded"
 
                 Expect.isMatch
                     printed.Error
@@ -154,10 +148,7 @@ let tests =
                 let summary = json (Tool.run $"replay {trace} --json").Output
                 Expect.isFalse (summary.GetProperty("ok").GetBoolean()) "not ok"
 
-                Expect.stringContains
-                    (nonNull (summary.GetProperty("damage").GetString()))
-                    "cut off"
-                    "in JSON"
+                Expect.stringContains (string (summary.GetProperty "damage")) "cut off" "in JSON"
 
             Tool.testInFolder "any changed byte of a recording is reported as damage in one line"
             <| fun folder ->

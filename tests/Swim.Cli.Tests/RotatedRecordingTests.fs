@@ -24,10 +24,7 @@ let tests =
             <| fun folder path ->
                 let alone = Tool.succeed $"replay {path}"
 
-                Expect.stringContains
-                    alone.Output
-                    "\nit continues an earlier part, which is not beside it\n"
-                    "not there"
+                alone.Shows "\nit continues an earlier part, which is not beside it\n"
 
                 Expect.stringContains alone.Output "every step is as recorded" "no difference"
                 File.WriteAllText(folder.File "node.swimrec.1", "")
@@ -66,10 +63,7 @@ let tests =
 
                 let written = Tool.run $"replay {path} --to-test {path}.case"
 
-                Expect.stringContains
-                    written.Output
-                    "nothing can be replayed, so no case was written"
-                    "no case"
+                written.Shows "nothing can be replayed, so no case was written"
 
                 Expect.isFalse (File.Exists $"{path}.case") "no file"
         ]

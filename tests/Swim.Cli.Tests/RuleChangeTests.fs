@@ -76,10 +76,7 @@ let private summaryTests =
             let printed = replay [ forged.Path ]
             Expect.equal (printed.Code, printed.Error) (0, "") "no failure"
 
-            Expect.stringContains
-                printed.Output
-                "\nrules that changed since version 1.2.0: 1\n  R7.3: More helpers are asked.\n"
-                "which rules"
+            printed.Shows "\nrules that changed since version 1.2.0: 1\n  R7.3: More helpers are asked.\n"
 
             Expect.stringContains printed.Output $"by the earlier rules: {forged.Earlier}\n" "how many steps"
             Expect.stringContains printed.Output "\nevery other step is as recorded\n" "the others"
@@ -175,10 +172,7 @@ let private timelineTests =
             let stepped = replayWith changes $"{forged.First}\nq\n" [ forged.Path; "--step" ]
             Expect.equal stepped.Code 0 "no failure"
 
-            Expect.stringContains
-                stepped.Output
-                $"    ~ passed over, as a rule changed since: entry {forged.First}, "
-                "step by step"
+            stepped.Shows $"    ~ passed over, as a rule changed since: entry {forged.First}, "
 
         testForged "a case for the suite leaves out what was passed over" "1.2.0"
         <| fun folder forged ->

@@ -111,10 +111,7 @@ let tests =
             <| fun () ->
                 Expect.stringContains (printed "--config local") "length 12s\nat 4s crash 16" "60 periods"
 
-                Expect.stringContains
-                    (printed "--kill 0")
-                    "length 60s\n"
-                    "nothing happens if that is asked for"
+                Expect.stringContains (printed "--kill 0") "length 60s\n" "nothing happens"
 
                 Expect.isFalse ((printed "--kill 0").Contains "crash") "no crash"
 

@@ -18,6 +18,8 @@ type Printed =
     /// The lines on stdout.
     member printed.Lines = printed.Output.TrimEnd('\n').Split '\n' |> List.ofArray
 
+    member printed.Shows(text: string) = Expect.stringContains printed.Output text "on stdout"
+
 let private native =
     match Environment.GetEnvironmentVariable "SWIM_TOOL" with
     | null

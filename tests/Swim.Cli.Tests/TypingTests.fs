@@ -75,10 +75,7 @@ let private agents =
             app.MapSwim "/again" |> ignore
             app.StartAsync().Wait()
 
-            Expect.stringContains
-                (Tool.succeed $"members --agent {Uri(Seq.head app.Urls).Port}").Output
-                "shop"
-                "its member"
+            (Tool.succeed $"members --agent {Uri(Seq.head app.Urls).Port}").Shows "shop"
 
             app.StopAsync().Wait()
     ]

@@ -23,7 +23,8 @@ type private NoLifetime() =
         member _.StopAsync _ = Task.CompletedTask
 
 /// The dashboard of an agent, on a server of its own. The server takes more memory than the member, and most dashboards are never
-/// opened. So it is built for the first client, whose connection the system holds meanwhile. The history is kept from the start.
+/// opened. So the native tool builds it for the first client, whose connection the system holds meanwhile. The history is kept from
+/// the start.
 [<Sealed>]
 type Dashboard private (listener: Socket, token: string option, node: SwimNode, loggers: ILoggerFactory) =
 
@@ -69,6 +70,12 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
         app.StartAsync().GetAwaiter().GetResult()
         server <- Some app
 
+    /// The tool that is not native builds it at once: it loads assemblies for that, and later their files may be deleted, or no
+    /// descriptor be left to open them, which ends the process.
+    let isWanted () : bool =
+        Runtime.JitInfo.GetCompiledMethodCount() > 0L
+        || listener.Poll(DashboardMonitor.CountPeriod, SelectMode.SelectRead)
+
     /// Reads the counters each second, and waits for the first client in between. A timer would wake three threads for that.
     let watch () : unit =
         try
@@ -76,7 +83,7 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
                 monitor.Count()
                 let nextAt = Environment.TickCount64 + int64 DashboardMonitor.CountPeriod.TotalMilliseconds
 
-                if server.IsNone && listener.Poll(DashboardMonitor.CountPeriod, SelectMode.SelectRead) then
+                if server.IsNone && isWanted () then
                     lock stop (fun () ->
                         if not stop.IsCancellationRequested then
                             serve ())
