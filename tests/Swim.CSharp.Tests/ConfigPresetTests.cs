@@ -128,11 +128,14 @@ public sealed class ConfigPresetTests
     [InlineData(int.MinValue)]
     public void A_cluster_has_at_least_one_member(int clusterSize)
     {
-        foreach (var preset in new Func<int, SwimConfig>[] { SwimConfig.FocaLan, SwimConfig.FocaWan })
-        {
-            var exception = Assert.Throws<ArgumentOutOfRangeException>(() => preset(clusterSize));
-            Assert.Equal("clusterSize", exception.ParamName);
-        }
+        Assert.Throws<ArgumentOutOfRangeException>(
+            nameof(clusterSize),
+            () => SwimConfig.FocaLan(clusterSize)
+        );
+        Assert.Throws<ArgumentOutOfRangeException>(
+            nameof(clusterSize),
+            () => SwimConfig.FocaWan(clusterSize)
+        );
     }
 
     [Fact]

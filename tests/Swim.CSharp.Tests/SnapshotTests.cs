@@ -82,6 +82,30 @@ public sealed class SnapshotTests
         Assert.Equal(1, instance.Snapshot.Incarnation);
     }
 
+    /// <summary>An identity or a codec may want a lock that the reader holds.</summary>
+    [Fact]
+    public void A_reader_does_not_wait_for_a_step_that_waits_for_it()
+    {
+        var instance = new SwimInstance<NamedIdentity>(
+            new("me", 0),
+            SwimConfig.Lan(),
+            NamedCodec.Instance,
+            1
+        );
+        var runtime = new AccumulatingRuntime<NamedIdentity>();
+        MemberRecord<NamedIdentity> peer = new(new("peer", 0), 0, MemberStatus.Alive, null);
+        instance.ApplyMany([peer, new(new("other", 0), 0, MemberStatus.Alive, null)], true, runtime);
+        instance.Gossip(runtime);
+
+        NamedIdentity.OnCompare.Value = () =>
+        {
+            var reader = new Thread(() => _ = instance.Members) { IsBackground = true };
+            reader.UnsafeStart();
+            Assert.True(reader.Join(TimeSpan.FromSeconds(30)));
+        };
+        instance.Gossip(runtime);
+    }
+
     /// <summary>Any thread may read at any time, and sees one consistent state.</summary>
     [Fact]
     public async Task Other_threads_see_whole_states_only()

@@ -101,6 +101,14 @@ module TraceReader =
             :: List.map (fun (number: JsonElement) -> number.GetInt32()) rest
         | _ -> failwith $"{json} is no timer"
 
+    let private timers (names: Names) (json: JsonElement) =
+        let triple each =
+            match timer names each with
+            | [ address; generation; incarnation ] -> address, generation, incarnation
+            | _ -> failwith $"{each} is no timer of a record"
+
+        items json |> Seq.map triple |> set
+
     let private state (names: Names) (json: JsonElement) : ModelState =
         {
             Id = get "id" json |> identity names
@@ -120,22 +128,8 @@ module TraceReader =
                             | _ -> failwith $"{stone} is no tombstone"
                     ]
             Up = get "up" json |> records names
-            Susp =
-                set
-                    [
-                        for each in items (get "susp" json) do
-                            match timer names each with
-                            | [ address; generation; incarnation ] -> address, generation, incarnation
-                            | _ -> failwith $"{each} is no suspicion"
-                    ]
-            Rem =
-                set
-                    [
-                        for each in items (get "rem" json) do
-                            match timer names each with
-                            | [ address; generation; incarnation ] -> address, generation, incarnation
-                            | _ -> failwith $"{each} is no removal"
-                    ]
+            Susp = get "susp" json |> timers names
+            Rem = get "rem" json |> timers names
         }
 
     let private packet (names: Names) (json: JsonElement) : ModelPacket =

@@ -60,10 +60,13 @@ type private Twin(make: IEffectHandler<TestId> -> MemberDriver<TestId>, listens:
         let error = driver.Handle &event
         (error :> obj) :: List.ofSeq log
 
-let private oneThread =
+/// Treats every other caller as another thread that finds the step held up.
+let private gate (dice: Dice) =
     { new IStateGate with
         member _.Enter() = ()
+        member _.TryEnter() = dice.Chance 50
         member _.Exit() = ()
+        member _.Flush() = ()
     }
 
 /// Runs `interrupt` in each comparison of addresses, as code of the user may do anything there.
@@ -124,7 +127,7 @@ let private play
         Twin((fun handler -> MemberDriver(rules, core.State, StepRunner(), handler)), disturb.IsNone)
 
     let owning =
-        Twin((fun handler -> MemberDriver.Owning(own, core.State, handler, oneThread)), disturb.IsNone)
+        Twin((fun handler -> MemberDriver.Owning(own, core.State, handler, gate dice)), disturb.IsNone)
 
     let snapshots = ResizeArray()
 

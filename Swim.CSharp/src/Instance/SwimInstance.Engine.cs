@@ -146,7 +146,11 @@ public sealed partial class SwimInstance<TIdentity>
 
         public void Enter() => _lock.Enter();
 
+        public bool TryEnter() => _lock.TryEnter(millisecondsTimeout: 1);
+
         public void Exit() => _lock.Exit();
+
+        public void Flush() => Interlocked.MemoryBarrierProcessWide();
     }
 
     private readonly ref struct Exit(SwimInstance<TIdentity> instance)

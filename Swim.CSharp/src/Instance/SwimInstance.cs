@@ -151,7 +151,7 @@ public sealed partial class SwimInstance<TIdentity>
     [SuppressMessage("Design", "CA1000", Justification = "It does not depend on the identity.")]
     public static int MaxStreamPacketSize => Sending.MaxStreamPacketSize;
 
-    /// <summary>All that this member knows at this moment. Taking it copies nothing; on another thread it may wait for the step in progress.</summary>
+    /// <summary>All that this member knows at this moment. Taking it copies nothing, unless a step on another thread is held up.</summary>
     public SwimSnapshot<TIdentity> Snapshot => new(_driver.State, _driver.Rules.Identities);
 
     /// <summary>The identity of this member. foca's <c>identity</c>.</summary>

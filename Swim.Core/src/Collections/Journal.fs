@@ -30,8 +30,14 @@ type internal Journal<'T>() =
 
     let mutable entries = Buffer<Overwritten<'T>>.Empty
 
+    // The entries that are written whole, for a reader on another thread.
+    [<VolatileField>]
+    let mutable noted = 0
+
     /// Another step begins to change the member.
-    member _.Clear() : unit = entries.Clear()
+    member _.Clear() : unit =
+        noted <- 0
+        entries.Clear()
 
     /// The step is about to overwrite this value, which it gets back.
     [<MethodImpl(MethodImplOptions.AggressiveInlining)>]
@@ -39,7 +45,11 @@ type internal Journal<'T>() =
         let entry = &entries.Append()
         entry.Index <- index
         entry.Value <- value
+        noted <- entries.Count
         &value
 
     /// What the step overwrote, in its order.
-    member _.Entries: System.ArraySegment<Overwritten<'T>> = entries.From 0
+    member _.Entries: System.ArraySegment<Overwritten<'T>> =
+        let count = noted
+        let values = entries.Values
+        System.ArraySegment(values, 0, min count values.Length)

@@ -244,3 +244,30 @@ module internal Vector =
                 root <- write maker before.Shift root entry.Index &entry.Value
 
         Vector(before.Count, before.Shift, root, before.Journal)
+
+    /// The value at `index` below this node, or the default if a step has taken its leaf away.
+    let rec private glance (level: int) (node: VectorNode<'T>) (index: int) : 'T =
+        let slot = slotAt level index
+        let children, leaves = node.Children, node.Leaves
+
+        if slot < children.Length then
+            glance (level - VectorShape.InnerBits) children[slot] index
+        elif slot < leaves.Length then
+            leaves[slot][index &&& VectorShape.LeafMask]
+        else
+            Unchecked.defaultof<'T>
+
+    /// The values of `undone` in nodes of their own, read while another thread may continue the step. Whatever that one has
+    /// overwritten is in the journal once `flush` has made its writes visible. The result is void if the step ends meanwhile.
+    let undoneCopy (flush: unit -> unit) (before: Vector<'T>) : Vector<'T> =
+        let values = Array.init before.Count (glance before.Shift before.Root)
+        flush ()
+        let overwritten = before.Journal.Entries
+
+        for at in overwritten.Count - 1 .. -1 .. 0 do
+            let entry = overwritten[at]
+
+            if entry.Index < values.Length then
+                values[entry.Index] <- entry.Value
+
+        withJournal (ofArray (Owner()) values)

@@ -6,7 +6,20 @@ open System.Runtime.CompilerServices
 [<AllowNullLiteral>]
 type internal IStateGate =
     abstract Enter: unit -> unit
+
+    /// Waits about as long as a step takes that nothing holds up.
+    abstract TryEnter: unit -> bool
     abstract Exit: unit -> unit
+
+    /// Makes all that any thread has written so far visible to all others.
+    abstract Flush: unit -> unit
+
+/// What is done to each vector that steps change in place.
+[<NoEquality; NoComparison>]
+type private VectorChange =
+    | NewJournal
+    | Undo
+    | UndoInCopy of IStateGate
 
 /// The state of a running member. Until a caller asks for all of it, steps change its rows, its digest and its updates in
 /// place, under a lasting owner, and note in journals what they overwrite. All other parts are replaced as ever, so any
@@ -14,10 +27,12 @@ type internal IStateGate =
 [<Sealed; AllowNullLiteral>]
 type internal OwnedState<'Id>(start: State<'Id>, gate: IStateGate) =
 
-    /// The state in which each vector that is changed in place is undone, or else has a new journal.
-    static let map (undoes: bool) (state: State<'Id>) : State<'Id> =
+    static let map (change: VectorChange) (state: State<'Id>) : State<'Id> =
         let inline changed (vector: Vector<'T>) =
-            if undoes then Vector.undone vector else Vector.withJournal vector
+            match change with
+            | NewJournal -> Vector.withJournal vector
+            | Undo -> Vector.undone vector
+            | UndoInCopy gate -> Vector.undoneCopy gate.Flush vector
 
         let owner = Owner()
         let copy = state.Copy()
@@ -39,19 +54,23 @@ type internal OwnedState<'Id>(start: State<'Id>, gate: IStateGate) =
     // The owner of the step in progress, once it changes a collection.
     let mutable step: Owner = null
 
+    // That owner for other threads, while the journals tell how `state` differs from the state before the step.
+    [<VolatileField>]
+    let mutable journaled: Owner = null
+
     [<VolatileField>]
     let mutable state = start
 
     /// The same state with journals, which it needs to be changed in place.
     static member Prepared(start: State<'Id>) : State<'Id> =
-        let state = map false start
+        let state = map NewJournal start
         state.Keeper <- null
         state.Updates.Pool <- EntryPool()
         state
 
     /// What a state was before the step of this owner changed it in place.
     static member Undone(owner: Owner, before: State<'Id>) : State<'Id> =
-        if isNull owner then before else map true before
+        if isNull owner then before else map Undo before
 
     /// The state after the last step. Only its figures may be read, not its records.
     member _.Current: State<'Id> = state
@@ -59,7 +78,7 @@ type internal OwnedState<'Id>(start: State<'Id>, gate: IStateGate) =
     /// Whether no caller has seen the current state.
     member _.IsUnseen: bool = not (isReleased state.Keeper)
 
-    /// The state after the last step, which never changes from now on. Another thread waits for a step that changes it.
+    /// The state after the last step, which never changes from now on.
     member owned.Share() : State<'Id> =
         let keeper = state.Keeper
         let wasReleased = isReleased keeper
@@ -68,26 +87,44 @@ type internal OwnedState<'Id>(start: State<'Id>, gate: IStateGate) =
 
         if wasReleased && obj.ReferenceEquals(latest.Keeper, keeper) then
             latest
+        elif gate.TryEnter() then
+            try
+                owned.Release()
+            finally
+                gate.Exit()
         else
-            owned.Release()
+            match owned.TryCopy() with
+            | ValueSome copy -> copy
+            | ValueNone -> owned.Share()
 
+    /// Copies the state before a step that is held up. Waiting could be a deadlock, as the step calls identities and the codec,
+    /// which may want a lock that the reader holds.
+    member private _.TryCopy() : State<'Id> voption =
+        let held = journaled
+
+        if isNull held then
+            ValueNone
+        else
+            let copy = map (UndoInCopy gate) state
+            // The copy shares the entries of the backlog, so later steps must not use them again.
+            held.Release()
+            gate.Flush()
+            if obj.ReferenceEquals(journaled, held) then ValueSome copy else ValueNone
+
+    /// The caller holds the gate.
     member private _.Release() : State<'Id> =
-        gate.Enter()
+        // Code of the user asks in the middle of a step: it gets the state before, and the step continues with copies.
+        if isChanging && not (isNull step.Lasting) then
+            journaled <- null
+            step.Lasting <- null
+            state <- OwnedState.Undone(step, state)
 
-        try
-            // Code of the user asks in the middle of a step: it gets the state before, and the step continues with copies.
-            if isChanging && not (isNull step.Lasting) then
-                step.Lasting <- null
-                state <- OwnedState.Undone(step, state)
+        let shared = state
 
-            let shared = state
+        if not (isNull shared.Keeper) then
+            shared.Keeper.Release()
 
-            if not (isNull shared.Keeper) then
-                shared.Keeper.Release()
-
-            shared
-        finally
-            gate.Exit()
+        shared
 
     /// Makes the owner of the step in progress.
     [<MethodImpl(MethodImplOptions.NoInlining)>]
@@ -104,18 +141,27 @@ type internal OwnedState<'Id>(start: State<'Id>, gate: IStateGate) =
         state.Updates.Entries.Journal.Clear()
         state.Updates.Index.Journal.Clear()
         state.Updates.Pool.Begin step.Lasting
+
+        if isChanging then
+            journaled <- step
+
         step
 
     member private _.EndChange() : unit =
-        step <- null
-
         if isChanging then
+            if step.IsReleased then
+                state.Keeper.Release()
+
             isChanging <- false
             gate.Exit()
+
+        step <- null
 
     /// The step in progress has made this state.
     [<MethodImpl(MethodImplOptions.NoInlining)>]
     member owned.Commit(after: State<'Id>) : unit =
+        journaled <- null
+
         if not (obj.ReferenceEquals(after, state)) then
             if not (isNull step || isNull step.Lasting) then
                 after.Keeper <- step.Lasting

@@ -145,7 +145,7 @@ public sealed class StepRecorderTests
             Wire.Of(Header(MessageKind.PingReq, asker, instance.Identity, 1, target), [Alive(target)], [7])
         );
         Assert.Throws<NotSupportedException>(() => instance.HandleData(packet, runtime));
-        NamedIdentity.IsBroken.Value = false;
+        NamedIdentity.OnCompare.Value = null;
         Assert.Equal(0, instance.MemberCount);
         Assert.IsType<RecordingException>(Assert.Single(failures));
         instance.Gossip(runtime);
@@ -168,7 +168,7 @@ public sealed class StepRecorderTests
             out TopicKey? key
         )
         {
-            (key, NamedIdentity.IsBroken.Value) = (null, true);
+            (key, NamedIdentity.OnCompare.Value) = (null, () => throw new NotSupportedException("broken"));
             return BroadcastVerdict.Stale;
         }
     }

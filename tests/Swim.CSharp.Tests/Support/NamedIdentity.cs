@@ -7,11 +7,14 @@ namespace Swim.CSharp.Tests.Support;
 /// <summary>An identity of another kind: a name of any length and a life. The name is the address.</summary>
 internal sealed record NamedIdentity(string Name, int Life, bool Renews = true) : IIdentity<NamedIdentity>
 {
-    /// <summary>Whether comparing throws, in this test.</summary>
-    public static readonly AsyncLocal<bool> IsBroken = new();
+    /// <summary>Runs in each comparison, in this test.</summary>
+    public static readonly AsyncLocal<Action?> OnCompare = new();
 
-    public bool HasSameAddress(NamedIdentity other) =>
-        IsBroken.Value ? throw new NotSupportedException("broken") : Name == other.Name;
+    public bool HasSameAddress(NamedIdentity other)
+    {
+        OnCompare.Value?.Invoke();
+        return Name == other.Name;
+    }
 
     public int GetAddressHashCode() => Name.GetHashCode(StringComparison.Ordinal);
 

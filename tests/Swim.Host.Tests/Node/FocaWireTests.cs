@@ -41,10 +41,7 @@ public sealed class FocaWireTests : NodeTests
     [Fact]
     public async Task What_the_protocol_has_no_packets_for_is_refused_with_a_reason()
     {
-        Assert.Equal(
-            nameof(SwimNodeOptions.WireProtocol),
-            Assert.Throws<ArgumentException>(() => SwimNode.Start(Options with { Name = "a" })).ParamName
-        );
+        Assert.Throws<ArgumentException>("WireProtocol", () => SwimNode.Start(Options with { Name = "a" }));
         Assert.Throws<ArgumentException>(() => SwimNode.Start(Options with { Keys = [SwimKey.Create()] }));
 
         var node = Cluster.Start(Options);

@@ -26,20 +26,14 @@ let private stillness =
                 Expect.isEmpty (its |> List.filter Seen.isPacket) "receives nothing"
                 Expect.isGreaterThan (periods watch 1 1000.0 2500.0).Length 2 "continues to probe"
 
-                let arrived =
-                    watch.Steps
-                    |> List.filter (fun seen -> Seen.isFrom 1 seen && Seen.isWithin 1000.5 2500.0 seen)
+                let arrived from until =
+                    watch.Steps |> List.filter (Seen.isFrom 1) |> List.filter (Seen.isWithin from until)
 
-                Expect.isEmpty arrived "no packet of it arrives"
+                Expect.isEmpty (arrived 1000.5 2500.0) "no packet of it arrives"
 
                 let received = watch.Of 1 |> List.filter (fun seen -> seen.At = 2500.0 && Seen.isPacket seen)
-
-                let arrived =
-                    watch.Steps
-                    |> List.filter (fun seen -> Seen.isFrom 1 seen && Seen.isWithin 2500.0 2501.0 seen)
-
                 Expect.isGreaterThan received.Length 5 "receives at that very moment"
-                Expect.isGreaterThan arrived.Length 5 "and its packets arrive within the time of a packet"
+                Expect.isGreaterThan (arrived 2500.0 2501.0).Length 5 "and its packets arrive at once"
 
             testCase "a frozen member takes no step, and when it thaws takes all that were due"
             <| fun () ->
