@@ -41,7 +41,7 @@ internal static class Instructions
         }
 
         var operations = (int)(CountedNanoseconds / nanoseconds);
-        var start = new ProcessStartInfo(Environment.ProcessPath!, [Mode, $"{gettid()}"])
+        var start = new ProcessStartInfo("dotnet", [typeof(Catalog).Assembly.Location, Mode, $"{gettid()}"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

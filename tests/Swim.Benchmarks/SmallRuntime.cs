@@ -21,7 +21,7 @@ internal static class SmallRuntime
 
     public static async Task<int> RunAsync(IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!, arguments);
+        var start = new ProcessStartInfo("dotnet", [typeof(Catalog).Assembly.Location, .. arguments]);
 
         foreach (var (name, value) in Settings)
         {
