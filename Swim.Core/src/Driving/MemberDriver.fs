@@ -167,8 +167,8 @@ type MemberDriver<'Id when 'Id: equality>
             let offered = driver.OfferAll effects
             first error (first offered (driver.Reply before))
 
-    /// Whether the next step may change the state in place. Other threads wait for such a step, so it must not call the
-    /// filter of custom broadcasts, which may wait for them.
+    /// Whether the next step may change the state in place. A long one of that kind makes readers on other threads copy the
+    /// state, so it does not call the filter of custom broadcasts.
     member private _.MayChangeInPlace: bool =
         mayOwn && observers.Length = 0 && owned.Current.Broadcasts.Count = 0
 
