@@ -5,6 +5,7 @@
 open System
 open System.Diagnostics
 open System.IO
+open System.Linq
 open Swim.Mutants.Mutants
 
 let root = Path.GetFullPath $"{__SOURCE_DIRECTORY__}/../.."
@@ -93,7 +94,8 @@ let test (mutant: int) (classes: string list) : int * string =
 let survives (number: int, mutant: Mutant) : bool =
     let _, output = test number [ mutant.Rule ]
     let isCaught = output.Contains "[FAIL]"
-    printfn "%-8s %-22s %s" (if isCaught then "caught" else "SURVIVED") mutant.File mutant.Name
+    let verdict = if isCaught then "caught" else "SURVIVED"
+    Console.WriteLine $"%-8s{verdict} %-22s{mutant.File} {mutant.Name}"
     not isCaught
 
 let survivors =
@@ -105,7 +107,7 @@ let survivors =
 
         // A failure proves nothing unless the copy passes without a mistake.
         require (test 0 (mutants |> List.map (fun (_, mutant) -> mutant.Rule) |> List.distinct))
-        List.filter survives mutants
+        mutants.AsParallel().Where(survives).ToArray()
     finally
         Directory.Delete(room, true)
 
