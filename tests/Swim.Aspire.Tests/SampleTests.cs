@@ -21,16 +21,29 @@ public sealed class SampleTests
             .Within("the replicas are healthy", Start);
 
         using var client = app.CreateHttpClient("service");
-        await AllAreKnownAsync(client).Within("one of three knows the others");
+        await AllAreKnownAsync(client).Within("one of three knows the others", Start);
     }
 
     private static async Task AllAreKnownAsync(HttpClient client)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
 
-        while ((await client.GetFromJsonAsync<string[]>("/peers", Deadline.Token))!.Length < 2)
+        while (await CountPeersAsync(client) < 2)
         {
             await pace.WaitForNextTickAsync(Deadline.Token);
+        }
+    }
+
+    private static async Task<int> CountPeersAsync(HttpClient client)
+    {
+        try
+        {
+            return (await client.GetFromJsonAsync<string[]>("/peers", Deadline.Token))!.Length;
+        }
+        catch (HttpRequestException exception) when (exception.StatusCode is null)
+        {
+            // One healthy replica ends the wait, and the proxy may choose another that does not listen yet.
+            return 0;
         }
     }
 }

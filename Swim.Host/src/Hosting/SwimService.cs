@@ -35,6 +35,8 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     /// <summary>The settings of the start. Those of a file that was edited since may be wrong.</summary>
     public SwimOptions Settings { get; private set; } = new();
 
+    public HostStart HostStart { get; } = new();
+
     public bool IsJoining => !_started.Task.IsCompletedSuccessfully || Node.IsJoining;
 
     public NodeIdentity Identity => Node.Identity;
@@ -60,7 +62,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     // Its properties stay readable after the end.
     private SwimNode Node =>
-        _started.Task.IsCompletedSuccessfully
+        HostStart.WaitFor(_started.Task)
             ? _started.Task.Result
             : throw new InvalidOperationException(
                 "The member starts after all other services of the host. Wait for it with WaitUntilActiveAsync or WatchAsync."
@@ -102,7 +104,11 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public Task RejoinAsync(CancellationToken cancellationToken = default) =>
         Node.RejoinAsync(cancellationToken);
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        HostStart.Begin();
+        return Task.CompletedTask;
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

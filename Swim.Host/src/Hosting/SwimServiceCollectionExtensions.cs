@@ -96,7 +96,7 @@ public static class SwimServiceCollectionExtensions
         services.AddSingleton<IValidateOptions<SwimOptions>>(Validator);
         services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, name));
         services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider));
-        services.AddSingleton<IHostedService>(Service);
+        services.AddSingleton<IHostedService>(Hosted);
 
         if (name == Options.DefaultName)
         {
@@ -111,5 +111,11 @@ public static class SwimServiceCollectionExtensions
         SwimOptionsValidator Validator(IServiceProvider provider) => new(name, provider);
 
         SwimService Service(IServiceProvider provider) => provider.GetRequiredKeyedService<SwimService>(name);
+
+        SwimService Hosted(IServiceProvider provider)
+        {
+            Service(provider).HostStart.MarkCaller();
+            return Service(provider);
+        }
     }
 }

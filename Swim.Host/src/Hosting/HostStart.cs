@@ -1,0 +1,29 @@
+namespace Swim.Host;
+
+/// <summary>
+/// The time in which a host starts its services. Its web server is one of them, so requests arrive a moment before the member
+/// runs. They can wait for it. What the start itself calls cannot, as the start may be waiting for that call.
+/// </summary>
+internal sealed class HostStart
+{
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
+
+    private readonly AsyncLocal<bool> _isPartOfIt = new();
+    private volatile bool _hasBegun;
+
+    /// <summary>Called where the host collects its services: all that it starts inherits the mark, and no request does.</summary>
+    public void MarkCaller() => _isPartOfIt.Value = true;
+
+    public void Begin() => _hasBegun = true;
+
+    /// <summary>Whether the member runs, after a wait if the caller can afford one. It blocks, as properties are to be read.</summary>
+    public bool WaitFor(Task member)
+    {
+        if (!member.IsCompleted && _hasBegun && !_isPartOfIt.Value)
+        {
+            Task.WaitAny([member], MaxWait);
+        }
+
+        return member.IsCompletedSuccessfully;
+    }
+}
