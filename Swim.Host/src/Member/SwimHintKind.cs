@@ -62,4 +62,7 @@ public enum SwimHintKind
 
     /// <summary>The keys cannot be read from their file or provider.</summary>
     BadKeys,
+
+    /// <summary>The provider of keys does not answer, so no key can be changed.</summary>
+    KeysHang,
 }

@@ -26,6 +26,20 @@ public sealed class FaultySourceTests
     }
 
     [Fact]
+    public void A_provider_of_keys_that_hangs_is_a_hint_until_it_answers()
+    {
+        var (old, key) = (_cluster.DrawKey(), _cluster.DrawKey());
+        var all = _cluster.Form(2, prepare: machine => machine.KeyFile = [old]);
+        (all[0].DiskSeconds, all[1].KeyFile) = (300, [key]);
+        all[1].Do(all[1].Parts.Keys.ProviderChanged);
+        _cluster.Within(60, () => all[0].Hint(SwimHintKind.KeysHang) is not null);
+
+        all[0].DiskSeconds = 0.01;
+        _cluster.Within(400, () => all[0].HasOnly(key) && all[0].Hint(SwimHintKind.KeysHang) is null);
+        Assert.Single(all[0].Process.Log.Entries(), entry => entry.Message.Contains("has not answered"));
+    }
+
+    [Fact]
     public void An_address_that_cannot_be_called_is_named_once_however_often_other_tags_change()
     {
         var all = _cluster.Form(2);

@@ -28,7 +28,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     private long _readBy;
     private long? _readAgainAt;
     private long? _saveAgainAt;
-    private bool _isProviderBusy;
+    private long? _providerOverdueAt;
     private Action? _whenSaved;
 
     public KeyRotation Rotation { get; } =
@@ -50,6 +50,8 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
                 .Append(member.Instance.Identity)
                 .Where(one => member.Snapshot.GetMetadata(one).Traits is { LosesKeys: true }),
         ];
+
+    private bool IsProviderBusy => _providerOverdueAt is not null;
 
     /// <summary>Tells all members, this one included, which keys they are to have.</summary>
     public void Propose(IReadOnlyList<SwimKey> keys, Action? saved = null)
@@ -120,19 +122,30 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
 
     public override void Tick()
     {
-        if (member.Clock.Now >= (_readAt ?? _readAgainAt) && Rotation.State.IsDone && !_isProviderBusy)
+        if (member.Clock.Now >= (_readAt ?? _readAgainAt) && Rotation.State.IsDone && !IsProviderBusy)
         {
             Read();
         }
 
         Save();
 
-        if (!_isProviderBusy && Rotation.TryAdvance(member.Snapshot))
+        if (!IsProviderBusy && Rotation.TryAdvance(member.Snapshot))
         {
             Follow();
         }
 
-        if (!Rotation.State.IsDone || (_readAt ?? _readAgainAt ?? _saveAgainAt) is not null)
+        // The call is not given up: one that ends late could overwrite later keys.
+        if (member.Clock.Now >= _providerOverdueAt)
+        {
+            var text =
+                $"The keys are being read or saved, and {_provider!.GetType().Name} has not answered for {RetryPeriod.TotalSeconds} s. No key can be changed until it does. Check the disk or the vault, or restart this member.";
+            member.Notice(new Finding.Problem(SwimHintKind.KeysHang, "", text));
+        }
+
+        if (
+            !Rotation.State.IsDone
+            || (_readAt ?? _readAgainAt ?? _saveAgainAt ?? _providerOverdueAt) is not null
+        )
         {
             DueAt = member.Clock.After(member.Options.Config.ProbePeriod);
         }
@@ -172,7 +185,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
             !state.Accepted.SequenceEqual(_kept.Accepted)
             || (member.Clock.Now >= _saveAgainAt && _readAt is null);
 
-        if (_isProviderBusy)
+        if (IsProviderBusy)
         {
             return;
         }
@@ -185,7 +198,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
             return;
         }
 
-        _isProviderBusy = true;
+        _providerOverdueAt = member.Clock.After(RetryPeriod);
         member.Begin(new SaveKeys(_provider, state.Accepted), Ended);
 
         void Ended(object? _, Exception? fault)
@@ -205,7 +218,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
     private void Read()
     {
         var (state, isRepeated) = (Rotation.State, _readAt is null);
-        (_readAt, _isProviderBusy) = (null, true);
+        (_readAt, _providerOverdueAt) = (null, member.Clock.After(RetryPeriod));
         member.Begin(new ReadKeys(_provider!), Ended);
 
         void Ended(IReadOnlyList<SwimKey>? keys, Exception? fault)
@@ -284,7 +297,8 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
             Log.KeyProviderFailed(member.Logger, unexpected, _provider!.GetType().Name, fault.Message);
         }
 
-        (_isProviderBusy, DueAt) = (false, 0);
+        (_providerOverdueAt, DueAt) = (null, 0);
+        member.Notice(new Finding.Problem(SwimHintKind.KeysHang, "", null));
         Save();
     }
 }
