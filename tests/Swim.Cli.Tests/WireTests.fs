@@ -27,7 +27,7 @@ let tests =
                     (Tool.succeed $"why {second.EndPoint} --agent {first.Url}").Output.Contains
                         $"{second.EndPoint} crashed")
 
-                first.Run.Signal "TERM"
+                first.Run.Signal "QUIT"
                 Expect.equal (first.Run.Exit()) 0 "it leaves"
                 let replayed = Tool.succeed $"replay {recording}"
                 Expect.stringContains replayed.Output "every step is as recorded" "no difference"

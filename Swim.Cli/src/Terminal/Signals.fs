@@ -36,7 +36,7 @@ module InheritedInterrupt =
         if not (OperatingSystem.IsWindows()) && isIgnored () then
             setHandler (SIGINT, SIG_DFL) |> ignore
 
-/// Turns SIGINT (Ctrl+C) and SIGTERM into a cancellation, so that a command can end in good order. An ignored
+/// Turns SIGINT (Ctrl+C), SIGTERM and SIGQUIT into a cancellation, as the host of a service does. An ignored
 /// SIGINT stays ignored, unless `InheritedInterrupt.accept` was called before. A command that does not end, as it waits
 /// for a reader of its output or for a disk, is ended.
 type Signals() =
@@ -49,7 +49,7 @@ type Signals() =
 
     let registrations =
         [
-            for signal in [ PosixSignal.SIGINT; PosixSignal.SIGTERM ] do
+            for signal in [ PosixSignal.SIGINT; PosixSignal.SIGTERM; PosixSignal.SIGQUIT ] do
                 PosixSignalRegistration.Create(
                     signal,
                     fun context ->
