@@ -123,8 +123,8 @@ public sealed class BoundTests
             ?? type.GetMethod("Checked", Any)
             ?? type.Assembly.GetType($"{type.FullName}Reading")?.GetMethod("ToNodeOptions");
         Check();
-        option.SetValue(options, value);
-        return Record.Exception(Check)?.InnerException is ArgumentException;
+        var refusal = Record.Exception(() => option.SetValue(options, value)) ?? Record.Exception(Check);
+        return refusal?.InnerException is ArgumentException;
 
         void Check() => check?.Invoke(options, check.IsStatic ? [options] : []);
     }

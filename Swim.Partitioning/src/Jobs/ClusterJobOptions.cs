@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Swim.Host;
 using static Swim.Host.Bounds;
 
@@ -17,6 +18,30 @@ public sealed class ClusterJobOptions
 
     /// <summary>The time zone of <see cref="Schedule"/>; UTC unless set, as machines may have different ones.</summary>
     public TimeZoneInfo TimeZone { get; set; } = TimeZoneInfo.Utc;
+
+    /// <summary>
+    /// <see cref="TimeZone"/> by its id, such as <c>Europe/Berlin</c>. A configuration sets this as <c>TimeZone</c>, which its binder
+    /// would otherwise pass over.
+    /// </summary>
+    /// <exception cref="ArgumentException">This machine knows no such time zone.</exception>
+    [ConfigurationKeyName(nameof(TimeZone))]
+    public string TimeZoneId
+    {
+        get => TimeZone.Id;
+        set
+        {
+            // The binder sets what it just read, and that may be the id of a zone that was made in code.
+            if (value != TimeZone.Id)
+            {
+                Require(
+                    TimeZoneInfo.TryFindSystemTimeZoneById(value?.Trim() ?? "", out var zone),
+                    nameof(TimeZone),
+                    $"must be a time zone that this machine knows, such as Europe/Berlin, but is '{value}'. A container may need the package tzdata"
+                );
+                TimeZone = zone!;
+            }
+        }
+    }
 
     /// <summary>
     /// The name in the log, and under which all members know the last run, of 1 to 76 characters; null for that of the job's class.

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -19,6 +20,22 @@ public sealed class ScheduleTests
             due,
             JobSchedule.Parse(text).NextAfter(after, TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"))
         );
+
+    [Fact]
+    public void A_time_zone_in_a_configuration_is_read_or_refused()
+    {
+        Assert.Equal("Europe/Berlin", Bound("Europe/Berlin").TimeZone.Id);
+        Assert.Contains(
+            "such as Europe/Berlin",
+            Record.Exception(() => Bound("Berlin"))!.GetBaseException().Message
+        );
+
+        static ClusterJobOptions Bound(string zone) =>
+            new ConfigurationBuilder()
+                .AddInMemoryCollection([new("TimeZone", zone)])
+                .Build()
+                .Get<ClusterJobOptions>()!;
+    }
 
     [Theory]
     [InlineData("03:00:00")]
