@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.FSharp.Reflection;
 using Swim.Host;
+using Swim.Partitioning;
 
 namespace Swim.Repository.Tests;
 
@@ -10,6 +11,13 @@ public sealed class ReferenceTableTests
 {
     private const string Protocol = "spec/protocol.md";
     private const string Recordings = "spec/recording-format.md";
+
+    private static readonly (string Page, string Column, string Package)[] LogTables =
+    [
+        ("docs/logs.md", "id", "`Swim.Host`"),
+        ("docs/jobs.md", "id", "`Swim.Partitioning`"),
+        ("docs/logs.md", "package", ""),
+    ];
 
     [Theory]
     [InlineData(Protocol, "event", typeof(Core.Event<int>))]
@@ -85,15 +93,36 @@ public sealed class ReferenceTableTests
         );
 
     [Fact]
-    public void The_page_on_logs_has_every_id_with_its_level() =>
+    public void The_tables_of_log_entries_have_every_id_with_its_level() =>
         AssertSame(
-            from type in typeof(SwimNode).Assembly.DefinedTypes
+            from project in Project.Production
+            from type in project.Assembly.DefinedTypes
             from method in type.DeclaredMethods
             from entry in method.GetCustomAttributes<LoggerMessageAttribute>()
-            select $"{entry.EventId} {Hyphenated(entry.Level.ToString())}",
-            from row in Rows("docs/logs.md", "id")
+            select $"`{project.Assembly.GetName().Name}` {entry.EventId} {Hyphenated(entry.Level.ToString())}",
+            from table in LogTables
+            from row in Rows(table.Page, table.Column)
             from id in row["id"].Split(", ")
-            select $"{id} {row["level"]}"
+            select $"{row.GetValueOrDefault("package", table.Package)} {id} {row["level"]}"
+        );
+
+    /// <summary>The defaults of a row stand in the order of its settings. Words stand for a default that is not set.</summary>
+    [Theory]
+    [InlineData("docs/settings.md", "setting", typeof(SwimOptions))]
+    [InlineData("docs/jobs.md", "option", typeof(ClusterJobOptions))]
+    public void A_table_has_the_defaults_of_its_options(string page, string column, Type type) =>
+        Offenders.AssertNone(
+            from row in Rows(page, column)
+            let defaults = from name in Find(@"`(\w+)`", row[column])
+            let value = type.GetProperty(name)!.GetValue(Activator.CreateInstance(type))
+            where value is string or ValueType or TimeZoneInfo
+            select Typed(value)
+            where
+                !Regex.IsMatch(
+                    row["default"],
+                    string.Join(".*", defaults.Select(text => $@"\b{Regex.Escape(text)}\b"))
+                )
+            select $"{row[column]}: {string.Join(", ", defaults)}"
         );
 
     [Fact]
@@ -130,6 +159,16 @@ public sealed class ReferenceTableTests
             Rows("docs/settings.md", "setting").SelectMany(row => UnknownOptions(agent, row["`swim agent`"]))
         );
     }
+
+    private static string Typed(object value) =>
+        value switch
+        {
+            TimeSpan { Seconds: 0 } time => $"{Shown(time.TotalMinutes)}m",
+            TimeSpan time => $"{Shown(time.TotalSeconds)}s",
+            TimeZoneInfo zone => zone.Id,
+            bool isOn => isOn ? "true" : "false",
+            _ => $"{value}",
+        };
 
     private static string Shown(object? value) =>
         value switch
