@@ -143,8 +143,8 @@ PingOf(me, kind, receiver) == Packet(me, kind, receiver, Carried(me, receiver))
 GossipTo(me, addresses) == {Packet(me, "data", IdOf(me, x), me.up) : x \in addresses}
 Gossip(step) == Put(step, GossipTo(step.state, ActiveOf(step.state)))
 
-(* R4.3, R4.4: the timers of this life end.  The suspicions that stand get *)
-(* their full time again in the next life (R12.11).                        *)
+(* R4.3, R4.4: the pending timers end.  The suspicions that stand get      *)
+(* their full time again under the new token (R12.11).                     *)
 (* ConnectionRules.endTimers                                               *)
 EndTimers(me) ==
     [me EXCEPT !.await = FALSE, !.susp = IF By(me, "R12.11") THEN @ ELSE {}]
@@ -216,7 +216,7 @@ Knows(me, id) == me.mem[id.a].g = id.g /\ IsActive(me.mem[id.a])
 -----------------------------------------------------------------------------
 (* Our own identity: R5 and R6.                                            *)
 
-(* R6.2: a new life.  ConnectionRules.reset *)
+(* R6.2: a fresh start.  ConnectionRules.reset *)
 Reset(step) ==
     LET me == EndTimers([step.state EXCEPT !.inc = 0, !.left = FALSE])
         isActive == By(me, "R12.2") /\ ActiveOf(me) # {}
@@ -224,7 +224,7 @@ Reset(step) ==
 
 (* R6.2: continues as a newer generation at the same address.  A batch may *)
 (* take the last active member down before it names us; then the active    *)
-(* part of the old life ends, which is notified.  OwnIdentity.assume       *)
+(* part of the old one ends, which is notified.  OwnIdentity.assume        *)
 Assume(step, generation) ==
     LET me == step.state
         wasDefunct == me.conn = "defunct"
@@ -364,7 +364,7 @@ Distrust(step, packet) ==
 
 (* R13.3, R13.4: an active member says that we are not active in its table.*)
 (* It is among the first to know that we refuted.  Receiving.believe       *)
-Heed(step, packet) ==
+HandleTurnUndead(step, packet) ==
     LET settled == Acknowledge(Adjust(step), packet.dst)
         obeyed == Obey(settled, packet.ups)
     IN CASE settled.state.conn # "active" -> settled
@@ -430,7 +430,7 @@ ReceiveInOrder(me, packet, order) ==
        ELSE IF ~isForUs THEN Remind(me, packet)
        ELSE IF namesUs THEN Start(me)
        ELSE IF ~Knows(heard.state, packet.src) THEN Distrust(heard, packet)
-       ELSE IF CanRefute /\ packet.k = "turnundead" THEN Heed(heard, packet)
+       ELSE IF CanRefute /\ packet.k = "turnundead" THEN HandleTurnUndead(heard, packet)
        ELSE Answer(Acknowledge(ApplyMany(heard, order, packet.ups), packet.dst), packet)
 
 Receive(me, packet) == ReceiveInOrder(me, packet, ByAddress)
@@ -812,12 +812,12 @@ IncarnationsWereReceived ==
     \A n \in run, a \in run :
         (IsActive(st[n].mem[a]) /\ st[n].mem[a].g = st[a].id.g) => st[n].mem[a].i <= st[a].inc
 
-(* Down gives way only to a newer generation; not even forgetting brings it back. *)
+(* Down is replaced only by a newer generation; not even forgetting brings it back. *)
 DownIsFinal ==
     \A n \in run, a \in Renewable :
         IsActive(st[n].mem[a]) => [n |-> n, a |-> a, g |-> st[n].mem[a].g] \notin dead
 
-(* A packet for an earlier life changes nothing (R9.3). *)
+(* A packet for an earlier generation changes nothing (R9.3). *)
 EarlierLivesAreDeaf ==
     \A p \in net : (p.dst.a \in run /\ p.k # "announce" /\ p.dst # st[p.dst.a].id) =>
         Receive(st[p.dst.a], p).state = st[p.dst.a]

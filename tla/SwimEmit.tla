@@ -70,7 +70,7 @@ ScheduleAgain(n, t) ==
 EmitFresh(n) == LET fresh == Fresh(n, gen[n] + 1) IN Line("Fresh", n, n, fresh, Start(fresh))
 
 (* What a correct member never sends, but a member has to handle: any      *)
-(* packet about any life so far.  The sets have one element, so that it is *)
+(* packet about any identity.  The sets have one element, so that it is    *)
 (* drawn once.                                                             *)
 Draw(set) == {RandomElement(set)}
 AnyIncarnation == {0, 1, Incarnation, MaxInc}
@@ -78,7 +78,7 @@ AnyIncarnation == {0, 1, Incarnation, MaxInc}
 AnyRecord(address) ==
     RandomElement({None} \cup [g : 1 .. gen[address], i : AnyIncarnation, st : {"alive", "suspect", "down"}])
 
-(* As often any life at all as one that n knows, or that of n itself.      *)
+(* As often any identity as one that n knows, or that of n itself.         *)
 AnyIdentity(n) ==
     LET lives == UNION {{[a |-> x, g |-> y] : y \in 1 .. gen[x]} : x \in Node}
         known == {IdOf(st[n], x) : x \in ActiveOf(st[n]) \cup DownOf(st[n])} \cup {st[n].id}

@@ -95,7 +95,7 @@ Spec == Init /\ [][Next]_vars
 SameFactsSameView ==
     \A o \in Observer, q \in Observer : seen[o] = seen[q] => view[o] = view[q]
 
-(* No view is of a life that the subject has not reached. *)
+(* No view is of a generation that the subject has not reached. *)
 NoViewIsAhead ==
     \A o \in Observer :
         \/ view[o].g < subject.g

@@ -165,7 +165,7 @@ Hear(member, item) ==
     /\ UNCHANGED <<said, packets, peer, left, synced>>
 
 (* R9.4: a member hears from another, and so of its identity. *)
-Greet(member, other) ==
+HearFrom(member, other) ==
     /\ views[member].known[other].g < views[other].known[other].g
     /\ views' = [views EXCEPT ![member].known[other] = [g |-> views[other].known[other].g, v |-> 0]]
     /\ pair' = {}
@@ -297,7 +297,7 @@ Next ==
           \/ \E item \in said : Hear(m, item)
           \/ \E event \in Of("event", views[m].items) : Spend(m, event)
           \/ \E event \in views[m].spent : Forget(m, event)
-          \/ \E n \in Node : Greet(m, n) \/ Start(m, n)
+          \/ \E n \in Node : HearFrom(m, n) \/ Start(m, n)
 
 Spec == Init /\ [][Next]_vars
 

@@ -18,7 +18,7 @@ On(part) == part \in Fix
 VARIABLES
     status,    \* of each name: "none", "active" or "down"
     answered,  \* those that answered a probe of ours
-    displaced, \* those that gave way while they were active and had answered
+    displaced, \* those that were evicted while they were active and had answered
     isProven,  \* whether the question that we handle comes from one of those
     records,   \* how many records it has, each as long as a header
     claims,    \* how many of them are about our address and wait
@@ -39,7 +39,7 @@ Known == {n \in Name : status[n] # "none"}
 Down == {n \in Known : status[n] = "down"}
 IsFull == Cardinality(Known) >= MaxMembers
 
-(* Who may give way to a new member.  The core draws one, and may find none*)
+(* Whom a new member may displace.  The core draws one, and may find none  *)
 (* in a few draws.  Strangers.drawLeaver                                   *)
 Leavers ==
     IF ~On("answers") THEN Known

@@ -44,8 +44,8 @@ Accuser(address, generation, standing, incarnation) ==
 (*   first     the address of the accuser that raised the suspicion        *)
 (*   voices    the accusers that confirmed it                              *)
 (*   pending   the stage whose timer is pending                            *)
-(*   since     the life in which that timer was set                        *)
-(*   life      the life that it is in; a timer of an earlier one is old    *)
+(*   since     the token with which that timer was set                     *)
+(*   life      its token; a timer with an earlier one is old               *)
 (*   prolonged whether the suspicion lasts for its longest time once more  *)
 (*   health    its own health: "good" or "poor"                            *)
 (*   impaired  whether its host runs late                                  *)
@@ -146,7 +146,7 @@ VARIABLES
     observer,  \* what it knows
     timers,    \* its pending timers
     late,      \* how often its host may still run late
-    stage,     \* the lowest stage of the suspicion that is over in this life
+    stage,     \* the lowest stage of the suspicion that is over under this token
     waits,     \* how often the longest time of the suspicion was over, and it was not declared Down
     records,   \* how many Suspect records it disseminated for the suspicion
     flaw       \* the step properties that were broken
@@ -289,8 +289,8 @@ EverySuspectHasATimer ==
         {t \in timers : t.i = observer.i} = {[Timer(observer) EXCEPT !.life = observer.since]}
 
 (* A member is Down only if as many confirmed the suspicion as the stage   *)
-(* takes that is over: neither a timer of a refuted suspicion nor one of an*)
-(* earlier life of ours makes it shorter (R14.2).                          *)
+(* takes that is over: neither a timer of a refuted suspicion nor one with *)
+(* an old token makes it shorter (R14.2).                                  *)
 NoneIsDownTooSoon == observer.st = "down" => Votes(observer) >= stage
 
 (* And it is Down at once then, at the latest when the last stage is over, *)

@@ -71,7 +71,7 @@ Refuse(n, why) ==
     /\ last' = n
     /\ UNCHANGED <<vars, pos, probe>>
 
-(* A process starts, and knows nothing of its earlier lives.               *)
+(* A process starts, and knows nothing of the earlier ones.                *)
 FollowStart(n, step) ==
     /\ st' = [st EXCEPT ![n] = step.state]
     /\ run' = run \cup {n}

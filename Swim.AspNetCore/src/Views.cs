@@ -5,7 +5,7 @@ namespace Swim.AspNetCore;
 /// <summary>A member as the JSON has it.</summary>
 /// <param name="Identity">Endpoint and generation, as in <c>10.0.0.1:7946#1764000000000000</c>.</param>
 /// <param name="EndPoint">The endpoint at which it is reached; one row per endpoint.</param>
-/// <param name="Generation">Distinguishes this life of the member from earlier ones at the endpoint.</param>
+/// <param name="Generation">Distinguishes this generation of the member from earlier ones at the endpoint.</param>
 /// <param name="Status">alive, suspect, down or left.</param>
 /// <param name="Incarnation">
 /// How often it refuted under this identity; of one that is down, the incarnation at which it was declared Down.

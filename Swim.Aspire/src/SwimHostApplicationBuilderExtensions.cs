@@ -29,7 +29,7 @@ public static class SwimHostApplicationBuilderExtensions
         return builder.Services.AddSwim().Bind(builder.Configuration.GetSection(SwimOptions.SectionName));
     }
 
-    /// <summary>Adds checks that give way to others of their name, whether those are added before or after.</summary>
+    /// <summary>Adds checks that yield to others of their name, whether those are added before or after.</summary>
     private sealed class UnlessPresent(IHealthChecksBuilder checks) : IHealthChecksBuilder
     {
         public IServiceCollection Services => checks.Services;

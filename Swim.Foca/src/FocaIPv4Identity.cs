@@ -6,7 +6,7 @@ using System.Net.Sockets;
 namespace Swim.Foca;
 
 /// <summary>
-/// A small identity for networks with IPv4: a <c>SocketAddrV4</c>, and a <c>u16</c> that distinguishes this life of the member from earlier ones.
+/// A small identity for networks with IPv4: a <c>SocketAddrV4</c>, and a <c>u16</c> that distinguishes this generation of the member from earlier ones.
 /// foca's example <c>identity_golf</c> has it.
 /// </summary>
 public readonly struct FocaIPv4Identity : IIdentity<FocaIPv4Identity>
@@ -45,7 +45,7 @@ public readonly struct FocaIPv4Identity : IIdentity<FocaIPv4Identity>
     /// <summary>The address of the member.</summary>
     public IPEndPoint EndPoint => new SocketAddress(_octets, false, _port).EndPoint;
 
-    /// <summary>Distinguishes this life of the member from earlier ones at the same address.</summary>
+    /// <summary>Distinguishes this generation of the member from earlier ones at the same address.</summary>
     public ushort Bump { get; }
 
     /// <inheritdoc />

@@ -5,7 +5,7 @@ namespace Swim.Foca;
 
 /// <summary>
 /// The identity of foca's own agent (<c>foca_insecure_udp_agent</c>), and a good choice for services: a <c>SocketAddr</c>, and a <c>u64</c> that
-/// distinguishes this life of the member from earlier ones.
+/// distinguishes this generation of the member from earlier ones.
 /// </summary>
 public readonly struct FocaIdentity : IIdentity<FocaIdentity>
 {
@@ -34,7 +34,7 @@ public readonly struct FocaIdentity : IIdentity<FocaIdentity>
     /// <summary>The address of the member.</summary>
     public IPEndPoint EndPoint => _address.EndPoint;
 
-    /// <summary>Distinguishes this life of the member from earlier ones at the same address.</summary>
+    /// <summary>Distinguishes this generation of the member from earlier ones at the same address.</summary>
     public ulong Bump { get; }
 
     /// <inheritdoc />

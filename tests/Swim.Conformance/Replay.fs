@@ -182,7 +182,7 @@ let private expire (start: Start) (suspect: ModelId) incarnation : Play list =
                     Status = "suspect"
                 }
 
-    // One of an old life is set again if its suspicion stands, so it stays pending (R12.11).
+    // One with an old token is set again if its suspicion stands, so it stays pending (R12.11).
     let remaining = if stands then before else { before with Susp = before.Susp - fst fired }
 
     [

@@ -20,7 +20,7 @@ type TraceStep =
     | Leave
     | Reuse
     | Assume of ModelId
-    /// A timer of an earlier life, or something that is refused: nothing changes.
+    /// A timer with an old token, or something that is refused: nothing changes.
     | Nothing
 
 [<RequireQualifiedAccess>]

@@ -131,7 +131,7 @@ let private renewalTests =
             cluster.Start known
             cluster.Do(2, AnnounceTo(Given.renewablePeer 1)) |> ignore
             cluster.RunSeconds 1.0
-            cluster.ExpectAgreement "above its earlier life"
+            cluster.ExpectAgreement "above its earlier generation"
             Expect.equal cluster[2].Identity { known with Generation = 91 } "in one leap"
             Expect.isLessThan cluster.Sent.Length 10 "packets"
     ]

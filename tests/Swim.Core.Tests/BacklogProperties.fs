@@ -127,7 +127,7 @@ type private Run(budget: int, packetSize: int, fanOut: int) =
         let effects = core.Step event
         settle before effects
 
-    /// An update about a member, each time of a new life.
+    /// An update about a member, each time of a new generation.
     member _.Hear(address: int) =
         last <- last + 1
         let identity = { Given.peer address with Generation = 100 + last }

@@ -235,7 +235,7 @@ let private witnessTests =
             failWithNacks (fun _ -> [ witness ]) core
             Expect.equal (score core) 2 "it hears us"
 
-        testCase "R14.8 a silent witness costs one, and gives way to a helper that is heard"
+        testCase "R14.8 a silent witness costs one, and is replaced by a helper that is heard"
         <| fun () ->
             let core = calling [ 2..200 ]
             let witness = hearWitness core

@@ -334,7 +334,7 @@ let private waiting (core: CheckedMember) : int list =
 
 let private boundTests =
     [
-        testCase "R16.7 when too many updates wait, the one that was sent most often gives way"
+        testCase "R16.7 when too many updates wait, the one that was sent most often is evicted"
         <| fun () ->
             let core = Given.coreWith syncing Given.me
 
@@ -351,7 +351,7 @@ let private boundTests =
             let given = 301 - 256
             Expect.isGreaterThan sent given "enough were sent for the test"
             let stillSent = waiting core |> List.filter (fun left -> left < budget) |> List.length
-            Expect.equal stillSent (sent - given) "only those that were sent gave way"
+            Expect.equal stillSent (sent - given) "only those that were sent are evicted"
 
         testCase "R16.7 without syncs every update waits"
         <| fun () ->

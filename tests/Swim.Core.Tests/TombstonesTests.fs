@@ -70,7 +70,7 @@ let tests =
                     (ValueSome newer)
                     "the last"
 
-            testCase "at capacity the oldest gives way"
+            testCase "at capacity the oldest is evicted"
             <| fun () ->
                 let capacity = Tombstones.Capacity
                 let owner = Owner()
@@ -88,12 +88,12 @@ let tests =
                 Expect.equal full.Count capacity "no more than that"
 
                 for address in [ 1; 2; 3 ] do
-                    Expect.equal (find address) ValueNone $"{address} gave way"
+                    Expect.equal (find address) ValueNone $"{address} was evicted"
 
                 for address in [ 4; 5; capacity; capacity + 3 ] do
                     Expect.equal (find address) (ValueSome(Given.peer address)) $"{address} stands"
 
-                // The timer of one that gave way comes when another stands in its place.
+                // The timer of one that was evicted comes when another stands in its place.
                 let later = Tombstones.expire TestId.operations (Owner()) 0UL full
                 Expect.equal later.Count capacity "nothing expires by it"
                 let later = Tombstones.expire TestId.operations (Owner()) (uint64 capacity) full

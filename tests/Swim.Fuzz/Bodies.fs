@@ -10,7 +10,7 @@ let private incarnations = [| 0; 0; 0; 1; 2; 3; 65534; 65535 |]
 
 let private incarnation (dice: Dice) = dice.Pick incarnations
 
-/// A member that the state knows, at times ourselves, or a stranger; in this life or another.
+/// A member that the state knows, at times ourselves, or a stranger; in this generation or another.
 let private anyMember (dice: Dice) (warm: WarmState) : NodeIdentity =
     let members = warm.State.Members
 
@@ -43,7 +43,7 @@ let private source (dice: Dice) (warm: WarmState) =
     | helper :: _ when dice.Chance 20 -> helper
     | _ -> if dice.Chance 20 then probed dice warm else anyMember dice warm
 
-/// Often about the same address as the record before, in this life or the next: what one record does to
+/// Often about the same address as the record before, in this generation or the next: what one record does to
 /// another is what is worth trying.
 let private record (dice: Dice) (warm: WarmState) (before: NodeIdentity voption) (fields: Fields) =
     let status = dice.Below 3

@@ -5,7 +5,7 @@ open System.Collections.Generic
 open Swim
 open Swim.Core
 
-/// A packet arrives at a member in the middle of its life (R9): the first byte of the input says at which and by which
+/// A packet arrives at a member that has run for a while (R9): the first byte of the input says at which and by which
 /// channel, the rest is the body of the packet.
 [<Sealed>]
 type internal StepTarget(runner: unit -> StepRunner<NodeIdentity>) =

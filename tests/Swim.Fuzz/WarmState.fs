@@ -5,7 +5,7 @@ open System.Collections.Generic
 open Swim
 open Swim.Core
 
-/// A member in the middle of its life, to be stepped from again and again.
+/// A member that has run for a while, to be stepped from again and again.
 [<NoEquality; NoComparison>]
 type internal WarmState =
     {
@@ -85,7 +85,7 @@ module internal WarmState =
 
         List.ofSeq pending |> List.sortBy order |> List.distinctBy order |> List.truncate 3
 
-    /// A state that this life leads to.
+    /// A state that this member reaches.
     let create (rules: Rules<NodeIdentity>) identity name (life: WarmUp -> unit) : WarmState =
         let outgoing = Outgoing rules
         let warmUp = WarmUp(rules, outgoing, identity)

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swim;
 
 /// <summary>
-/// The identity of a member (R1): an address, which is unique in the cluster, and what distinguishes this life of
+/// The identity of a member (R1): an address, which is unique in the cluster, and what distinguishes this generation of
 /// the member at that address from earlier ones. foca's <c>Identity</c>.
 /// </summary>
 /// <remarks>
@@ -42,7 +42,7 @@ public interface IIdentity<TSelf> : IEquatable<TSelf>
     /// </summary>
     /// <remarks>
     /// Unless implemented, it is the renewal of the rival. Implement it if identities hold more than an address and
-    /// what orders its lives.
+    /// what orders its generations.
     /// </remarks>
     /// <param name="rival">Another identity with the same address, which wins over this one.</param>
     /// <param name="renewed">The new identity.</param>

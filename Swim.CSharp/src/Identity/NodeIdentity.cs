@@ -11,7 +11,7 @@ namespace Swim;
 /// </summary>
 /// <remarks>
 /// <see cref="Create"/> takes the generation from the clock, so that a process that restarts wins over its earlier
-/// life and needs to remember nothing (R12.12). An IPv6 scope is not part of the identity, as it has a meaning on one
+/// process and needs to remember nothing (R12.12). An IPv6 scope is not part of the identity, as it has a meaning on one
 /// machine only.
 /// </remarks>
 public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeIdentity>
@@ -75,7 +75,7 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
     /// <param name="endPoint">The endpoint of the member.</param>
     public static NodeIdentity Unknown(IPEndPoint endPoint) => new(endPoint, 0);
 
-    /// <summary>Distinguishes this life of the member from earlier ones at the same endpoint.</summary>
+    /// <summary>Distinguishes this generation of the member from earlier ones at the same endpoint.</summary>
     public ulong Generation { get; }
 
     /// <summary>Whether the endpoint has an IPv4 address.</summary>
@@ -103,7 +103,7 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
     /// <summary>Makes an identity of its parts, for codecs; false for an endpoint that no member can have.</summary>
     /// <param name="address">The IP address as a number, as <see cref="AddressBits"/> has it.</param>
     /// <param name="port">The port of the endpoint.</param>
-    /// <param name="generation">Distinguishes this life of the member from earlier ones.</param>
+    /// <param name="generation">Distinguishes this generation of the member from earlier ones.</param>
     /// <param name="identity">The identity.</param>
     public static bool TryCreate(UInt128 address, ushort port, ulong generation, out NodeIdentity identity)
     {

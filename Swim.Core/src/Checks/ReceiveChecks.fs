@@ -22,7 +22,7 @@ module internal ReceiveChecks =
         same seen seen.Before.Identity seen.After.Identity
         && seen.After.Connection <> ConnectionState.Defunct
 
-    /// R18.4: whether members may have given way to others in the middle of the step, or not have been taken.
+    /// R18.4: whether members may have been displaced by others in the middle of the step, or not have been taken.
     let private isFull (seen: Observation<'Id>) =
         seen.After.Members.Count >= seen.Rules.Config.MaxMembers
         || max seen.After.Introductions seen.After.Recommendations >= State.MaxIntroductions

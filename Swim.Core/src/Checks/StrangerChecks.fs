@@ -11,7 +11,7 @@ module internal StrangerChecks =
         seen.After.Members.Count <= max seen.Before.Members.Count seen.Rules.Config.MaxMembers
         && max seen.After.Introductions seen.After.Recommendations <= State.MaxIntroductions
 
-    /// R18.4: only a member that is Down, or that never answered a probe, gives way to a new one.
+    /// R18.4: only a member that is Down, or that never answered a probe, is displaced by a new one.
     let theProvenStay (seen: Observation<'Id>) =
         Observation.forAll 0 seen.Effects.Count (fun index ->
             match seen.Effects[index] with

@@ -27,7 +27,7 @@ type Evidence<'TIdentity> =
         Wanted: int
         /// How long the suspicion could last with the confirmations that it had (R14.2); zero where that is not known.
         Allowed: TimeSpan
-        /// Whether the member, or a former life of it, had ever answered a probe of this one (R18.4).
+        /// Whether the member, or an earlier generation of it, had ever answered a probe of this one (R18.4).
         HasAnswered: bool
     }
 

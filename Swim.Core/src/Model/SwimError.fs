@@ -39,6 +39,6 @@ type SwimError =
     | Forged = 16
     /// An encrypted packet arrived before, or is too old to know whether it did (R18.2).
     | Replayed = 17
-    /// A packet names a member that was unknown, and the table is full of others that do not give way, or strangers
+    /// A packet names a member that was unknown, and the table is full of others that cannot be displaced, or strangers
     /// named too many in this probe period (R18.4). Or there is no room for a state or an event (R17.2).
     | NoRoom = 18

@@ -18,7 +18,7 @@ type Tombstone<'Id> =
     }
 
 /// The tombstones (R12.7): they keep a delayed packet from bringing back a forgotten member. They are bounded in
-/// number (`Tombstones.Capacity`; the oldest gives way) and in age (each has a timer).
+/// number (`Tombstones.Capacity`; the oldest is evicted) and in age (each has a timer).
 [<Sealed>]
 type Tombstones<'Id>
     internal (ring: Vector<Tombstone<'Id>>, index: IndexNode, nextSequence: uint64, count: int) =
@@ -87,7 +87,7 @@ module Tombstones =
         else
             stones
 
-    /// Adds a tombstone for a record that is forgotten; at capacity the oldest gives way. Its sequence number is
+    /// Adds a tombstone for a record that is forgotten; at capacity the oldest is evicted. Its sequence number is
     /// `NextSequence` of `stones`.
     let internal add
         (identities: IIdentityOperations<'Id>)

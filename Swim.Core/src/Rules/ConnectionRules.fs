@@ -39,7 +39,7 @@ module internal ConnectionRules =
                 (PeriodicAnnounceDown step.State.Token)
                 step.Rules.Config.PeriodicAnnounceToDown
 
-    /// Ends a life of timers and the current probe (R4.3, R4.4).
+    /// Ends the pending timers and the current probe (R4.3, R4.4).
     let private endTimers (step: StepContext<'Id>) =
         let state = step.Change()
         state.Token <- state.Token + 1UL
@@ -80,7 +80,7 @@ module internal ConnectionRules =
             endTimers step
             step.NotifyOwn(SwimEventKind.Defunct, previous, cause)
 
-    /// R6.2: a new life, under the identity `next`. A member that knows an active one continues to probe at once,
+    /// R6.2: a fresh start, under the identity `next`. A member that knows an active one continues to probe at once,
     /// although `Active` is notified only when a message addressed to the new identity arrives (R12.2).
     let reset (step: StepContext<'Id>) (next: 'Id) : unit =
         let previous = step.Self
@@ -97,7 +97,7 @@ module internal ConnectionRules =
             activate step
         elif wasActive then
             // The new identity was that of our last active peer, or the update that declared us Down took the last
-            // active member down too. It is the previous life that ends, before the new one is told.
+            // active member down too. The previous identity becomes Idle, before the new one is announced.
             step.Notify(SwimEvent.own SwimEventKind.Idle previous previous ChangeCause.IdentityChange)
 
         startAnnouncingToDown step

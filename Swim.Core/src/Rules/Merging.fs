@@ -268,8 +268,8 @@ module internal Merging =
             Sending.sendTurnUndead step identity
 
     /// R14.2: a record that changes nothing may confirm a suspicion. It is passed on then, so that the others count
-    /// it too; and if the time that holds with one more confirmation is over, the suspicion expires now. The time of an
-    /// earlier life of ours does not count (R7.5).
+    /// it too; and if the time that holds with one more confirmation is over, the suspicion expires now. Time under an
+    /// old token does not count (R7.5).
     let private confirm (step: StepContext<'Id>) (origin: UpdateOrigin) (record: inref<MemberRecord<'Id>>) =
         let position = MemberTable.findActive step.Identities record.Identity step.State.Members
 
@@ -339,7 +339,7 @@ module internal Merging =
         let suspicion = row.Suspicion
 
         if not (step.IsCurrent token && step.MayJudge) then
-            // The suspicion was raised in an earlier life, or we judge no other member: it is neither carried out
+            // The suspicion was raised under an old token, or we judge no other member: it is neither carried out
             // nor lost, and its full time begins again (R12.11).
             let record = Row.record &row
 

@@ -166,7 +166,7 @@ type internal StepContext<'Id when 'Id: equality>(owned: OwnedState<'Id>) =
         && not state.Health.IsImpaired
         && not state.RollCall.IsUnheard
 
-    /// Whether a timer with this token belongs to our current life (R4.5).
+    /// Whether this is the current token (R4.5).
     member _.IsCurrent(token: uint64) = token = state.Token
 
     /// Ends a pure step: the state after it, and the effects.

@@ -9,7 +9,7 @@ open Swim
 [<RequireQualifiedAccess>]
 module internal Strangers =
 
-    /// How many members are looked at to find one that gives way.
+    /// How many members are looked at to find one to displace.
     [<Literal>]
     let private MaxDraws = 8
 
@@ -24,10 +24,10 @@ module internal Strangers =
                 let known = { row with Remarks = row.Remarks.WithAnswer }
                 step.SetMembers(MemberTable.setRow step.Owner position &known step.State.Members)
 
-    /// Whether no more members can become known without another that gives way.
+    /// Whether no more members can become known without displacing another.
     let isFull (step: StepContext<'Id>) : bool = step.State.Members.Count >= step.Rules.Config.MaxMembers
 
-    /// The position of a member that gives way to a new one: one that is Down, else a stranger; or -1.
+    /// The position of a member that a new one may displace: one that is Down, else a stranger; or -1.
     let private drawLeaver (step: StepContext<'Id>) : int =
         let members = step.State.Members
 

@@ -65,6 +65,6 @@ type internal Merged =
         IsActive: bool
         /// Whether it answered a probe of ours (R18.4).
         HasAnswered: bool
-        /// Whether it was not taken, as no other member gives way to it (R18.4).
+        /// Whether it was not taken, as it can displace no other member (R18.4).
         HasNoRoom: bool
     }

@@ -17,7 +17,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private const int PacketBatch = 256;
     private const int FrameBatch = 16;
 
-    // How often in a row late timers give way to packets. Without a limit a flood would stop the timers.
+    // How often in a row late timers yield to packets. Without a limit a flood would stop the timers.
     private const int MaxDeferrals = 256;
 
     private readonly SwimNodeOptions _options;

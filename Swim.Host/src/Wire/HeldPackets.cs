@@ -9,7 +9,7 @@ internal readonly record struct HeldPacket(
 );
 
 /// <summary>
-/// The packets that wait for a proof, at most 256 and at most 1 MiB in all. The earliest give way. What no sender proves for
+/// The packets that wait for a proof, at most 256 and at most 1 MiB in all. The earliest are evicted. What no sender proves for
 /// some seconds is a copy of an old packet, most likely.
 /// </summary>
 internal sealed class HeldPackets(TimeProvider clock)
@@ -44,7 +44,7 @@ internal sealed class HeldPackets(TimeProvider clock)
     public bool TryTake(ulong session, out HeldPacket packet) =>
         TryTakeAt(_packets.FindIndex(held => held.Number.Session == session), out packet);
 
-    /// <summary>Takes a packet that no sender proved in time, or that has to give way.</summary>
+    /// <summary>Takes a packet that no sender proved in time, or that is evicted.</summary>
     public bool TryTakeStale(out HeldPacket packet)
     {
         var isFull = _packets.Count > MaxCount || _bytes > MaxBytes;

@@ -36,7 +36,7 @@ internal sealed class JobTurns(
         : new(name, options, saved, effects, logger);
     private int _candidates;
 
-    // When a run gives way to a member that seems older.
+    // When a run yields to a member that seems older.
     private TimeSpan? _yieldsAt;
 
     // Null while it is not the turn of this member. Younger members that come and go do not move it.

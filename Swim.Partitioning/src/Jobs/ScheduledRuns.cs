@@ -101,7 +101,7 @@ internal sealed class ScheduledRuns(
 
         effects.Save(saved = _known);
 
-        // A mark that is too far ahead gives way to a run only: it may be our clock that is wrong.
+        // A mark that is too far ahead is replaced by a run only: it may be our clock that is wrong.
         if (
             _known != _shared
             && (own is not null || _shared is not { HasRun: true } || _known.Time > _shared.Time)

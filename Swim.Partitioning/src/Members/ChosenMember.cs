@@ -11,7 +11,7 @@ internal readonly record struct ChosenMember(
     string? Name = null
 ) : IComparable<ChosenMember>
 {
-    /// <summary>The bytes of its endpoint: the same for each life of a member there.</summary>
+    /// <summary>The bytes of its endpoint: the same for each generation of a member there.</summary>
     public byte[] Id
     {
         get

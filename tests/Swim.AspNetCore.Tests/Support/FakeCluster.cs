@@ -16,7 +16,7 @@ internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
         randomSeed: 1
     );
 
-    /// <summary>The member of that number, in its first life unless said otherwise.</summary>
+    /// <summary>The member of that number, in its first generation unless said otherwise.</summary>
     public static NodeIdentity IdentityOf(int number, ulong generation = 1) =>
         new(
             new IPEndPoint(new IPAddress([10, 1, (byte)(number / 250), (byte)(1 + number % 250)]), 7946),

@@ -72,7 +72,7 @@ public sealed class SmallCluster : IAsyncLifetime
     /// <summary>Starts a command in the same way.</summary>
     internal SwimCommand Start(string line) => SwimCommand.Start(WithAddresses(line), Folder);
 
-    /// <summary>Kills the second agent and starts it again at its address, as another life of the member.</summary>
+    /// <summary>Kills the second agent and starts it again at its address, as a new process of the member.</summary>
     public async Task RestartSecondAsync()
     {
         await Second.DisposeAsync();

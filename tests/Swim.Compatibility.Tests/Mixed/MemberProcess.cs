@@ -3,7 +3,7 @@ using System.Threading.Channels;
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
-/// One life of a member as a process: the released program, with the libraries of one release, driven by lines.
+/// One process of a member: the released program, with the libraries of one release, driven by lines.
 /// </summary>
 internal sealed class MemberProcess : IAsyncDisposable
 {

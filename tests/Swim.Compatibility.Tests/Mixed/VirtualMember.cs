@@ -1,7 +1,7 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
-/// One life of a member on the <see cref="VirtualNetwork"/>, from its start until it leaves or crashes: the class of the same name
+/// One process of a member on the <see cref="VirtualNetwork"/>, from its start until it leaves or crashes: the class of the same name
 /// in the released program, with the libraries of one release.
 /// </summary>
 internal sealed class VirtualMember

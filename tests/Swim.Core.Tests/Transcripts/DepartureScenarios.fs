@@ -139,7 +139,7 @@ let private restart =
         LookFor =
             "Before it crashes, b is Alive(b, 1) at a. It restarts as b(2), which wins over b, with \
             incarnation 0, and a lets it in at 2.010. It announces to a(0), as it does not know the \
-            generation of a. At 2.500 a delayed packet of the earlier life arrives and changes nothing. At \
+            generation of a. At 2.500 a delayed packet of the old process arrives and changes nothing. At \
             3.010 b(2) is heard when it refutes."
         Rules = Given.rules Scenario.withoutProbes
         RandomSeed = 1UL
@@ -176,7 +176,7 @@ let private restart =
                     && step.At > System.TimeSpan.FromSeconds 2.0
 
                 let delayed = transcript.Only(a, "received a delayed packet of b", isOfEarlierLife)
-                Expect.isEmpty (Seen.events delayed.Effects) "the earlier life changes nothing"
+                Expect.isEmpty (Seen.events delayed.Effects) "the old process changes nothing"
 
                 Expect.equal
                     (Seen.records transcript.Cluster[1])

@@ -145,7 +145,7 @@ internal sealed class SeedMember : IMember
             return;
         }
 
-        // R3.4: an earlier life of ours.
+        // R3.4: an earlier generation of ours.
         if (update.Identity.HasSameAddress(Identity))
         {
             update = Down(update.Identity);
@@ -195,7 +195,7 @@ internal sealed class SeedMember : IMember
         }
     }
 
-    /// <summary>R5.3, R6.2: the new life begins Idle, even if active members are known.</summary>
+    /// <summary>R5.3, R6.2: the new identity begins Idle, even if active members are known.</summary>
     private void Renew()
     {
         if (!Identity.TryRenew(out var renewed))
@@ -231,7 +231,7 @@ internal sealed class SeedMember : IMember
         }
     }
 
-    /// <summary>The timers of this life end.</summary>
+    /// <summary>The pending timers end.</summary>
     private void End(ConnectionState connection)
     {
         _connection = connection;

@@ -101,7 +101,7 @@ public sealed class KeyChangeTests
     }
 
     [Fact]
-    public void A_session_in_use_stays_known_while_quiet_ones_give_way()
+    public void A_session_in_use_stays_known_while_quiet_ones_are_evicted()
     {
         var (known, used) = (new KnownSessions(2), new ReplayWindow(0));
         known.Add(0, used);

@@ -21,7 +21,7 @@ public sealed class RememberingTests
     }
 
     [Fact]
-    public void Thirty_two_members_are_remembered_and_one_that_left_gives_way()
+    public void Thirty_two_members_are_remembered_and_one_that_left_is_replaced()
     {
         var all = _cluster.Form(35, _options);
         _cluster.Run(5);

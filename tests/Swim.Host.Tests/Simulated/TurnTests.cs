@@ -8,7 +8,7 @@ public sealed class TurnTests
     [Theory]
     [InlineData(4, 1)]
     [InlineData(20, 2)]
-    public void Each_turn_settles_anew_and_each_run_gives_way_after_a_short_grace(int settle, int grace)
+    public void Each_turn_settles_anew_and_each_run_yields_after_a_short_grace(int settle, int grace)
     {
         var job = new VirtualJob(
             _cluster,
@@ -78,7 +78,7 @@ public sealed class TurnTests
     [InlineData("ran", 90, "ran 2106")]
     [InlineData("ran", 130, "ran 2026")]
     [InlineData("since", 90, "ran 2026")]
-    public void A_run_far_ahead_gives_way_to_a_new_run_only(string word, int seconds, string expected)
+    public void A_run_far_ahead_is_replaced_by_a_new_run_only(string word, int seconds, string expected)
     {
         Scheduled("1m", 10);
         var one = _cluster.Machines[0];

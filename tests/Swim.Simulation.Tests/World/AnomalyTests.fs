@@ -147,7 +147,7 @@ let private lives =
                     Given.watched (Given.joined 3 5000.0 [ 1000.0, ScenarioAction.RestartSame 1 ]) 1UL
 
                 Expect.equal (IdentityScheme.node.NodeOf world.Nodes[0].State.Identity) 1 "its address"
-                Expect.equal world.Nodes[0].Life 2 "its second life"
+                Expect.equal world.Nodes[0].Life 2 "its second process"
                 Expect.equal world.Nodes[0].State.Members.ActiveCount 2 "takes part again"
 
             testCase "a member that restarts while paused can be reached at once"

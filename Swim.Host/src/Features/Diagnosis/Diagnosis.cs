@@ -11,7 +11,7 @@ internal sealed class Diagnosis : Feature
     // Clocks are corrected by less than that all the time.
     private const double ClockToleranceSeconds = 5;
 
-    // So long after this member first knew another one, it has heard of its former life.
+    // So long after this member first knew another one, it has heard of its earlier generation.
     private static readonly TimeSpan Arrival = TimeSpan.FromMinutes(1);
 
     private readonly HostedMember _member;
@@ -147,9 +147,9 @@ internal sealed class Diagnosis : Feature
     }
 
     /// <summary>
-    /// The identity of a member has the time of its start (R12.12), or a later one if it had to pass a former life that was still
+    /// The identity of a member has the time of its start (R12.12), or a later one if it had to pass an earlier one that was still
     /// known (R13.5). Nothing tells when the clock is set, so this looks now and then. What this member had to pass later was
-    /// no former life of it: another process claimed its address, or a forger did.
+    /// no earlier generation of it: another process claimed its address, or a forger did.
     /// </summary>
     private void LookAtClock()
     {

@@ -12,7 +12,7 @@ public enum SwimCause
     /// <summary>It stopped answering all members, and is not back.</summary>
     Crashed,
 
-    /// <summary>It started again, and is a new life at the same address.</summary>
+    /// <summary>It started again, and is a new process at the same address.</summary>
     Restarted,
 
     /// <summary>It stood still for a while, or was cut off from all others, and came back as it was.</summary>

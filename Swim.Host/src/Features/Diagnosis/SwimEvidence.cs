@@ -23,7 +23,7 @@ namespace Swim.Host;
 /// <param name="Silent">Of a failed probe the helpers that said nothing; of a Down by a roll call the member itself.</param>
 /// <param name="Wanted">How many confirmations would have ended the suspicion soonest (R14.2).</param>
 /// <param name="Allowed">How long the suspicion could last with those that it had; zero where that is not known.</param>
-/// <param name="HasAnswered">Whether the member, or a former life of it, had ever answered a probe of the observer.</param>
+/// <param name="HasAnswered">Whether the member, or an earlier generation of it, had ever answered a probe of the observer.</param>
 public sealed record SwimEvidence(
     DateTimeOffset Time,
     NodeIdentity Observer,

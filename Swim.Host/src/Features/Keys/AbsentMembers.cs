@@ -21,7 +21,7 @@ internal sealed class AbsentMembers(TimeSpan retention, TimeProvider clock)
     {
         var address = (occurred.Identity.AddressBits, occurred.Identity.Port);
 
-        // A member that gave way to a new one in a full table is none of ours (R18.4).
+        // A member that was displaced by a new one in a full table is none of ours (R18.4).
         if (occurred.Kind == SwimEventKind.MemberDown && occurred.HasAfter && !occurred.After.HasLeft)
         {
             var said = snapshot.GetMetadata(occurred.Identity);
