@@ -96,7 +96,7 @@ internal static class SwimOptionsReading
         foreach (
             var same in files
                 .Where(file => file.Path is not null)
-                .GroupBy(file => Path.GetFullPath(file.Path!), file => file.Name)
+                .GroupBy(file => TextFile.Target(file.Path!), file => file.Name)
         )
         {
             Require(same.Count() == 1, string.Join(" and ", same), "name one file. Give each its own");

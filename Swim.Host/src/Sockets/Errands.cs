@@ -75,16 +75,42 @@ internal static class Errands
     /// <summary>What the earlier process remembered; null without a file, or with a damaged one, which is logged.</summary>
     public static MembersFile? ReadMembers(SwimNodeOptions options)
     {
+        if (options.MembersPath is not { } path || !File.Exists(path))
+        {
+            return null;
+        }
+
+        string[]? lines = null;
+
         try
         {
-            return File.Exists(options.MembersPath)
-                ? MembersFile.Parse(TextFile.ReadLines(options.MembersPath, "members", MaxMembersFileBytes))
-                : null;
+            return MembersFile.Parse(lines = TextFile.ReadLines(path, "members", MaxMembersFileBytes));
         }
         catch (Exception fault) when (fault is FormatException || TextFile.IsFault(fault))
         {
-            Log.MembersUnreadable(options.CreateLogger(), options.MembersPath!, fault.Message);
+            var isOther = fault is FormatException && (lines is null || MembersFile.IsOfOtherKind(lines));
+            Log.MembersUnreadable(
+                options.CreateLogger(),
+                path,
+                isOther ? $"{fault.Message} {KeepCopy(path)}" : fault.Message
+            );
             return null;
+        }
+    }
+
+    /// <summary>The member will write over the file, whose path may be a slip.</summary>
+    private static string KeepCopy(string path)
+    {
+        var copy = $"{path}.{File.GetLastWriteTimeUtc(path):yyyyMMdd'T'HHmmss}";
+
+        try
+        {
+            File.Copy(path, copy, overwrite: true);
+            return $"What it had is kept as {copy}. Seeds belong into SeedsFile.";
+        }
+        catch (Exception fault) when (TextFile.IsFault(fault))
+        {
+            return $"No copy of it can be kept. {fault.Message}";
         }
     }
 

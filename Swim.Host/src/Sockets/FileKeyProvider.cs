@@ -64,9 +64,7 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
             else if (text.ToUpperInvariant() is not ("" or "KEY" or "KEYS"))
             {
                 keys.Add(Parse(text, number));
-                reinstated.AddRange(
-                    line.EndsWith("reinstate", StringComparison.OrdinalIgnoreCase) ? [keys[^1].Number] : []
-                );
+                reinstated.AddRange(IsReinstated(line, keys[^1]) ? [keys[^1].Number] : []);
             }
         }
 
@@ -77,7 +75,7 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
         return keys.Count is > 0 and <= Bounds.MaxKeysRead
             ? keys
             : throw new FormatException(
-                $"{_path} must have from 1 to {Bounds.MaxKeysRead} keys, and not {keys.Count}. 'swim keygen' makes one."
+                $"{_path} must have from 1 to {Bounds.MaxKeysRead} keys, and not {keys.Count}. 'swim keygen' makes one. A pipe will not do, as the file is read again."
             );
     }
 
@@ -107,6 +105,12 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
 
     /// <summary>Has the node read the file again.</summary>
     internal void NotifyChanged() => KeysChanged?.Invoke(this, EventArgs.Empty);
+
+    /// <summary>The mark stands alone, or behind the id: "do not reinstate" is none.</summary>
+    private static bool IsReinstated(string line, SwimKey key) =>
+        TextFile
+            .Bare(line.Split('#')[^1].Replace(key.Id, "", StringComparison.Ordinal))
+            .Equals("reinstate", StringComparison.OrdinalIgnoreCase);
 
     private static uint IdOf(string word) =>
         uint.TryParse(word, NumberStyles.HexNumber, null, out var id) ? id : 0;

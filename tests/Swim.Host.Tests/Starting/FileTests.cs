@@ -44,6 +44,30 @@ public sealed class FileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("host,rack,port\na,12,7000", "a:7000")]
+    [InlineData("Gossip port;IP;name\n7000;10.0.0.1;web", "10.0.0.1:7000")]
+    [InlineData("ip,weight\n10.0.0.1,2", "10.0.0.1:7946")]
+    public async Task The_titles_of_a_table_of_seeds_say_where_host_and_port_stand(string text, string seed)
+    {
+        File.WriteAllText(_folder["seeds"], text);
+        using var seeds = new FileSeedProvider(_folder["seeds"]);
+        Assert.Equal(seed, string.Join(' ', await seeds.GetSeedsAsync(Deadline.Token)));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.1:7946\n", 2)]
+    [InlineData("swim-members 1\ngeneration 5\n", 1)]
+    public void A_copy_is_kept_of_a_file_of_members_that_no_member_wrote(string text, int files)
+    {
+        File.WriteAllText(_folder["members"], text);
+        Assert.Null(Errands.ReadMembers(TestCluster.Options with { MembersPath = _folder["members"] }));
+        Assert.Equal(
+            Enumerable.Repeat(text, files),
+            Directory.GetFiles(_folder["."]).Select(File.ReadAllText)
+        );
+    }
+
+    [Theory]
     [InlineData("-s")]
     [InlineData("-f")]
     public void A_file_that_is_replaced_keeps_its_mode_and_its_links(string kindOfLink)
@@ -66,6 +90,7 @@ public sealed class FileTests : IDisposable
     [Theory]
     [InlineData("", 1)]
     [InlineData(" # reinstate", 0)]
+    [InlineData(" # leaked, do not reinstate", 1)]
     public void A_file_of_keys_remembers_what_was_retired_for_the_next_process(string comment, int retired)
     {
         using FileKeyProvider first = new(_folder["keys"]),

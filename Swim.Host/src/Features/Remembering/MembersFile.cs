@@ -15,6 +15,11 @@ internal sealed record MembersFile(ulong Generation, IReadOnlyList<IPEndPoint> M
     public string[] Lines =>
         [Head, $"generation {Generation}", .. Members.Select(at => $"{at}"), $"end {Members.Count}"];
 
+    /// <summary>Whether there is a text, and no member of any release wrote it.</summary>
+    public static bool IsOfOtherKind(string[] lines) =>
+        lines.Any(line => line.Length > 0)
+        && !lines.Any(line => line.StartsWith(Format, StringComparison.Ordinal));
+
     /// <exception cref="FormatException">The file is damaged, or has another format; the message says where.</exception>
     public static MembersFile Parse(string[] lines)
     {
