@@ -117,7 +117,9 @@ public static class CachingBuilderExtensions
             services.GetRequiredKeyedService<ISwimCluster>(builder.Name),
             services.GetRequiredKeyedService<Backplane>(topic),
             services.GetRequiredService<TService>() as ILocalCache ?? throw OtherCache<TService>(),
-            services.GetService<ILogger<BackplaneService>>() ?? NullLogger<BackplaneService>.Instance
+            new QueuedLog(
+                services.GetService<ILogger<BackplaneService>>() ?? NullLogger<BackplaneService>.Instance
+            )
         ));
         return builder.AddTags(_ => new Dictionary<string, string> { [topic] = "on" });
     }

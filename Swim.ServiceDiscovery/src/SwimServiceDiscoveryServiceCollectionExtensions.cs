@@ -71,7 +71,7 @@ public static class SwimServiceDiscoveryServiceCollectionExtensions
 
         return new ServiceDirectory(
             cluster,
-            services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.ServiceDiscovery")
+            new QueuedLog(services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.ServiceDiscovery"))
         );
     }
 }

@@ -15,7 +15,9 @@ public sealed class InternalsTests
         "Swim.CSharp -> Swim.Simulation",
         "Swim.CSharp -> swim",
         "Swim.Core -> Swim.CSharp",
+        "Swim.Host -> Swim.Caching",
         "Swim.Host -> Swim.Partitioning",
+        "Swim.Host -> Swim.ServiceDiscovery",
         "Swim.Host -> swim",
     ];
 

@@ -142,6 +142,9 @@ public sealed class SwimSnapshot<TIdentity>
     /// <summary>The keys that take room, removed ones included (R17.4).</summary>
     internal int StateCount => _state.Shared.Items.States.Items;
 
+    /// <summary>Whether the member joined, and may still lack what the others know (R16.4).</summary>
+    internal bool IsInFirstSync => _state.Sync.IsJoining;
+
     /// <summary>How full the table of states is, from 0 to 1: by keys or by bytes, whichever is more (R17.2).</summary>
     internal double StateUtilization =>
         Math.Max(

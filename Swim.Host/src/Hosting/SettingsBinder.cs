@@ -80,6 +80,7 @@ internal static class SettingsBinder
                 try
                 {
                     Readers[known](setting, options);
+                    options.Doubts.AddRange(Doubts(known, setting));
                 }
                 catch (FormatException exception)
                 {
@@ -97,6 +98,28 @@ internal static class SettingsBinder
             }
         }
     }
+
+    /// <summary>No value is corrected: members that were given the same one must stay one cluster.</summary>
+    private static IEnumerable<string> Doubts(string name, IConfigurationSection setting) =>
+        (name, setting.Value) switch
+        {
+            ("ClusterName" or "Name", { } text) when text != TextFile.Bare(text) =>
+            [
+                $"{setting.Path} has quotes, a blank or a line end around it, which count as part of the name. Write {TextFile.Bare(text)} alone, at all members.",
+            ],
+            ("Tags", { } text) when SettingValues.AtCommas(text).Any(SeemsNoSingleTag) =>
+            [
+                $"{setting.Path} is '{text}'. Write commas between tags and no quotes, as in zone=eu-1,role=web.",
+            ],
+            ("Encryption", { } text) when int.TryParse(text, out _) =>
+            [
+                $"{setting.Path} is '{text}', which stands for {setting.Choice<SwimEncryption>()}. Write a name: only Required refuses plain packets.",
+            ],
+            _ => [],
+        };
+
+    private static bool SeemsNoSingleTag(string pair) =>
+        pair is ['"' or '\'', ..] || pair.Split(' ').Count(word => word.IndexOf('=') > 0) > 1;
 
     private static bool IsComment(IConfigurationSection setting) =>
         setting.Key is ['/' or '#' or '_' or '$', ..] || !setting.HasValue();

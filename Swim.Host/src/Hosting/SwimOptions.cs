@@ -156,6 +156,9 @@ public sealed class SwimOptions
     /// <summary>Whether the configuration has <see cref="Keys"/>, if only without a value.</summary>
     internal bool NamesKeys { get; set; }
 
+    /// <summary>Warnings of settings that are read as they always were, and seem to mean something else.</summary>
+    internal List<string> Doubts { get; } = [];
+
     /// <summary>The settings that could not be read.</summary>
     internal List<(string Name, string Message)> Faults { get; } = [];
 }

@@ -21,8 +21,7 @@ internal sealed partial class SwimService
 
         try
         {
-            await Task.WhenAll(BeforeLeaving.Select(end => end(cancellationToken)))
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var ending = Task.WhenAll(BeforeLeaving.Select(end => end(cancellationToken)));
 
             // Work in progress may need the other members, so the member does not leave at once.
             if (Settings.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)
@@ -30,6 +29,7 @@ internal sealed partial class SwimService
                 await DrainAsync(node, time, cancellationToken).ConfigureAwait(false);
             }
 
+            await ending.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await node.LeaveAsync(cancellationToken)
                 .WaitAsync(Settings.LeaveTimeout, cancellationToken)
                 .ConfigureAwait(false);

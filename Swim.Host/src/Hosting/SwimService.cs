@@ -58,7 +58,13 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public IReadOnlyList<SwimHint> Hints => Node.Hints;
 
     private ILogger Logger =>
-        (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>();
+        field ??= new QueuedLog(
+            (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>()
+        );
+
+    private bool IsHostStopping =>
+        services.GetService<IHostApplicationLifetime>()
+            is { ApplicationStopping.IsCancellationRequested: true };
 
     // Its properties stay readable after the end.
     private SwimNode Node =>
@@ -117,9 +123,14 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         var options = Settings = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
         var starter = services.GetKeyedService<NodeStarter>(name) ?? SwimNode.Start;
 
-        foreach (var unread in SettingsSource.Unread(services, name, options))
+        foreach (
+            var doubt in SettingsSource
+                .Unread(services, name, options)
+                .Select(unread => unread.Text)
+                .Concat(options.Doubts)
+        )
         {
-            Log.DoubtfulSetting(Logger, unread.Text);
+            Log.DoubtfulSetting(Logger, doubt);
         }
 
         try
@@ -142,6 +153,10 @@ internal sealed partial class SwimService(IServiceProvider services, string name
                     .WaitAsync(limit, cancellationToken)
                     .ConfigureAwait(false);
             }
+        }
+        catch (OperationCanceledException) when (IsHostStopping)
+        {
+            // A signal ended the wait. The host stops in good order only if its start does not fail.
         }
         catch (TimeoutException exception)
         {

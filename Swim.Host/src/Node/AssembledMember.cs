@@ -48,7 +48,8 @@ internal sealed class AssembledMember
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local));
-        Arrival = new Arrival(Member, Joiner is not null, world.Joined);
+        FirstSync = new FirstSync(Member, Joiner is not null);
+        Arrival = new Arrival(Member, Joiner is not null, () => FirstSync.After(world.Joined));
         Member.Start([
             Diagnosis,
             Diagnosis.Hints,
@@ -56,6 +57,7 @@ internal sealed class AssembledMember
             signatures,
             options.ChoosesAddress ? new AddressFollower(Member, world.Local) { DueAt = 0 } : null,
             new ClockFollower(Member),
+            FirstSync,
             Arrival,
             Joiner,
             silent,
@@ -85,6 +87,7 @@ internal sealed class AssembledMember
     public Diagnosis Diagnosis { get; }
 
     public Arrival Arrival { get; }
+    public FirstSync FirstSync { get; }
 
     /// <summary>Null without seeds and providers.</summary>
     public Joiner? Joiner { get; }

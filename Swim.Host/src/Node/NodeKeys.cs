@@ -1,7 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>Brings the steps of operators to the loop.</summary>
-internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys keys) : ISwimKeys
+internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys keys, Func<bool> isOutside)
+    : ISwimKeys
 {
     public IReadOnlyList<SwimKeyUse> Uses => keys.Uses;
 
@@ -10,16 +11,32 @@ internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys k
     public IReadOnlyList<NodeIdentity> UnableToSave => keys.UnableToSave;
 
     public Task<string> RotateAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
-        ProposeAsync((key ??= SwimKey.Create()).Id, () => [key], cancellationToken);
+        ProposeAsync((key ??= SwimKey.Create()).Id, () => UnlessOutside([key]), cancellationToken);
 
     public Task<string> InstallAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
         ProposeAsync((key ??= SwimKey.Create()).Id, () => keys.Rotation.Install(key), cancellationToken);
 
     public Task UseAsync(string keyId, CancellationToken cancellationToken = default) =>
-        ProposeAsync(keyId, () => keys.Rotation.Use(keyId, member.Snapshot), cancellationToken);
+        ProposeAsync(
+            keyId,
+            () => UnlessOutside(keys.Rotation.Use(keyId, member.Snapshot)),
+            cancellationToken
+        );
 
     public Task RemoveAsync(string keyId, CancellationToken cancellationToken = default) =>
-        ProposeAsync(keyId, () => keys.Rotation.Remove(keyId, member.Snapshot), cancellationToken);
+        ProposeAsync(
+            keyId,
+            () => UnlessOutside(keys.Rotation.Remove(keyId, member.Snapshot)),
+            cancellationToken
+        );
+
+    /// <summary>A member that is alone takes all steps at once, also if it only has not reached its cluster yet.</summary>
+    private IReadOnlyList<SwimKey> UnlessOutside(IReadOnlyList<SwimKey> ring) =>
+        isOutside()
+            ? throw new InvalidOperationException(
+                "No seed has let this member in yet, so other keys would lock it out. Change them at a member of the cluster. If there is none, write them into the file of keys and restart this one."
+            )
+            : ring;
 
     /// <summary>Ends when the provider has the keys, as a caller may read a new one there.</summary>
     private async Task<string> ProposeAsync(

@@ -10,7 +10,10 @@ public sealed partial class SwimNode
     public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) =>
         _readers.FirstActive.WaitAsync(cancellationToken);
 
-    /// <summary>Waits while this node runs and <see cref="IsJoining"/>. Unlike <see cref="WaitUntilActiveAsync"/> it ends for the only member too.</summary>
+    /// <summary>
+    /// Waits while this node runs and <see cref="IsJoining"/>, and then for the tags and states of the cluster, for three probe periods at
+    /// most. Unlike <see cref="WaitUntilActiveAsync"/> it ends for the only member too.
+    /// </summary>
     /// <param name="cancellationToken">Ends the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
         _readers.Joined.Task.WaitAsync(cancellationToken);

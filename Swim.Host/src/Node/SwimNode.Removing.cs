@@ -33,8 +33,7 @@ public sealed partial class SwimNode
             nameof(lifetime),
             "must be more than zero and at most 30 days"
         );
-        await _loop
-            .InvokeAsync(() => _parts.Lifetimes.Set(key, value, lifetime), cancellationToken)
+        await WriteStateAsync(() => _parts.Lifetimes.Set(key, value, lifetime), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -51,6 +50,6 @@ public sealed partial class SwimNode
     public async Task RemoveStateAsync(string key, CancellationToken cancellationToken = default)
     {
         RequireOwnName(key, nameof(key));
-        await _loop.InvokeAsync(() => _parts.Lifetimes.Remove(key), cancellationToken).ConfigureAwait(false);
+        await WriteStateAsync(() => _parts.Lifetimes.Remove(key), cancellationToken).ConfigureAwait(false);
     }
 }

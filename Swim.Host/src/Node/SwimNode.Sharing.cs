@@ -87,7 +87,7 @@ public sealed partial class SwimNode
 
     /// <summary>
     /// Sets the value of a key at all members, those that join later too (R17.2). When several members set one key at the
-    /// same time, all keep the same value.
+    /// same time, all keep the same value. A node that just started first waits for the states of its cluster, for a few probe periods at most.
     /// </summary>
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
     /// <param name="value">
@@ -107,8 +107,7 @@ public sealed partial class SwimNode
     {
         RequireOwnName(key, nameof(key));
         RequireContent(value, nameof(value));
-        await _loop
-            .InvokeAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken)
+        await WriteStateAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -159,6 +158,36 @@ public sealed partial class SwimNode
 
         // What is too long is refused by this call, and not by the first read.
         return AskAsync(query.Encode(), cancellationToken);
+    }
+
+    private async Task WriteStateAsync(Action write, CancellationToken cancellationToken)
+    {
+        var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _loop.InvokeAsync(() => _parts.FirstSync.After(Write), cancellationToken).ConfigureAwait(false);
+
+        // A loop that failed runs nothing more.
+        if (!written.Task.IsCompleted)
+        {
+            await Task.WhenAny(written.Task, Completion).ConfigureAwait(false);
+            written.TrySetException(new ObjectDisposedException(nameof(SwimNode)));
+        }
+
+        await written.Task.ConfigureAwait(false);
+
+        void Write()
+        {
+            try
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                ObjectDisposedException.ThrowIf(Member.IsStopped, this);
+                write();
+                written.SetResult();
+            }
+            catch (Exception exception)
+            {
+                written.SetException(exception);
+            }
+        }
     }
 
     private async IAsyncEnumerable<QueryAnswer> AskAsync(

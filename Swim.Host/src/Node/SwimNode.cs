@@ -61,7 +61,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             throw;
         }
 
-        Keys = new NodeKeys(_loop, Member, _parts.Keys);
+        Keys = new NodeKeys(_loop, Member, _parts.Keys, () => IsUnanswered || IsJoining);
 
         if (_parts.Joiner is not null)
         {

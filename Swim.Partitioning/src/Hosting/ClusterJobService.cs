@@ -22,13 +22,17 @@ internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _running = runner.RunAsync(cluster, _stop.Token);
-        (cluster as SwimService)?.BeforeLeaving.Add(stopping => StoppingAsync(stopping));
+        (cluster as SwimService)?.BeforeLeaving.Add(StopAsync);
         return Task.CompletedTask;
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    // The member of a service waits for the job itself, and drains meanwhile.
+    public Task StoppingAsync(CancellationToken cancellationToken) =>
+        cluster is SwimService ? _stop.CancelAsync() : StopAsync(cancellationToken);
+
+    public async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync().ConfigureAwait(false);
 
@@ -41,8 +45,6 @@ internal sealed class ClusterJobService(ISwimCluster cluster, JobRunner runner)
             _running = Task.CompletedTask;
         }
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -109,7 +109,7 @@ public static class PartitioningBuilderExtensions
                 stop => RunAsync<TJob>(provider, stop),
                 own,
                 provider.GetService<TimeProvider>() ?? TimeProvider.System,
-                provider.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance
+                new QueuedLog(provider.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance)
             )
         ));
         return builder;

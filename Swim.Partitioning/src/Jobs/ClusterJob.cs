@@ -33,7 +33,7 @@ public static class ClusterJob
             job,
             own,
             TimeProvider.System,
-            logger ?? NullLogger.Instance
+            new QueuedLog(logger ?? NullLogger.Instance)
         );
         return runner.RunAsync(cluster, cancellationToken);
     }

@@ -20,6 +20,7 @@ internal sealed class JobRunner(
     private ISwimCluster _cluster = null!;
     private (Task Work, CancellationTokenSource Cancellation)? _run;
     private Task _sharing = Task.CompletedTask;
+    private Task _joining = Task.CompletedTask;
 
     /// <summary>Ends, after the job did, when it is cancelled or the member ends.</summary>
     public async Task RunAsync(ISwimCluster cluster, CancellationToken stop)
@@ -107,7 +108,9 @@ internal sealed class JobRunner(
 
     public void Hint(string? text) => _cluster.SetHint(SwimHintKind.JobWaits, name, text);
 
-    public void Share(RunMark mark, bool isOwn) => _sharing = ShareAsync(mark, isOwn);
+    // The mark of a file must not replace a later one that has not arrived yet.
+    public void Share(RunMark mark, bool isOwn) =>
+        _sharing = isOwn || _joining.IsCompleted ? ShareAsync(mark, isOwn) : Task.CompletedTask;
 
     public void Save(RunMark mark) => _file?.Save(mark);
 
@@ -143,14 +146,13 @@ internal sealed class JobRunner(
         try
         {
             // No event tells that a member stops waiting for its seeds.
-            _ = _cluster
-                .WaitWhileJoiningAsync(stop)
-                .ContinueWith(
-                    _ => Wake(),
-                    stop,
-                    TaskContinuationOptions.OnlyOnRanToCompletion,
-                    TaskScheduler.Default
-                );
+            _joining = _cluster.WaitWhileJoiningAsync(stop);
+            _ = _joining.ContinueWith(
+                _ => Wake(),
+                stop,
+                TaskContinuationOptions.OnlyOnRanToCompletion,
+                TaskScheduler.Default
+            );
 
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
             {

@@ -17,7 +17,7 @@ internal sealed class ScheduledRuns(
 {
     private static readonly TimeSpan MaxRetryWait = TimeSpan.FromHours(1);
 
-    // A run that is further ahead was timed by a wrong clock, and would hold the job up until then.
+    private static readonly TimeSpan UsualSkew = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxSkew = TimeSpan.FromHours(1);
 
     private RunMark? _known;
@@ -91,7 +91,7 @@ internal sealed class ScheduledRuns(
     private void Merge(RunMark? own, DateTimeOffset now)
     {
         _known = new[] { _shared, _known, saved, own }
-            .Where(mark => mark?.Time <= now + MaxSkew)
+            .Where(mark => mark is not null && IsPlausible(mark.Time, now))
             .MaxBy(mark => (mark!.HasRun, mark.Time));
 
         if (_known is null)
@@ -110,6 +110,13 @@ internal sealed class ScheduledRuns(
             effects.Share(_known, isOwn: own is not null);
         }
     }
+
+    /// <summary>
+    /// A clock that is ahead may have made the next run early. A run beyond that one was timed by a wrong clock, and would hold
+    /// the job up until then.
+    /// </summary>
+    private bool IsPlausible(DateTimeOffset run, DateTimeOffset now) =>
+        run <= now + UsualSkew || (run <= now + MaxSkew && run < NextAfter(NextAfter(now)));
 
     private DateTimeOffset NextAfter(DateTimeOffset time) =>
         options.Schedule!.NextAfter(time, options.TimeZone);

@@ -24,6 +24,28 @@ public sealed class OwnerLifetimeTests : NodeTests
     }
 
     [Fact]
+    public async Task A_newcomer_reads_and_replaces_the_states_of_its_cluster()
+    {
+        // A period that outlasts the test: the wait for the states must end with the sync.
+        var options = TestCluster.Options with
+        {
+            Config = SwimConfig.Lan() with { ProbePeriod = TimeSpan.FromMinutes(1) },
+        };
+        var seed = Cluster.Start(options);
+
+        foreach (var version in "123")
+        {
+            await seed.SetStateAsync("version", $"{version}", Deadline.Token);
+        }
+
+        var reader = Cluster.Start(options, seed);
+        await reader.WaitWhileJoiningAsync(Deadline.Token);
+        Assert.Equal("3", reader.GetStateText("version"));
+        await Cluster.Start(options, seed).SetStateAsync("version", "4", Deadline.Token);
+        await Deadline.UntilAsync(() => seed.GetStateText("version") == "4", () => "the write arrives");
+    }
+
+    [Fact]
     public async Task A_job_ends_before_its_member_leaves_also_if_services_stop_at_once()
     {
         var job = new Lingering();

@@ -34,6 +34,11 @@ public sealed class SlipTests : IDisposable
     [Theory]
     [InlineData("Swim_Seeds=a", "No member reads Swim_Seeds. Did you mean Swim:Seeds")]
     [InlineData("Swim:Keys=", "Keys is empty")]
+    [InlineData("Swim:ClusterName=prod\r", "Write prod alone")]
+    [InlineData("Swim:Tags=zone=eu-1 role=web", "Write commas between tags")]
+    [InlineData("Swim:Tags=\"zone=eu-1,role=web\"", "and no quotes")]
+    [InlineData("Swim:KeysFile=FILE|Swim:Encryption=1", "stands for Preferred")]
+    [InlineData("Swim:Tags=note=two words,role=web", null)]
     [InlineData("Swimm:KeysFile=FILE", "No member reads Swimm:KeysFile")]
     [InlineData("SWIM_SEEDS=a|Swim:IgnoredSettings=SWIM_SEEDS|SWIM_API_KEYS=b|Vault:Keys=c", null)]
     [InlineData("Swim:Keys=" + Key + " # as keygen prints it", null)]
@@ -65,6 +70,82 @@ public sealed class SlipTests : IDisposable
         await stopping;
         Assert.Contains(_log.Entries(), entry => entry.Message.Contains("ShutdownTimeout"));
         Assert.True(host.Cluster().Snapshot.HasLeft);
+    }
+
+    [Fact]
+    public async Task A_link_to_the_file_of_keys_is_no_file_of_members()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a privilege.");
+        File.CreateSymbolicLink(_folder["file.link"], _folder["file"]);
+        using var host = Create("Swim:KeysFile=FILE|Swim:MembersFile=FILE.link");
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            host.StartAsync(Deadline.Token)
+        );
+        Assert.Contains("name one file", refused.Message);
+    }
+
+    [Fact]
+    public async Task A_member_that_has_not_reached_its_seeds_keeps_its_keys()
+    {
+        using var silent = new RawPeer();
+        using var host = Create($"Swim:KeysFile=FILE|Swim:Seeds={silent.EndPoint}|Swim:AloneAfter=0");
+        await host.StartAsync(Deadline.Token);
+        await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            host.Cluster().Keys.RotateAsync(null, Deadline.Token)
+        );
+        Assert.Equal(Key, File.ReadAllText(_folder["file"]));
+    }
+
+    [Fact]
+    public async Task A_signal_during_the_wait_for_a_seed_stops_the_host_in_good_order()
+    {
+        using var silent = new RawPeer();
+        using var host = Create($"Swim:JoinTimeout=1h|Swim:Seeds={silent.EndPoint}");
+        var starting = host.StartAsync(Deadline.Token);
+        await Deadline.UntilAsync(
+            () => _log.Entries().Exists(entry => entry.Message.Contains("127.0.0.1")),
+            () => "the member starts"
+        );
+        host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        await starting.Within("the start ends");
+        await host.StopAsync(Deadline.Token);
+    }
+
+    [Fact]
+    public async Task A_log_that_stalls_and_a_job_that_is_slow_to_end_hold_up_no_run_and_no_drain()
+    {
+        await using var cluster = new TestCluster();
+        using var patience = new CancellationTokenSource();
+        var (stall, deaf) = (new TaskCompletionSource(), new TestLog());
+        using var host = Create(
+            $"Swim:Name=a|Swim:DrainTime=1h|Swim:JoinTimeout=30|Swim:Seeds={cluster.Start().LocalEndPoint}",
+            swim =>
+                swim.AddClusterJob<Deaf>(options =>
+                        (options.SettleTime, options.Filter) = (
+                            TimeSpan.FromMilliseconds(1),
+                            new() { Names = ["a"] }
+                        )
+                    )
+                    .Services.AddSingleton(new Deaf(new Logger<Deaf>(deaf)))
+        );
+
+        // The entries of the host itself are not ours to queue.
+        _log.OnLog = entry =>
+            (
+                entry.Message.Contains("job") || entry.Message.Contains("drains")
+                    ? stall.Task
+                    : Task.CompletedTask
+            ).Wait();
+        await host.StartAsync(Deadline.Token);
+        await deaf.UntilAsync(Deaf.Runs, 1, "the job begins");
+        var stopping = Task.Run(() => host.StopAsync(patience.Token), Deadline.Token);
+        await Deadline.UntilAsync(
+            () => host.Cluster().GetMetadata(host.Cluster().Identity).IsDraining,
+            () => "it drains"
+        );
+        stall.SetResult();
+        await patience.CancelAsync();
+        await stopping.Within("the host stops");
     }
 
     [Fact]

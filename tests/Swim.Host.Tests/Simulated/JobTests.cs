@@ -187,10 +187,12 @@ public sealed class JobTests
         Assert.StartsWith("ran 2026-01-01T00:01:00", Encoding.UTF8.GetString(said.Span));
     }
 
-    [Fact]
-    public void A_run_in_the_far_future_holds_nothing_up()
+    [Theory]
+    [InlineData("ran 2106-01-01T00:00:00Z")]
+    [InlineData("ran 2026-01-01T00:30:00Z")]
+    public void A_run_in_the_far_future_holds_nothing_up(string mark)
     {
-        Scheduled(1)[0].SetState("job/report", "ran 2106-01-01T00:00:00Z"u8.ToArray());
+        Scheduled(1)[0].SetState("job/report", Encoding.UTF8.GetBytes(mark));
         AssertRuns(70, (1, 60));
     }
 

@@ -172,7 +172,7 @@ internal sealed class Diagnosis : Feature
         else
         {
             var sign =
-                $"{Self.EndPoint} has a clock that is at least {seconds} s behind: an earlier process at that address started later than now";
+                $"{Self.EndPoint} has a clock that is at least {seconds} s behind, or was ahead before: a process at that address started later than now";
             Hints.Add(Trouble.ClockBehind(sign));
         }
     }

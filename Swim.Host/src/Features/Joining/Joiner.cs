@@ -39,7 +39,7 @@ internal sealed class Joiner : Feature
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        if (occurred.Kind == SwimEventKind.Idle)
+        if (NeedsSeeds(occurred))
         {
             Reconsider();
         }
@@ -74,6 +74,16 @@ internal sealed class Joiner : Feature
             DueAt = _member.Clock.After(_member.Options.JoinRetryMax);
         }
     }
+
+    /// <summary>Also when the last seed goes: it may come back knowing no member, and would be a cluster of its own until the next refresh.</summary>
+    private bool NeedsSeeds(in SwimEvent<NodeIdentity> occurred) =>
+        occurred.Kind == SwimEventKind.Idle
+        || (
+            occurred.Kind == SwimEventKind.MemberDown
+            && _progress.Phase == JoinPhase.Resting
+            && !_resolver.Seeds.Any(_member.IsActive)
+            && _resolver.Seeds.Any(occurred.Identity.HasSameAddress)
+        );
 
     private void Reconsider()
     {

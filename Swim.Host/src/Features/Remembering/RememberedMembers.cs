@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Swim.Host;
 
 /// <summary>Replaces a file as a whole.</summary>
@@ -32,8 +34,11 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
             .Take(MaxMembers)
             .ToList();
 
-        // A node that knows no member may have lost its network, so the members that it knew are kept.
-        var file = new MembersFile(member.Instance.Identity.Generation, active.Count > 0 ? active : before);
+        // A node that knows no member may have lost its network, so the members that it knew are kept, but for those that left.
+        var file = new MembersFile(
+            member.Instance.Identity.Generation,
+            active.Count > 0 ? active : [.. before.Where(endPoint => !HasLeft(endPoint))]
+        );
 
         if (!_isSaving && (file.Generation != saved?.Generation || !file.Members.SequenceEqual(before)))
         {
@@ -41,6 +46,9 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
             member.Begin(new SaveFile(path, file.Lines), (_, fault) => Saved(file, fault));
         }
     }
+
+    private bool HasLeft(IPEndPoint endPoint) =>
+        member.Snapshot.TryGetMember(NodeIdentity.Unknown(endPoint), out var known) && known.HasLeft;
 
     private void Saved(MembersFile file, Exception? fault)
     {
