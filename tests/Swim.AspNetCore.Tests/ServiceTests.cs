@@ -63,6 +63,29 @@ public sealed class ServiceTests
         Assert.Contains($"{app.Services.GetRequiredService<ISwimCluster>().Identity}", answer);
     }
 
+    [Fact]
+    public async Task Of_many_reads_before_the_member_runs_only_a_few_block_their_threads()
+    {
+        var (builder, gap) = (CreateBuilder(), new GapAfterServer());
+        builder.Services.AddHostedService(_ => gap);
+        builder.Services.AddSwim(options => options.Bind = "127.0.0.1:0");
+        await using var app = builder.Build();
+        var starting = app.StartAsync(Deadline.Token);
+        await gap.Begins.Task.Within("the server listens");
+
+        var cluster = app.Services.GetRequiredService<ISwimCluster>();
+        var reads = Enumerable
+            .Range(0, 5)
+            .Select(_ => Task.Run(() => Record.Exception(() => cluster.Members)))
+            .ToList();
+        await Task.WhenAny(reads).Within("one does not wait");
+        gap.Ends.SetResult();
+        await starting.Within("the application starts");
+        Assert.IsType<InvalidOperationException>(
+            Assert.Single(await Task.WhenAll(reads), fault => fault is not null)
+        );
+    }
+
     private static WebApplicationBuilder CreateBuilder()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -2,14 +2,18 @@ namespace Swim.Host;
 
 /// <summary>
 /// The time in which a host starts its services. Its web server is one of them, so requests arrive a moment before the member
-/// runs. They can wait for it. What the start itself calls cannot, as the start may be waiting for that call.
+/// runs. A few can wait for it. What the start itself calls cannot, as the start may be waiting for that call.
 /// </summary>
 internal sealed class HostStart
 {
+    // Each blocks a thread of the pool, which the start needs too.
+    private const int MaxWaiting = 4;
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly AsyncLocal<bool> _isPartOfIt = new();
     private volatile bool _hasBegun;
+    private int _waiting;
 
     /// <summary>Called where the host collects its services: all that it starts inherits the mark, and no request does.</summary>
     public void MarkCaller() => _isPartOfIt.Value = true;
@@ -21,7 +25,12 @@ internal sealed class HostStart
     {
         if (!member.IsCompleted && _hasBegun && !_isPartOfIt.Value)
         {
-            Task.WaitAny([member], MaxWait);
+            if (Interlocked.Increment(ref _waiting) <= MaxWaiting)
+            {
+                Task.WaitAny([member], MaxWait);
+            }
+
+            Interlocked.Decrement(ref _waiting);
         }
 
         return member.IsCompletedSuccessfully;
