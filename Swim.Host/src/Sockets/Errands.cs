@@ -105,7 +105,7 @@ internal static class Errands
 
         try
         {
-            File.Copy(path, copy, overwrite: true);
+            TextFile.Keep(path, copy);
             return $"What it had is kept as {copy}. Seeds belong into SeedsFile.";
         }
         catch (Exception fault) when (TextFile.IsFault(fault))

@@ -11,20 +11,6 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
     private const int MaxSeeds = 1000;
     private const int MaxBytes = 1 << 20;
 
-    private static readonly string[] Titles =
-    [
-        "seeds",
-        "host",
-        "hosts",
-        "hostname",
-        "address",
-        "addresses",
-        "ip",
-        "host:port",
-        "endpoint",
-        "sep=",
-    ];
-
     private readonly string _path;
     private readonly WatchedFile _watched;
 
@@ -82,20 +68,13 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
 
         var lines = TextFile.ReadLines(_path, "seeds", MaxBytes);
         var (seeds, faults) = (new List<SeedAddress>(), new List<string>());
-        var columns = default(Columns?);
+        var table = new SeedTable();
 
         for (var number = 1; number <= lines.Length && faults.Count < MaxSeeds; number++)
         {
             try
             {
-                if (Columns.OfTitles(Cells(lines[number - 1])) is { } titled)
-                {
-                    columns = titled;
-                    continue;
-                }
-
-                var cells = Cells(lines[number - 1]);
-                seeds.AddRange(Array.ConvertAll(Entries(columns?.Pick(cells) ?? cells), SeedAddress.Parse));
+                seeds.AddRange(Array.ConvertAll(table.Entries(lines[number - 1]), SeedAddress.Parse));
             }
             catch (FormatException exception)
             {
@@ -112,44 +91,5 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
             ),
             _ => seeds,
         };
-    }
-
-    /// <summary>Not split at blanks: each word of a heading would be the name of a host.</summary>
-    private static string[] Cells(string line) =>
-        Array.ConvertAll(line.Split('#')[0].Split(',', ';', '\t'), TextFile.Bare);
-
-    private static bool IsTitle(string cell) => Titles.Contains(cell, StringComparer.OrdinalIgnoreCase);
-
-    private static string[] Entries(string[] row) =>
-        Array.FindAll(row, cell => cell.Length > 0) switch
-        {
-            var cells when cells.Contains("port", StringComparer.OrdinalIgnoreCase) || cells.All(IsTitle) =>
-            [],
-            var cells
-                when Array.FindIndex(cells, cell => cell.All(char.IsAsciiDigit)) is > 0 and var port
-                    && AddressText.Split(cells[port - 1], 0) is (var host, 0) => [$"{host}:{cells[port]}"],
-            var cells => cells,
-        };
-
-    /// <summary>Where a row of titles says that host and port stand. Other columns may have numbers too.</summary>
-    private readonly record struct Columns(int Host, int Port)
-    {
-        public static Columns? OfTitles(string[] cells)
-        {
-            var port = Array.FindIndex(
-                cells,
-                cell => cell.Split(' ', '_', '-').Contains("port", StringComparer.OrdinalIgnoreCase)
-            );
-            var host = Array.FindLastIndex(cells, port > 0 ? port : cells.Length - 1, IsTitle);
-            var areWords =
-                cells.Length > 1
-                && !cells.Any(cell => cell.Contains('.') || (cell.Contains(':') && !IsTitle(cell)));
-            return areWords && host >= 0 ? new(host, port) : null;
-        }
-
-        public string[] Pick(string[] cells) =>
-            Math.Max(Host, Port) >= cells.Length ? cells
-            : Port < 0 ? [cells[Host]]
-            : [cells[Host], cells[Port]];
     }
 }

@@ -123,6 +123,19 @@ internal static class TextFile
         }
     }
 
+    /// <summary>Keeps the content of a file under another name. On a full disk the file is renamed, which needs no room.</summary>
+    public static void Keep(string path, string copy)
+    {
+        try
+        {
+            File.Copy(path, copy, overwrite: true);
+        }
+        catch (IOException)
+        {
+            File.Move(Target(path), copy, overwrite: true);
+        }
+    }
+
     // Members on one machine may share a file.
     private static string DraftOf(string path) => $"{path}.{Guid.NewGuid():n}";
 

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Configuration;
 using Swim.Host;
 using static Swim.Host.Bounds;
@@ -20,12 +21,12 @@ public sealed class ClusterJobOptions
     public TimeZoneInfo TimeZone { get; set; } = TimeZoneInfo.Utc;
 
     /// <summary>
-    /// <see cref="TimeZone"/> by its id, such as <c>Europe/Berlin</c>. A configuration sets this as <c>TimeZone</c>, which its binder
-    /// would otherwise pass over.
+    /// For the binder of a configuration, which would pass over <see cref="TimeZone"/>: its id, such as <c>Europe/Berlin</c>.
     /// </summary>
     /// <exception cref="ArgumentException">This machine knows no such time zone.</exception>
     [ConfigurationKeyName(nameof(TimeZone))]
-    public string TimeZoneId
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string TimeZoneSetting
     {
         get => TimeZone.Id;
         set

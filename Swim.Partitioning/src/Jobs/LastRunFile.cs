@@ -9,16 +9,14 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
     private RunMark? _saved;
     private bool _hasFailed;
 
+    // Its path may be a slip, and the file one of keys.
+    private bool _isOfOtherKind;
+
     public RunMark? Load()
     {
         if (File.Exists(path))
         {
-            Try(() =>
-                _saved =
-                    RunMark.Parse(
-                        Array.Find(TextFile.ReadLines(path, "runs", maxBytes: 4096), line => line.Length > 0)
-                    ) ?? throw new IOException("It has no time, and will be replaced.")
-            );
+            Try(Read);
         }
 
         return _saved;
@@ -26,9 +24,30 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
 
     public void Save(RunMark mark)
     {
-        if (mark != _saved)
+        if (mark != _saved && !_isOfOtherKind)
         {
             Try(() => Write(mark));
+        }
+    }
+
+    private void Read()
+    {
+        try
+        {
+            if (
+                Array.Find(TextFile.ReadLines(path, "runs", maxBytes: 4096), line => line.Length > 0) is
+                { } text
+            )
+            {
+                _saved =
+                    RunMark.Parse(text)
+                    ?? throw new FormatException("It has no time of a run. Delete it, or name another file.");
+            }
+        }
+        catch (FormatException)
+        {
+            _isOfOtherKind = true;
+            throw;
         }
     }
 

@@ -46,12 +46,25 @@ public sealed class FileTests : IDisposable
     [Theory]
     [InlineData("host,rack,port\na,12,7000", "a:7000")]
     [InlineData("Gossip port;IP;name\n7000;10.0.0.1;web", "10.0.0.1:7000")]
-    [InlineData("ip,weight\n10.0.0.1,2", "10.0.0.1:7946")]
+    [InlineData("Host,GossipPort\na,7000", "a:7000")]
+    [InlineData("IP Address,ssh port,port\na,22,7000", "a:7000")]
+    [InlineData("host,port,kind\na,7000,host\nb,,vm", "a:7000 b:7946")]
+    [InlineData("host,zone\na,eu", "a:7946")]
     public async Task The_titles_of_a_table_of_seeds_say_where_host_and_port_stand(string text, string seed)
     {
         File.WriteAllText(_folder["seeds"], text);
         using var seeds = new FileSeedProvider(_folder["seeds"]);
         Assert.Equal(seed, string.Join(' ', await seeds.GetSeedsAsync(Deadline.Token)));
+    }
+
+    [Theory]
+    [InlineData("ip,weight\n10.0.0.1,2")]
+    [InlineData("host,http_port,swim_port\na,8080,7000")]
+    public void A_table_of_seeds_whose_port_is_in_doubt_is_refused_with_what_to_write(string text)
+    {
+        File.WriteAllText(_folder["seeds"], text);
+        using var seeds = new FileSeedProvider(_folder["seeds"]);
+        Assert.Matches("^Line 2 .* Name one column 'port'", seeds.Read().Fault);
     }
 
     [Theory]

@@ -42,6 +42,19 @@ public sealed class RunnerTests : IAsyncDisposable
         }
     }
 
+    [Theory]
+    [InlineData("\n", false)]
+    [InlineData("a key", true)]
+    public void A_file_with_other_text_is_not_overwritten(string text, bool isKept)
+    {
+        using var folder = new Folder();
+        File.WriteAllText(folder["report"], text);
+        var file = new LastRunFile("report", folder["report"], NullLogger.Instance);
+        Assert.Null(file.Load());
+        file.Save(new RunMark(DateTimeOffset.UnixEpoch, HasRun: true));
+        Assert.Equal(isKept, File.ReadAllText(folder["report"]) == text);
+    }
+
     [Fact]
     public async Task A_job_runs_although_its_file_cannot_be_written_and_ends_with_its_member()
     {
