@@ -34,8 +34,8 @@ public sealed class BoundTests
         // The loop answers each request that it took, also when it stops.
         "JobRunner.cs: _sharing",
         "NodeLoop.cs: result.Task",
-        "SwimNode.Sharing.cs: Task.WhenAny(written.Task,Completion)",
-        "SwimNode.Sharing.cs: written.Task",
+        "StateWrites.cs: Task.WhenAny(written.Task,loop.Completion)",
+        "StateWrites.cs: written.Task",
         // What is waited for has a token or a timeout of its own.
         "ClusterHybridCache.cs: change(levels.Cache)",
         "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",

@@ -62,10 +62,6 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>()
         );
 
-    private bool IsHostStopping =>
-        services.GetService<IHostApplicationLifetime>()
-            is { ApplicationStopping.IsCancellationRequested: true };
-
     // Its properties stay readable after the end.
     private SwimNode Node =>
         HostStart.WaitFor(_started.Task)
@@ -153,10 +149,6 @@ internal sealed partial class SwimService(IServiceProvider services, string name
                     .WaitAsync(limit, cancellationToken)
                     .ConfigureAwait(false);
             }
-        }
-        catch (OperationCanceledException) when (IsHostStopping)
-        {
-            // A signal ended the wait. The host stops in good order only if its start does not fail.
         }
         catch (TimeoutException exception)
         {

@@ -1,32 +1,33 @@
 namespace Swim.Host;
 
 /// <summary>Brings the steps of operators to the loop.</summary>
-internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys keys, Func<bool> isOutside)
-    : ISwimKeys
+internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts, Func<bool> isOutside) : ISwimKeys
 {
-    public IReadOnlyList<SwimKeyUse> Uses => keys.Uses;
+    private readonly ClusterKeys _keys = parts.Keys;
 
-    public IReadOnlyList<NodeIdentity> Awaited => keys.Awaited;
+    public IReadOnlyList<SwimKeyUse> Uses => _keys.Uses;
 
-    public IReadOnlyList<NodeIdentity> UnableToSave => keys.UnableToSave;
+    public IReadOnlyList<NodeIdentity> Awaited => _keys.Awaited;
+
+    public IReadOnlyList<NodeIdentity> UnableToSave => _keys.UnableToSave;
 
     public Task<string> RotateAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
         ProposeAsync((key ??= SwimKey.Create()).Id, () => UnlessOutside([key]), cancellationToken);
 
     public Task<string> InstallAsync(SwimKey? key = null, CancellationToken cancellationToken = default) =>
-        ProposeAsync((key ??= SwimKey.Create()).Id, () => keys.Rotation.Install(key), cancellationToken);
+        ProposeAsync((key ??= SwimKey.Create()).Id, () => _keys.Rotation.Install(key), cancellationToken);
 
     public Task UseAsync(string keyId, CancellationToken cancellationToken = default) =>
         ProposeAsync(
             keyId,
-            () => UnlessOutside(keys.Rotation.Use(keyId, member.Snapshot)),
+            () => UnlessOutside(_keys.Rotation.Use(keyId, parts.Member.Snapshot)),
             cancellationToken
         );
 
     public Task RemoveAsync(string keyId, CancellationToken cancellationToken = default) =>
         ProposeAsync(
             keyId,
-            () => UnlessOutside(keys.Rotation.Remove(keyId, member.Snapshot)),
+            () => UnlessOutside(_keys.Rotation.Remove(keyId, parts.Member.Snapshot)),
             cancellationToken
         );
 
@@ -46,7 +47,9 @@ internal sealed class NodeKeys(NodeLoop loop, HostedMember member, ClusterKeys k
     )
     {
         var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await loop.InvokeAsync(() => keys.Propose(ring(), saved.SetResult), stop).ConfigureAwait(false);
+        await StateWrites
+            .RunAsync(loop, parts, () => _keys.Propose(ring(), saved.SetResult), stop)
+            .ConfigureAwait(false);
         await saved.Task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return keyId;
     }

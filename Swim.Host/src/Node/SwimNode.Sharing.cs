@@ -160,35 +160,8 @@ public sealed partial class SwimNode
         return AskAsync(query.Encode(), cancellationToken);
     }
 
-    private async Task WriteStateAsync(Action write, CancellationToken cancellationToken)
-    {
-        var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _loop.InvokeAsync(() => _parts.FirstSync.After(Write), cancellationToken).ConfigureAwait(false);
-
-        // A loop that failed runs nothing more.
-        if (!written.Task.IsCompleted)
-        {
-            await Task.WhenAny(written.Task, Completion).ConfigureAwait(false);
-            written.TrySetException(new ObjectDisposedException(nameof(SwimNode)));
-        }
-
-        await written.Task.ConfigureAwait(false);
-
-        void Write()
-        {
-            try
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                ObjectDisposedException.ThrowIf(Member.IsStopped, this);
-                write();
-                written.SetResult();
-            }
-            catch (Exception exception)
-            {
-                written.SetException(exception);
-            }
-        }
-    }
+    private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
+        StateWrites.RunAsync(_loop, _parts, write, cancellationToken);
 
     private async IAsyncEnumerable<QueryAnswer> AskAsync(
         ReadOnlyMemory<byte> query,

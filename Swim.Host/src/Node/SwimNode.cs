@@ -61,7 +61,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             throw;
         }
 
-        Keys = new NodeKeys(_loop, Member, _parts.Keys, () => IsUnanswered || IsJoining);
+        Keys = new NodeKeys(_loop, _parts, () => IsUnanswered || IsJoining);
 
         if (_parts.Joiner is not null)
         {

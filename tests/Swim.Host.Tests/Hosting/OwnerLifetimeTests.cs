@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Swim.Host.Tests.Hosting;
 
 /// <summary>A member takes on work after it has joined, and ends it before it leaves.</summary>
@@ -43,6 +45,44 @@ public sealed class OwnerLifetimeTests : NodeTests
         Assert.Equal("3", reader.GetStateText("version"));
         await Cluster.Start(options, seed).SetStateAsync("version", "4", Deadline.Token);
         await Deadline.UntilAsync(() => seed.GetStateText("version") == "4", () => "the write arrives");
+    }
+
+    [Fact]
+    public async Task A_write_whose_token_is_cancelled_waits_no_longer_for_the_sync()
+    {
+        using var silent = new RawPeer();
+        using var patience = new CancellationTokenSource();
+        var node = Cluster.Start(
+            TestCluster.Options with
+            {
+                Seeds = [SeedAddress.Parse($"{silent.EndPoint}")],
+                TimeProvider = new FakeTimeProvider(),
+            }
+        );
+        var writing = node.SetStateAsync("version", "1", patience.Token);
+
+        // The loop takes requests in their order.
+        await node.PublishAsync("later", "", Deadline.Token);
+        Assert.False(writing.IsCompleted);
+        await patience.CancelAsync();
+        await writing.Within("it is written");
+        Assert.Equal("1", node.GetStateText("version"));
+    }
+
+    [Fact]
+    public async Task A_newcomer_changes_keys_that_its_cluster_has_changed_before()
+    {
+        var options = TestCluster.Options with { Keys = [SwimKey.Create()] };
+        options = options with { Config = options.Config with { ProbePeriod = TimeSpan.FromMinutes(1) } };
+        var seed = Cluster.Start(options);
+
+        for (var count = 0; count < 3; count++)
+        {
+            await seed.Keys.InstallAsync(null, Deadline.Token);
+        }
+
+        var id = await Cluster.Start(options, seed).Keys.InstallAsync(null, Deadline.Token);
+        await Deadline.UntilAsync(() => seed.Keys.Uses.Any(use => use.Id == id), () => "the key arrives");
     }
 
     [Fact]

@@ -97,21 +97,6 @@ public sealed class SlipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_signal_during_the_wait_for_a_seed_stops_the_host_in_good_order()
-    {
-        using var silent = new RawPeer();
-        using var host = Create($"Swim:JoinTimeout=1h|Swim:Seeds={silent.EndPoint}");
-        var starting = host.StartAsync(Deadline.Token);
-        await Deadline.UntilAsync(
-            () => _log.Entries().Exists(entry => entry.Message.Contains("127.0.0.1")),
-            () => "the member starts"
-        );
-        host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
-        await starting.Within("the start ends");
-        await host.StopAsync(Deadline.Token);
-    }
-
-    [Fact]
     public async Task A_log_that_stalls_and_a_job_that_is_slow_to_end_hold_up_no_run_and_no_drain()
     {
         await using var cluster = new TestCluster();

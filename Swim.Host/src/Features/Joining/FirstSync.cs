@@ -9,6 +9,9 @@ internal sealed class FirstSync : Feature
     // For a seed to answer, and as many for the sync. After that a write is one in a partition.
     private const int PatiencePeriods = 3;
 
+    // Long probe periods make no seed answer later.
+    private static readonly TimeSpan MaxWaitForSeed = TimeSpan.FromSeconds(3);
+
     // No event tells of the end of a sync.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
@@ -23,7 +26,10 @@ internal sealed class FirstSync : Feature
 
         if (hasSeeds && member.Options.Config.Syncs && member.Options.AloneAfter > TimeSpan.Zero)
         {
-            _until = DueAt = Math.Min(AfterPatience, member.Clock.After(member.Options.AloneAfter));
+            _until = DueAt = Math.Min(
+                AfterPatience,
+                member.Clock.After(new[] { MaxWaitForSeed, member.Options.AloneAfter }.Min())
+            );
         }
     }
 
@@ -66,11 +72,14 @@ internal sealed class FirstSync : Feature
         }
         else
         {
-            Stop();
+            End();
         }
     }
 
-    public override void Stop()
+    public override void Stop() => End();
+
+    /// <summary>Ends the wait, and runs all that waits.</summary>
+    public void End()
     {
         _until = null;
 

@@ -1,0 +1,42 @@
+namespace Swim.Host;
+
+/// <summary>Brings writes of states to the loop, where they wait for the <see cref="FirstSync"/>.</summary>
+internal static class StateWrites
+{
+    /// <summary>A write that the loop has taken is not cancelled any more. Its token then ends the wait for the sync.</summary>
+    public static async Task RunAsync(
+        NodeLoop loop,
+        AssembledMember parts,
+        Action write,
+        CancellationToken cancellationToken
+    )
+    {
+        var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await loop.InvokeAsync(() => parts.FirstSync.After(Write), cancellationToken).ConfigureAwait(false);
+
+        if (!written.Task.IsCompleted)
+        {
+            using var hurry = cancellationToken.Register(() => loop.Post(parts.FirstSync.End));
+            await Task.WhenAny(written.Task, loop.Completion).ConfigureAwait(false);
+
+            // A loop that failed runs nothing more.
+            written.TrySetException(new ObjectDisposedException(nameof(SwimNode)));
+        }
+
+        await written.Task.ConfigureAwait(false);
+
+        void Write()
+        {
+            try
+            {
+                ObjectDisposedException.ThrowIf(parts.Member.IsStopped, typeof(SwimNode));
+                write();
+                written.SetResult();
+            }
+            catch (Exception exception)
+            {
+                written.SetException(exception);
+            }
+        }
+    }
+}
