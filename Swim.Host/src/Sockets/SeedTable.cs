@@ -62,11 +62,7 @@ internal sealed class SeedTable
             title => title.Contains("port", StringComparison.OrdinalIgnoreCase) && !IsHostTitle(title)
         );
         var port = ports is [var only] ? Array.IndexOf(titles, only) : Array.FindIndex(titles, IsPortTitle);
-        var host = Array.FindLastIndex(
-            titles,
-            port > 0 ? port : titles.Length - 1,
-            title => title.Split(' ', '_').Any(IsHostTitle)
-        );
+        var host = Array.FindLastIndex(titles, title => title.Split(' ', '_').Any(IsHostTitle));
         var areWords = !titles.Any(title =>
             IsNumber(title) || (title.AsSpan().ContainsAny('.', ':') && !IsHostTitle(title))
         );

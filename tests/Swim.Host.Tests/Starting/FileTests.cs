@@ -49,6 +49,7 @@ public sealed class FileTests : IDisposable
     [InlineData("Host,GossipPort\na,7000", "a:7000")]
     [InlineData("IP Address,ssh port,port\na,22,7000", "a:7000")]
     [InlineData("host,port,kind\na,7000,host\nb,,vm", "a:7000 b:7946")]
+    [InlineData("name,port,ip\nweb,7000,10.0.0.1", "10.0.0.1:7000")]
     [InlineData("host,zone\na,eu", "a:7946")]
     public async Task The_titles_of_a_table_of_seeds_say_where_host_and_port_stand(string text, string seed)
     {
