@@ -99,8 +99,8 @@ public interface ISwimMessenger
 public interface ISwimSubscription : IAsyncEnumerable<SwimMessage>, IDisposable
 {
     /// <summary>
-    /// All that known publishers published longer ago than this has been queued here, or is marked as missing. It stays around a second
-    /// while they can be reached, and is <see cref="TimeSpan.MaxValue"/> before the subscription is ready and after its end. A
+    /// The reader has handled all that known publishers published longer ago than this, or a mark in its place. It stays around a second
+    /// while they can be reached and the reader keeps up, and is <see cref="TimeSpan.MaxValue"/> before the subscription is ready and after its end. A
     /// publisher that has vanished no longer counts, so this says nothing about the other side of a lasting partition.
     /// </summary>
     TimeSpan UnconfirmedTime { get; }

@@ -28,6 +28,13 @@ internal sealed class NodeSubscription : ISwimSubscription
         }
     }
 
+    /// <inheritdoc cref="Messenger.RequestConfirmation"/>
+    public void RequestConfirmation()
+    {
+        using var turn = _messenger.Driver.Enter();
+        turn.Messenger.RequestConfirmation(_subscriber);
+    }
+
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
     {
         if (await _subscriber.Ready.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } failure)

@@ -182,6 +182,11 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <inheritdoc cref="JoinHints.IsUnanswered"/>
     internal bool IsUnanswered => _parts.Diagnosis.Joining.IsUnanswered;
 
+    /// <summary>Whether this member hears no other, although others may be running.</summary>
+    internal bool MayBeCutOff =>
+        (IsUnanswered && !_parts.Diagnosis.Joining.AreSeedsVacant)
+        || Hints.Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
+
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
 
     private HostedMember Member => _parts.Member;

@@ -14,7 +14,7 @@ internal sealed record ChannelGauges(
 internal sealed class MessageInstruments
 {
     // A call within a data centre takes less than a millisecond, which is below the first bucket that OpenTelemetry advises.
-    private static readonly InstrumentAdvice<double> Buckets = new()
+    public static readonly InstrumentAdvice<double> Buckets = new()
     {
         HistogramBucketBoundaries =
         [

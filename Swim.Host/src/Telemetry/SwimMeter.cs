@@ -33,6 +33,7 @@ internal sealed class SwimMeter
 
     private SwimMeter(Meter meter)
     {
+        Meter = meter;
         Packets = Counter("swim.packets", "{packet}", "Packets by kind and direction.");
         Bytes = Counter("swim.packet.io", "By", "Bytes of packets by kind and direction.");
         Refused = Counter("swim.packets.refused", "{packet}", "Packets that were refused, by reason.");
@@ -103,6 +104,9 @@ internal sealed class SwimMeter
     public Counter<long> Impairments { get; }
     public Histogram<double> Lateness { get; }
     public MessageInstruments Messages { get; }
+
+    /// <summary>For the instruments of other packages.</summary>
+    public Meter Meter { get; }
 
     /// <summary>The meter that a factory makes, or the one of the process.</summary>
     public static SwimMeter Of(IMeterFactory? factory) =>

@@ -45,6 +45,9 @@ internal sealed class Diagnosis : Feature
                 LookAtClock();
                 Joining.Asked(asked.Seeds, asked.Unresolved);
                 break;
+            case Finding.NoSeedRuns:
+                Joining.AreSeedsVacant = true;
+                break;
             case Finding.Problem problem:
                 Hints.Set(problem.Kind, problem.Subject, problem.Text);
                 break;

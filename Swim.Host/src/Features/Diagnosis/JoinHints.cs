@@ -33,6 +33,9 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     /// <summary>Whether this member has seeds, and never reached one. Any thread may read it.</summary>
     public bool IsUnanswered { get; private set; }
 
+    /// <summary>Whether the machines of all seeds have said that no member runs there. Any thread may read it.</summary>
+    public bool AreSeedsVacant { get; set; }
+
     /// <summary>This member starts.</summary>
     /// <param name="hasSeeds">Whether it has seeds; null if only a lookup or a provider can tell.</param>
     public void Begin(bool? hasSeeds)

@@ -1,8 +1,14 @@
 namespace Swim.Host;
 
 /// <summary>The subscribers of one name at this member, and the processes that send to them.</summary>
-internal sealed class Inbox(string name, uint serial)
+internal sealed class Inbox(string name, uint serial, MemberClock clock)
 {
+    // Each queued message needs the time of the last confirmation, which takes a look at all publishers. An older value is safe.
+    private const long RecomputeAfter = 100 * TimeSpan.TicksPerMillisecond;
+
+    private long _confirmedAt;
+    private long _recomputeAt;
+
     public string Name => name;
 
     /// <summary>Tells this subscription from earlier ones of the same name, for which a publisher may still answer.</summary>
@@ -19,6 +25,27 @@ internal sealed class Inbox(string name, uint serial)
     public long GrantedAt { get; set; }
 
     public bool IsFull => Subscribers.Exists(static subscriber => subscriber.IsFull);
+
+    /// <summary>The same as <see cref="ConfirmedAt"/>, but possibly a little older.</summary>
+    public long LastConfirmedAt => clock.Now < _recomputeAt ? _confirmedAt : ConfirmedAt();
+
+    /// <summary>R20.7: all that the publishers published before this time has been queued, or is marked as missing.</summary>
+    public long ConfirmedAt()
+    {
+        _confirmedAt = clock.Now;
+        _recomputeAt = clock.Now + RecomputeAfter;
+
+        foreach (var (channel, source) in Sources)
+        {
+            if (source.IsPublisher && !channel.IsLocal)
+            {
+                var isConfirmed = channel.Started.Contains(name) && channel.WholeAsOf > 0;
+                _confirmedAt = Math.Min(_confirmedAt, isConfirmed ? channel.WholeAsOf : source.Since);
+            }
+        }
+
+        return _confirmedAt;
+    }
 }
 
 /// <summary>A process that sends to an inbox.</summary>
@@ -32,12 +59,16 @@ internal readonly record struct InboxSource(long Since, bool IsPublisher);
 /// <param name="wake">Wakes its reader. It must not block, nor run the reader.</param>
 internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 {
-    private readonly Queue<SwimMessage> _queue = [];
+    // With each message, the time before which all that was published is ahead of it in the queue.
+    private readonly Queue<(SwimMessage Message, long ConfirmedAt)> _queue = [];
 
     // The gaps in the queue after which their senders have nothing. Further gaps are added to them, which bounds their number.
     private readonly Dictionary<NodeIdentity, SwimMessage> _openGaps = [];
     private long _bytes;
     private bool _isReaderWaiting;
+
+    // That time of the message which the reader has taken last, until it asks for the next.
+    private long? _takenConfirmedAt;
 
     public Inbox Inbox => inbox;
 
@@ -57,7 +88,11 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     public TaskCompletionSource<Exception?> Ready { get; } =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public int UnreadMessages => _queue.Count(message => message.Kind == SwimMessageKind.Message);
+    public int UnreadMessages => _queue.Count(entry => entry.Message.Kind == SwimMessageKind.Message);
+
+    /// <summary>The reader has handled all that was published before this time, as far as it was queued at all.</summary>
+    public long HandledUntil =>
+        _takenConfirmedAt ?? (_queue.TryPeek(out var next) ? next.ConfirmedAt : MemberClock.Never);
 
     /// <summary>Whether nothing more is added.</summary>
     public bool HasEnded { get; private set; }
@@ -75,7 +110,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
             _openGaps.Remove(message.Sender);
         }
 
-        _queue.Enqueue(message);
+        _queue.Enqueue((message, inbox.LastConfirmedAt));
         _bytes += CostOf(message);
         IsFull |= _bytes >= limit;
         WakeReader();
@@ -98,11 +133,15 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     /// <summary>Returns null if the queue is empty. The reader is then woken by the next message, or by the end.</summary>
     public SwimMessage? Take()
     {
-        if (!_queue.TryDequeue(out var message))
+        if (!_queue.TryDequeue(out var entry))
         {
+            _takenConfirmedAt = null;
             _isReaderWaiting = true;
             return null;
         }
+
+        var message = entry.Message;
+        _takenConfirmedAt = entry.ConfirmedAt;
 
         if (message.Kind == SwimMessageKind.Gap && _openGaps.GetValueOrDefault(message.Sender) == message)
         {

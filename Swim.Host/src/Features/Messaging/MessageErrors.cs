@@ -24,7 +24,11 @@ internal static class MessageErrors
         );
 
     public static SwimMessageException MemberGone(Peer peer, string what, bool mayHaveBeenHandled = false) =>
-        new(MessageError.MemberGone, $"{peer} {what}.") { MayHaveBeenHandled = mayHaveBeenHandled };
+        new(MessageError.MemberGone, $"{peer} {what}.")
+        {
+            MayHaveBeenHandled = mayHaveBeenHandled,
+            HasReceiverEnded = peer.Channel?.HasPeerEnded == true,
+        };
 
     public static SwimMessageException Limit(string option, int value) =>
         new(

@@ -77,8 +77,14 @@ internal sealed partial class Messenger
     /// <param name="wasRefused">Whether the other machine refused to connect, which it does when no process listens.</param>
     public void Disconnected(ChannelConnection connection, bool wasRefused)
     {
+        if (connection is { Stage: ConnectionStage.Open, Channel: { } closed })
+        {
+            closed.WasClosedByPeer = true;
+        }
+
         if (wasRefused && connection is { Stage: not ConnectionStage.Closed, Channel: { } channel })
         {
+            channel.WasRefused = true;
             FailCalls(channel, "refuses connections");
 
             // A member that has left is told of no further changes, so it would wait for this process until its time is up.
@@ -249,6 +255,8 @@ internal sealed partial class Messenger
         connection.Stage = ConnectionStage.Open;
         channel.Outbox.Rewind();
         channel.FailedDials = 0;
+        channel.WasClosedByPeer = false;
+        channel.WasRefused = false;
         channel.UsedAt = Now;
         channel.IsStatusDue = true;
         channel.IsPingDue = channel.Started.Count > 0;

@@ -30,7 +30,7 @@ internal sealed partial class Messenger
                 throw lack;
             }
 
-            inbox = _inboxes[name] = new Inbox(name, ++_lastSerial);
+            inbox = _inboxes[name] = new Inbox(name, ++_lastSerial, _clock);
         }
 
         var subscriber = new Subscriber(inbox, options.QueueBytes, wake);
@@ -109,7 +109,7 @@ internal sealed partial class Messenger
         return message;
     }
 
-    /// <summary>R20.7: for how long the slowest publisher has not confirmed that the subscriber has all its messages.</summary>
+    /// <summary>R20.7: for how long it is not certain that the reader has handled all messages of the slowest publisher.</summary>
     public TimeSpan UnconfirmedTime(Subscriber subscriber)
     {
         if (subscriber.ReadyAt is not { } readyAt || subscriber.HasEnded)
@@ -117,19 +117,18 @@ internal sealed partial class Messenger
             return TimeSpan.MaxValue;
         }
 
-        var inbox = subscriber.Inbox;
-        var oldest = Now;
-
-        foreach (var (channel, source) in inbox.Sources)
-        {
-            if (source.IsPublisher && !channel.IsLocal)
-            {
-                var isConfirmed = channel.Started.Contains(inbox.Name) && channel.WholeAsOf > 0;
-                oldest = Math.Min(oldest, isConfirmed ? channel.WholeAsOf : source.Since);
-            }
-        }
-
+        var oldest = Math.Min(subscriber.Inbox.ConfirmedAt(), subscriber.HandledUntil);
         return TimeSpan.FromTicks(Now - Math.Max(oldest, readyAt));
+    }
+
+    /// <summary>Pings the publishers of a subscription now, and not with the next status.</summary>
+    public void RequestConfirmation(Subscriber subscriber)
+    {
+        foreach (var channel in subscriber.Inbox.Sources.Keys.Where(one => one.IsConnected).ToList())
+        {
+            channel.IsPingDue = channel.Started.Count > 0;
+            SendStatus(channel);
+        }
     }
 
     private void ExpectPublisher(Peer peer, Inbox inbox)
@@ -239,7 +238,7 @@ internal sealed partial class Messenger
     {
         foreach (var inbox in _inboxes.Values)
         {
-            if (!inbox.Sources.Remove(channel, out var source))
+            if (!inbox.Sources.TryGetValue(channel, out var source))
             {
                 continue;
             }
@@ -247,8 +246,14 @@ internal sealed partial class Messenger
             // A publisher that never learned of the subscription cannot vouch for it.
             var isWhole = isFarewell && (!source.IsPublisher || channel.Started.Contains(inbox.Name));
             var kind = isWhole ? SwimMessageKind.Farewell : SwimMessageKind.Vanished;
-            var mark = new SwimMessage(kind, inbox.Name, channel.Peer.Identity, default);
+            var mark = new SwimMessage(kind, inbox.Name, channel.Peer.Identity, default)
+            {
+                HasSenderEnded = isFarewell || channel.HasPeerEnded,
+            };
             inbox.Subscribers.ForEach(subscriber => subscriber.Add(mark));
+
+            // Only now, because the process must count as unconfirmed until the reader has handled the mark.
+            inbox.Sources.Remove(channel);
             CheckReady(inbox);
         }
     }

@@ -47,6 +47,21 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     /// <summary>Whether the other process is known to have stopped, whatever membership says.</summary>
     public bool HasPeerStopped { get; set; }
 
+    /// <summary>Whether the last open connection was closed by the other machine, and not by a timeout here.</summary>
+    public bool WasClosedByPeer { get; set; }
+
+    /// <summary>Whether the other machine has refused a connection since the last open one.</summary>
+    public bool WasRefused { get; set; }
+
+    /// <summary>
+    /// R20.6: whether the other process is known to have ended. A refusal alone is no proof, because a firewall may reject connections. But
+    /// the system of a process that ends also closes the connection that is open.
+    /// </summary>
+    public bool HasPeerEnded =>
+        HasPeerStopped
+        || peer.Standing == Standing.Replaced
+        || (peer.Standing == Standing.Left ? WasClosedByPeer || WasRefused : WasClosedByPeer && WasRefused);
+
     public Outbox Outbox { get; } = new();
 
     /// <summary>Set when the outbox reaches its limit, and cleared when half of it is free.</summary>

@@ -65,6 +65,12 @@ public sealed class SwimMessage
     /// <summary>For a <see cref="SwimMessageKind.Gap"/>, the number of missing messages, or null if that is not known.</summary>
     public long? Missed { get; internal set; }
 
+    /// <summary>
+    /// For a <see cref="SwimMessageKind.Vanished"/> mark, whether the sender's process is known to have ended. If not, it may still run behind
+    /// a partition. It is always true for a <see cref="SwimMessageKind.Farewell"/>.
+    /// </summary>
+    public bool HasSenderEnded { get; init; }
+
     /// <summary>The trace context of the sender, or the default value if it had none.</summary>
     public ActivityContext TraceContext =>
         ActivityContext.TryParse(Trace.Parent, Trace.State is "" ? null : Trace.State, true, out var context)

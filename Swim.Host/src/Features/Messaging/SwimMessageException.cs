@@ -35,4 +35,10 @@ public sealed class SwimMessageException(MessageError error, string message) : E
 
     /// <summary>Whether a handler may have run for the call. If not, it is safe to try again.</summary>
     public bool MayHaveBeenHandled { get; init; }
+
+    /// <summary>
+    /// For <see cref="MessageError.MemberGone"/>, whether the receiver's process is known to have ended. If not, it may still run behind a
+    /// partition.
+    /// </summary>
+    public bool HasReceiverEnded { get; init; }
 }
