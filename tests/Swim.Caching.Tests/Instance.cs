@@ -61,6 +61,14 @@ internal sealed class Instance(IHost host) : IAsyncDisposable
             () => $"{key} is {value}"
         );
 
+    /// <summary>Clears the memory of the HybridCache, as a message does that it cannot read.</summary>
+    public Task ClearAsync()
+    {
+        var backplane = ((ClusterHybridCache)Cache).Backplane;
+        backplane.Receive(new SwimMessage(SwimMessageKind.Message, backplane.Topic, default, default));
+        return Task.CompletedTask;
+    }
+
     public async ValueTask DisposeAsync()
     {
         await host.StopAsync(Deadline.Token);

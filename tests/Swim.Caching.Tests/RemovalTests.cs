@@ -71,7 +71,7 @@ public sealed class RemovalTests
         // What it says of tags comes after the value.
         var slow = new TaskCompletionSource();
         shared.Reading = key => key.EndsWith(missed) ? slow.Task : Task.CompletedTask;
-        ((ILocalCache)apart.Cache).Clear();
+        await apart.ClearAsync();
         var reading = apart.Cache.GetOrCreateAsync(
             "a1",
             _ => ValueTask.FromResult("new"),
@@ -101,7 +101,7 @@ public sealed class RemovalTests
             cancellationToken: Deadline.Token
         );
 
-        await shared.HasChangesAsync(2);
+        await shared.HasChangesAsync(1);
         Assert.Equal("new", await only.GetAsync("a1", "new"));
     }
 
@@ -121,11 +121,7 @@ public sealed class RemovalTests
             _ => ValueTask.FromResult("old"),
             cancellationToken: CancellationToken.None
         );
-        await (
-            clears
-                ? Task.Run(((ILocalCache)only.Cache).Clear, Deadline.Token)
-                : RemoveAsync(only, "key").AsTask()
-        );
+        await (clears ? only.ClearAsync() : RemoveAsync(only, "key").AsTask());
 
         slow.SetResult();
         await shared.HasChangesAsync(changes);
@@ -138,7 +134,7 @@ public sealed class RemovalTests
         var (shared, slow) = (new SharedLevel(), new TaskCompletionSource());
         await using var only = await Instance.StartAsync(shared: shared);
         await only.Cache.SetAsync("a1", "old", cancellationToken: Deadline.Token);
-        ((ILocalCache)only.Cache).Clear();
+        await only.ClearAsync();
         shared.Reading = _ => slow.Task;
 
         var reading = only.Cache.GetOrCreateAsync(
@@ -180,23 +176,6 @@ public sealed class RemovalTests
             }
         );
         Assert.Null(only.Memory.Get("a"));
-    }
-
-    [Theory]
-    [InlineData(1_000, 1_000)]
-    [InlineData(100_000, null)]
-    public async Task A_burst_is_one_event_and_one_that_does_not_fit_clears_all(int keys, int? sent)
-    {
-        var outbox = new Outbox();
-
-        for (var count = 0; count < 2 * keys; count++)
-        {
-            outbox.Add(new Removal($"größe:{count % keys}", IsTag: false));
-        }
-
-        Assert.Equal(sent, Removal.Decode(await outbox.TakeAsync(Deadline.Token))?.Count);
-        outbox.Add(Removal.All);
-        Assert.Equal("0101012A", Convert.ToHexString(await outbox.TakeAsync(Deadline.Token)));
     }
 
     private static ValueTask RemoveAsync(Instance instance, string how) =>

@@ -1,9 +1,6 @@
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Swim.Host;
 
@@ -14,7 +11,8 @@ public static class CachingBuilderExtensions
 {
     /// <summary>
     /// Adds <see cref="HybridCache"/>, whose <c>RemoveAsync</c>, <c>RemoveByTagAsync</c> and <c>SetAsync</c> then reach all
-    /// instances. <c>AddHybridCache</c> sets its options and serializers as ever, before this call or after it.
+    /// instances. <c>AddHybridCache</c> sets its options and serializers as ever, before this call or after it. It does the same for
+    /// each cache that <c>AddKeyedHybridCache</c> has added before this call.
     /// </summary>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
@@ -27,16 +25,51 @@ public static class CachingBuilderExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
+        var options = CacheRegistration.OptionsOf(configure);
         builder.Services.AddHybridCache();
         var inner = TakeOver<HybridCache>(builder.Services, typeof(HybridCacheOptions));
 
-        return Add<HybridCache, ClusterHybridCache>(
+        Add<HybridCache, ClusterHybridCache>(
             builder,
             "cache",
-            configure,
-            (services, backplane) =>
-                new ClusterHybridCache(backplane, () => new CacheLevels(services, inner, backplane.Removals))
+            options,
+            (services, backplane) => new ClusterHybridCache(backplane, services, CreateInner)
         );
+        KeyedCaches.Of(builder.Services).AddAll(builder, options);
+        return builder;
+
+        HybridCache CreateInner(IServiceProvider levels) =>
+            (HybridCache)(
+                inner.ImplementationFactory?.Invoke(levels)
+                ?? ActivatorUtilities.CreateInstance(levels, inner.ImplementationType!)
+            );
+    }
+
+    /// <summary>
+    /// Adds the <see cref="HybridCache"/> of a service key, whose removals then reach the caches of that key at all instances. Call it after
+    /// <c>AddKeyedHybridCache</c>, if you use that to set options of the cache.
+    /// </summary>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="serviceKey">The key, whose <c>ToString()</c> must be the same at all instances.</param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">The service has a cache other than Microsoft's under this key.</exception>
+    public static ISwimBuilder AddKeyedClusterCache(
+        this ISwimBuilder builder,
+        object serviceKey,
+        Action<ClusterCacheOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(serviceKey);
+        Bounds.Require(
+            serviceKey != KeyedService.AnyKey,
+            nameof(serviceKey),
+            "must be one key, and not AnyKey"
+        );
+        KeyedCaches.Of(builder.Services).Add(builder, serviceKey, CacheRegistration.OptionsOf(configure));
+        return builder;
     }
 
     /// <summary>Adds <see cref="IMemoryCache"/>, whose <c>Remove</c> of a key that is a string then reaches all instances.</summary>
@@ -52,13 +85,14 @@ public static class CachingBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(keyPrefix);
+        var options = CacheRegistration.OptionsOf(configure);
         builder.Services.AddMemoryCache();
         TakeOver<IMemoryCache>(builder.Services, typeof(MemoryCache));
 
-        return Add<IMemoryCache, ClusterMemoryCache>(
+        Add<IMemoryCache, ClusterMemoryCache>(
             builder,
             "memory-cache",
-            configure,
+            options,
             (services, backplane) =>
                 new ClusterMemoryCache(
                     backplane,
@@ -66,7 +100,13 @@ public static class CachingBuilderExtensions
                     keyPrefix
                 )
         );
+        return builder;
     }
+
+    internal static InvalidOperationException OtherCache<TService>() =>
+        new(
+            $"The service has another {typeof(TService).Name} than Microsoft's. Add it to the cluster once, and register no other."
+        );
 
     /// <summary>Removes the registration of a cache, which must come from the library that has this type.</summary>
     private static ServiceDescriptor TakeOver<TService>(IServiceCollection services, Type library)
@@ -87,45 +127,26 @@ public static class CachingBuilderExtensions
         return known;
     }
 
-    private static ISwimBuilder Add<TService, TCache>(
+    private static void Add<TService, TCache>(
         ISwimBuilder builder,
         string kind,
-        Action<ClusterCacheOptions>? configure,
+        ClusterCacheOptions options,
         Func<IServiceProvider, Backplane, TCache> create
     )
         where TService : class
         where TCache : TService, ILocalCache
     {
-        var options = new ClusterCacheOptions();
-        configure?.Invoke(options);
-        options.Validate();
-        var topic = $"{kind}.{options.Name}";
-
-        builder.Services.AddKeyedSingleton(
-            topic,
-            (services, _) =>
-                new Backplane(
-                    options.MaxStaleTime,
-                    services.GetService<TimeProvider>() ?? TimeProvider.System
-                )
+        var registration = CacheRegistration.Add(
+            builder,
+            $"{kind}.{options.Name}",
+            options,
+            services =>
+                _ = services.GetRequiredService<TService>() as ILocalCache ?? throw OtherCache<TService>()
         );
         builder.Services.AddSingleton<TService>(services =>
-            create(services, services.GetRequiredKeyedService<Backplane>(topic))
-        );
-        builder.Services.AddSingleton<IHostedService>(services => new BackplaneService(
-            topic,
-            services.GetRequiredKeyedService<ISwimCluster>(builder.Name),
-            services.GetRequiredKeyedService<Backplane>(topic),
-            services.GetRequiredService<TService>() as ILocalCache ?? throw OtherCache<TService>(),
-            new QueuedLog(
-                services.GetService<ILogger<BackplaneService>>() ?? NullLogger<BackplaneService>.Instance
-            )
-        ));
-        return builder.AddTags(_ => new Dictionary<string, string> { [topic] = "on" });
+        {
+            var backplane = registration.BackplaneOf(services);
+            return backplane.Attach(create(services, backplane));
+        });
     }
-
-    private static InvalidOperationException OtherCache<TService>() =>
-        new(
-            $"The service has another {typeof(TService).Name} than Microsoft's. Add it to the cluster once, and register no other."
-        );
 }

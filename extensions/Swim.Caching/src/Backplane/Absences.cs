@@ -1,0 +1,100 @@
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
+internal sealed class Absences(ClusterCacheOptions options)
+{
+    // How long a host finishes its requests after its member has left, unless it is told otherwise.
+    private const long ShutdownTime = 30 * TimeSpan.TicksPerSecond;
+
+    private const int MaxWrittenOff = 1024;
+
+    private readonly Dictionary<NodeIdentity, Absence> _absent = [];
+
+    // The silent instances that are no longer waited for. If one comes back after all, its removals were missed.
+    private readonly Queue<NodeIdentity> _writtenOff = [];
+
+    public bool IsEmpty => _absent.Count == 0;
+
+    /// <summary>When the latest of them was lost, if it may still serve values from its memory.</summary>
+    public long? LastLostAt => _absent.Values.Max(absence => absence.HasLeft ? (long?)null : absence.Since);
+
+    /// <summary>One of them, for the log.</summary>
+    public NodeIdentity First => _absent.Keys.First();
+
+    public void Add(NodeIdentity instance, bool hasLeft, long now) =>
+        _absent.TryAdd(instance, new Absence(now, hasLeft));
+
+    /// <summary>The instance has said farewell, so nothing of it is missing.</summary>
+    public void Remove(NodeIdentity instance) => _absent.Remove(instance);
+
+    /// <summary>Ends the absences that are over. Returns true if removals may have been missed until now, and are no longer.</summary>
+    /// <param name="snapshot">What the member knows.</param>
+    /// <param name="present">The number of instances that this one reaches, including itself.</param>
+    /// <param name="now">The time.</param>
+    public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, long now)
+    {
+        var hasEnded = false;
+
+        if (_absent.Count > 0)
+        {
+            var isMinority = present() < _absent.Values.Count(absence => !absence.HasLeft);
+
+            foreach (var (instance, absence) in _absent)
+            {
+                var isBack = IsBack(instance, snapshot);
+
+                if (isBack || IsOver(absence, isMinority, now))
+                {
+                    _absent.Remove(instance);
+                    hasEnded = true;
+
+                    if (!isBack && !absence.HasLeft)
+                    {
+                        WriteOff(instance);
+                    }
+                }
+            }
+        }
+
+        for (var count = _writtenOff.Count; count > 0; count--)
+        {
+            var instance = _writtenOff.Dequeue();
+
+            if (IsBack(instance, snapshot))
+            {
+                hasEnded = true;
+            }
+            else
+            {
+                _writtenOff.Enqueue(instance);
+            }
+        }
+
+        return hasEnded && IsEmpty;
+    }
+
+    /// <summary>Another identity at its address counts too: either the process has ended, or that identity is its new one.</summary>
+    private static bool IsBack(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot) =>
+        snapshot.TryGetMember(instance, out var record) && (record.IsActive || record.Identity != instance);
+
+    private bool IsOver(Absence absence, bool isMinority, long now) =>
+        absence.HasLeft
+            ? now - absence.Since >= ShutdownTime
+            : !isMinority
+                && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
+                && now - absence.Since >= options.MaxPartitionTime.Ticks;
+
+    private void WriteOff(NodeIdentity instance)
+    {
+        _writtenOff.Enqueue(instance);
+
+        if (_writtenOff.Count > MaxWrittenOff)
+        {
+            _writtenOff.Dequeue();
+        }
+    }
+
+    private readonly record struct Absence(long Since, bool HasLeft);
+}

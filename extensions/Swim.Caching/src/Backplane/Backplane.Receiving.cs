@@ -1,0 +1,150 @@
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <content>Applies the removals of other instances, and the marks of their loss (R21.1, R21.3).</content>
+internal sealed partial class Backplane
+{
+    /// <summary>Takes the next message, call or mark of the subscription.</summary>
+    public void Receive(SwimMessage message)
+    {
+        lock (_lock)
+        {
+            _trust.Advance();
+
+            if (message.Kind == SwimMessageKind.Message)
+            {
+                ReceiveBatch(message);
+            }
+            else if (message.Kind == SwimMessageKind.Call)
+            {
+                Answer(message);
+            }
+            else
+            {
+                ReceiveMark(message);
+            }
+        }
+    }
+
+    private bool IsOwn(NodeIdentity sender) => sender == World.Snapshot?.Identity;
+
+    private void ReceiveBatch(SwimMessage message)
+    {
+        if (CacheMessages.ReadBatch(message.Payload.Span, out var sentAt) is not { } removals)
+        {
+            Clear(ClearReason.Requested, $"{NameOf(message.Sender)} sent a message that it cannot read");
+            return;
+        }
+
+        if (!IsOwn(message.Sender))
+        {
+            Apply(removals, message.Sender);
+            metrics.Arrived(sentAt, clock);
+        }
+
+        if ((CacheMessageKind)message.Payload.Span[0] == CacheMessageKind.Removals)
+        {
+            _journal.Add(message.Sender, message.Payload, Now);
+            Forward(message.Sender, message.Payload);
+        }
+    }
+
+    private void Apply(List<Removal> removals, NodeIdentity sender)
+    {
+        foreach (var removal in removals)
+        {
+            if (removal.Kind == RemovalKind.All)
+            {
+                Clear(ClearReason.Gap, $"{NameOf(sender)} could not pass on all removals");
+            }
+            else
+            {
+                Removals.Note(removal);
+                _cache.Apply(removal);
+            }
+        }
+
+        metrics.Applied(removals.Count);
+    }
+
+    private void Answer(SwimMessage call)
+    {
+        if (call.Payload.Span is [(byte)CacheMessageKind.Confirm])
+        {
+            _ = ConfirmAsync(call);
+        }
+        else if (CacheMessages.ReadCatchUp(call.Payload.Span) is { } request)
+        {
+            call.Reply(AnswerCatchUp(call.Sender, request));
+        }
+        else
+        {
+            call.Fail($"The name {topic} belongs to a cache, which does not know this call.");
+        }
+    }
+
+    private void ReceiveMark(SwimMessage mark)
+    {
+        var sender = mark.Sender;
+
+        if (mark.Kind == SwimMessageKind.Farewell)
+        {
+            _absences.Remove(sender);
+        }
+        else
+        {
+            _journal.AddGap(sender, Now);
+            Forward(sender, AllBatch());
+            ClearForLoss(mark);
+        }
+
+        if (mark.HasSenderEnded)
+        {
+            _eventPeers.Remove(sender);
+            _forwardings.Remove(sender);
+            StopWaitingFor(sender);
+        }
+    }
+
+    private void ClearForLoss(SwimMessage mark)
+    {
+        var sender = mark.Sender;
+
+        if (mark.Kind == SwimMessageKind.Gap)
+        {
+            // This instance has applied its own removals before it sent them.
+            if (!IsOwn(sender))
+            {
+                Clear(ClearReason.Gap, $"it has missed removals of {NameOf(sender)}");
+            }
+
+            return;
+        }
+
+        Clear(ClearReason.Vanished, $"{NameOf(sender)} is gone, and its last removals may be lost");
+
+        if (!mark.HasSenderEnded)
+        {
+            AddAbsence(sender);
+        }
+    }
+
+    /// <summary>An instance that is active has only lost its channel, which begins again, and one at this address is this process.</summary>
+    private void AddAbsence(NodeIdentity instance)
+    {
+        var snapshot = World.Snapshot!;
+        var isKnown = snapshot.TryGetMember(instance, out var record);
+
+        if (!instance.HasSameAddress(snapshot.Identity) && !(isKnown && record.IsActive))
+        {
+            _absences.Add(instance, isKnown && record.HasLeft, Now);
+        }
+    }
+
+    private byte[] AllBatch()
+    {
+        ReadOnlySpan<Removal> all = [Removal.All];
+        return CacheMessages.TakeBatch(ref all, clock.GetUtcNow());
+    }
+}

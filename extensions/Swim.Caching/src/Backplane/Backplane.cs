@@ -1,0 +1,237 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// The logic that keeps one cache in step with those of the other instances (R21), without sockets, timers or threads. Any thread may
+/// call it. This file decides whether the memory can be trusted, and clears it if not.
+/// </summary>
+/// <param name="topic">The name of its messages and events, and the tag of the members that have this cache.</param>
+/// <param name="options">Its options.</param>
+/// <param name="clock">The time.</param>
+/// <param name="metrics">Its metrics.</param>
+/// <param name="logger">Its log.</param>
+internal sealed partial class Backplane(
+    string topic,
+    ClusterCacheOptions options,
+    TimeProvider clock,
+    CacheMetrics metrics,
+    ILogger logger
+)
+{
+    // The others confirm their removals once a second. Without that for this long, they may have taken this instance for gone.
+    private const long StallTime = 2500 * TimeSpan.TicksPerMillisecond;
+
+    private readonly Lock _lock = new();
+    private readonly Trust _trust = new(options.MaxStaleTime, clock);
+    private readonly Absences _absences = new(options);
+    private ILocalCache _cache = null!;
+    private IBackplaneWorld? _world;
+    private bool _hasWarned;
+    private bool _wasTrusted;
+
+    public string Topic => topic;
+
+    public ClusterCacheOptions Options => options;
+
+    public TimeProvider Clock => clock;
+
+    public ILogger Logger => logger;
+
+    /// <summary>Every removal is noted here before it is applied, whether it is of this instance or of another.</summary>
+    public RemovalClock Removals { get; } = new();
+
+    /// <summary>How often <see cref="Step"/> must be called.</summary>
+    public TimeSpan StepPeriod =>
+        TimeSpan.FromMilliseconds(Math.Min(options.MaxStaleTime.TotalMilliseconds / 10, 500));
+
+    private IBackplaneWorld World => _world!;
+
+    private long Now => _trust.Now;
+
+    /// <summary>Gives it its cache, before any other call.</summary>
+    public TCache Attach<TCache>(TCache cache)
+        where TCache : ILocalCache
+    {
+        _cache = cache;
+        return cache;
+    }
+
+    /// <summary>Gives it its member, which need not have started. The removals that were made so far are sent now.</summary>
+    public void Start(IBackplaneWorld world)
+    {
+        lock (_lock)
+        {
+            Volatile.Write(ref _world, world);
+            metrics.Start();
+            SendHeld();
+        }
+    }
+
+    /// <summary>The member has stopped.</summary>
+    public void Stop()
+    {
+        lock (_lock)
+        {
+            _isStopped = true;
+            metrics.Stop();
+            EndWaits();
+        }
+    }
+
+    /// <summary>R21.2: must be called before each use of the memory.</summary>
+    public void ClearIfExpired()
+    {
+        if (_trust.HasExpired)
+        {
+            Expire();
+        }
+    }
+
+    /// <summary>Takes what the other instances have confirmed. It is also worth a call when the subscription becomes ready.</summary>
+    public void Step()
+    {
+        lock (_lock)
+        {
+            _trust.Advance();
+
+            if (World.Snapshot is not { } snapshot || _isStopped)
+            {
+                CheckWaits();
+                return;
+            }
+
+            if (_absences.Review(snapshot, () => World.Others.Count + _eventPeers.Count + 1, Now))
+            {
+                Recover("an instance that could not be heard is back, or is taken for gone");
+                _isCatchUpDue = true;
+            }
+
+            var unconfirmed = World.UnconfirmedTime;
+
+            if (!_isReady && unconfirmed != TimeSpan.MaxValue)
+            {
+                _isReady = true;
+                ClassifyAll(snapshot);
+            }
+
+            FollowEventPeers(snapshot, unconfirmed);
+            TakeConfirmation(unconfirmed);
+            ReportTrust();
+            ResendIfLost();
+            DropOldBatches(snapshot);
+            CheckWaits();
+        }
+    }
+
+    private void Expire()
+    {
+        lock (_lock)
+        {
+            _trust.Advance();
+
+            if (_trust.HasExpired)
+            {
+                Clear(ClearReason.Unconfirmed, $"{WhyUnconfirmed()} (MaxStaleTime)");
+            }
+        }
+    }
+
+    private void TakeConfirmation(TimeSpan unconfirmed)
+    {
+        if (unconfirmed > options.MaxStaleTime / 4)
+        {
+            World.RequestConfirmation();
+        }
+
+        if (!_absences.IsEmpty || _joinDoubtUntil is not null || World.MayBeCutOff)
+        {
+            return;
+        }
+
+        // Events have no confirmations, so an answered probe must do as a sign that they arrive.
+        if (_eventPeers.Count > 0 && World.SinceAnsweredProbe is var silence && silence > unconfirmed)
+        {
+            unconfirmed = silence;
+        }
+
+        if (_trust.TimeOf(unconfirmed) is not { } time)
+        {
+            return;
+        }
+
+        _isCatchUpDue |= time - _trust.ConfirmedAt > StallTime;
+
+        if (_isCatchUpDue)
+        {
+            CatchUp(time);
+        }
+        else
+        {
+            Confirm(time);
+        }
+    }
+
+    private void Confirm(long time)
+    {
+        _trust.Confirm(time);
+        _cache.Confirmed(TimeSpan.FromTicks(Now - _trust.ConfirmedAt));
+    }
+
+    /// <summary>Clears the memory at the end of a time in which removals may have been missed, which makes up for all of them.</summary>
+    private void Recover(string why)
+    {
+        Clear(ClearReason.Recovered, why);
+        _trust.Confirm(Now);
+    }
+
+    private void Clear(ClearReason reason, string why)
+    {
+        Removals.Note(Removal.All);
+        var hadEntries = _cache.Clear(reason);
+        _trust.Cleared();
+
+        if (hadEntries)
+        {
+            metrics.Cleared(reason);
+            CacheLog.Cleared(logger, topic, why);
+        }
+    }
+
+    private void ReportTrust()
+    {
+        var isLate = Now - _trust.ConfirmedAt >= options.MaxStaleTime.Ticks;
+        metrics.IsTrusted = _hasCaughtUp && !isLate && _absences.IsEmpty;
+        _wasTrusted |= metrics.IsTrusted;
+
+        // A member may take long to start, and logs by itself why it does not join.
+        if (isLate && !_hasWarned && (_wasTrusted || World.Snapshot!.Members.Count > 0))
+        {
+            _hasWarned = true;
+            CacheLog.Distrusted(logger, topic, options.MaxStaleTime.TotalSeconds, WhyUnconfirmed());
+        }
+        else if (metrics.IsTrusted && _hasWarned)
+        {
+            _hasWarned = false;
+            CacheLog.Trusted(logger, topic);
+        }
+    }
+
+    private string WhyUnconfirmed() =>
+        _world?.Snapshot switch
+        {
+            null => "its member has not started",
+            _ when _isStopped => "its member has stopped",
+            _ when !_absences.IsEmpty =>
+                $"{NameOf(_absences.First)} cannot be heard, and may still be running",
+            _ when World.MayBeCutOff => "this instance reaches no other member",
+            _ when _joinDoubtUntil is not null => "removals that travel as events may have been missed",
+            _ => "another instance has not confirmed its removals in time",
+        };
+
+    private string NameOf(NodeIdentity instance) =>
+        World.Snapshot?.GetMetadata(instance).Name is { } name
+            ? $"{name} ({instance.EndPoint})"
+            : $"{instance.EndPoint}";
+}

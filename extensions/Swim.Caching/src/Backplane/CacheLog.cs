@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Caching;
+
+/// <summary>The log messages of caches. Their ids are stable.</summary>
+internal static partial class CacheLog
+{
+    [LoggerMessage(1, LogLevel.Information, "The memory of {Cache} was cleared, because {Reason}")]
+    public static partial void Cleared(ILogger logger, string cache, string reason);
+
+    [LoggerMessage(
+        2,
+        LogLevel.Warning,
+        "Removals from {Cache} cannot be sent; the others clear their memory once they can. {Reason}"
+    )]
+    public static partial void NotSent(ILogger logger, string cache, string reason);
+
+    [LoggerMessage(
+        3,
+        LogLevel.Warning,
+        "The entries of {Cache} expire after {Seconds} s (MaxStaleTime) for now, because {Reason}"
+    )]
+    public static partial void Distrusted(ILogger logger, string cache, double seconds, string reason);
+
+    [LoggerMessage(4, LogLevel.Information, "{Cache} gets all removals again, and keeps its entries")]
+    public static partial void Trusted(ILogger logger, string cache);
+
+    [LoggerMessage(
+        5,
+        LogLevel.Warning,
+        "This instance stops, and its last removals from {Cache} may not have reached the others, because {Reason}"
+    )]
+    public static partial void NotDelivered(ILogger logger, string cache, string reason);
+
+    [LoggerMessage(
+        6,
+        LogLevel.Warning,
+        "A removal from {Cache} was not confirmed by {Instance}, and has waited until the memory of that instance expired"
+    )]
+    public static partial void NotConfirmed(ILogger logger, string cache, string instance);
+
+    [LoggerMessage(
+        7,
+        LogLevel.Warning,
+        "The second level of {Cache} may keep an old value until it expires, because removing it failed"
+    )]
+    public static partial void NotRepaired(ILogger logger, Exception exception, string cache);
+
+    [LoggerMessage(
+        8,
+        LogLevel.Warning,
+        "Removals from the HybridCache with the key {Key} do not reach other instances. {Advice}"
+    )]
+    public static partial void LeftOut(ILogger logger, string key, string advice);
+
+    [LoggerMessage(
+        9,
+        LogLevel.Error,
+        "{Cache} gets no more removals, so its entries expire after MaxStaleTime. Restart this instance"
+    )]
+    public static partial void Failed(ILogger logger, Exception exception, string cache);
+}

@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>The metrics of one cache, in the meter <c>Swim</c>. <c>docs/cache-telemetry.md</c> describes them; a test compares the two.</summary>
+internal sealed class CacheMetrics(IMeterFactory? factory, string cache, string? nodeName)
+{
+    // Collectors treat instruments of one name as one, so all caches of a meter share them.
+    private static readonly ConditionalWeakTable<SwimMeter, Instruments> OfMeter = [];
+
+    private readonly Instruments _instruments = OfMeter.GetValue(
+        SwimMeter.Of(factory),
+        meter => new Instruments(meter.Meter)
+    );
+
+    private readonly KeyValuePair<string, object?>[] _tags = nodeName is null
+        ? [new("swim.cache.name", cache)]
+        : [new("swim.cache.name", cache), new("swim.node.name", nodeName)];
+
+    /// <summary>What the gauge reports, between <see cref="Start"/> and <see cref="Stop"/>.</summary>
+    public bool IsTrusted { get; set; }
+
+    public void Start() => ImmutableInterlocked.Update(ref _instruments.Caches, all => all.Add(this));
+
+    public void Stop() => ImmutableInterlocked.Update(ref _instruments.Caches, all => all.Remove(this));
+
+    public void Sent(int count) => _instruments.Sent.Add(count, _tags);
+
+    public void Applied(int count) => _instruments.Applied.Add(count, _tags);
+
+    /// <summary>A batch has been applied, which its sender's clock has stamped with this time.</summary>
+    public void Arrived(long sentAtTicks, TimeProvider clock)
+    {
+        if (_instruments.Delay.Enabled)
+        {
+            var ticks = (double)clock.GetUtcNow().UtcTicks - sentAtTicks;
+            _instruments.Delay.Record(Math.Max(0, ticks) / TimeSpan.TicksPerSecond, _tags);
+        }
+    }
+
+    public void Cleared(ClearReason reason) =>
+        _instruments.Clearings.Add(
+            1,
+            new TagList(_tags) { { "swim.cache.reason", AttributeValues.Of(reason) } }
+        );
+
+    private sealed class Instruments
+    {
+        public ImmutableList<CacheMetrics> Caches = [];
+
+        public Instruments(Meter meter)
+        {
+            Sent = meter.CreateCounter<long>(
+                "swim.cache.removals.sent",
+                "{removal}",
+                "Keys and tags that this instance has removed at all instances."
+            );
+            Applied = meter.CreateCounter<long>(
+                "swim.cache.removals.applied",
+                "{removal}",
+                "Removals of other instances that this one has applied."
+            );
+            Delay = meter.CreateHistogram(
+                "swim.cache.removal.delay",
+                "s",
+                "Time from sending a batch of removals until it was applied here.",
+                advice: MessageInstruments.Buckets
+            );
+            Clearings = meter.CreateCounter<long>(
+                "swim.cache.clearings",
+                "{clearing}",
+                "Times that the whole memory was cleared, by reason."
+            );
+            meter.CreateObservableGauge(
+                "swim.cache.trusted",
+                () => Caches.Select(cache => new Measurement<int>(cache.IsTrusted ? 1 : 0, cache._tags)),
+                "1",
+                "1 while all removals are known to arrive, and 0 while entries expire after MaxStaleTime."
+            );
+        }
+
+        public Counter<long> Sent { get; }
+        public Counter<long> Applied { get; }
+        public Histogram<double> Delay { get; }
+        public Counter<long> Clearings { get; }
+    }
+}

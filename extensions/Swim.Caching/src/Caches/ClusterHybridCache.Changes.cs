@@ -1,0 +1,231 @@
+using Microsoft.Extensions.Caching.Hybrid;
+
+namespace Swim.Caching;
+
+/// <content>The changes of this instance, which go to the second level first and then to the others, and the removals of the others.</content>
+internal sealed partial class ClusterHybridCache
+{
+    public Task Applied => _levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
+
+    public override async ValueTask SetAsync<T>(
+        string key,
+        T value,
+        HybridCacheEntryOptions? options = null,
+        IEnumerable<string>? tags = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        if (key is null)
+        {
+            await _levels.Cache.SetAsync(key!, value, options, tags, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        _backplane.ClearIfExpired();
+        Removal[] removals = [Removal.OfKey(key)];
+        var levels = BeginChange(removals);
+        var operation = new CacheOperation(_backplane.Removals, ValueSource.Caller, key, tags);
+        CacheOperation.Current = operation;
+        var change = levels.Cache.SetAsync(key, value, options, tags, cancellationToken);
+        await EndChangeAsync(change, levels, removals, operation, cancellationToken).ConfigureAwait(false);
+    }
+
+    public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return RemoveAsync([Removal.OfKey(key)], cancellationToken);
+    }
+
+    public override ValueTask RemoveAsync(
+        IEnumerable<string> keys,
+        CancellationToken cancellationToken = default
+    )
+    {
+        Removal[] removals = [.. (keys ?? []).Select(Removal.OfKey)];
+        return Array.Exists(removals, removal => removal.Name is null)
+            ? throw new ArgumentNullException(nameof(keys), "A key must not be null.")
+            : RemoveAsync(removals, cancellationToken);
+    }
+
+    public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default) =>
+        RemoveByTagAsync([tag], cancellationToken);
+
+    public override ValueTask RemoveByTagAsync(
+        IEnumerable<string> tags,
+        CancellationToken cancellationToken = default
+    ) =>
+        RemoveAsync(
+            [.. (tags ?? []).Where(tag => !string.IsNullOrWhiteSpace(tag)).Select(Removal.OfTag)],
+            cancellationToken
+        );
+
+    public void Apply(in Removal removal)
+    {
+        RemoveFromMemory(removal, stored: null);
+
+        if (removal.Kind == RemovalKind.Key && _levels.HasSecondLevel)
+        {
+            _writes.Repair(removal.Name);
+        }
+    }
+
+    public bool Clear(ClearReason reason)
+    {
+        var hadEntries = _levels.Memory.Inner.Count > 0;
+        _levels = _createLevels();
+
+        // Removals that are only late still arrive, and repair the second level then.
+        if (reason is ClearReason.Gap or ClearReason.Vanished or ClearReason.Recovered)
+        {
+            _writes.RepairAll();
+        }
+
+        return hadEntries;
+    }
+
+    public void Confirmed(TimeSpan age) => _writes.Confirmed(age);
+
+    private static async ValueTask RemoveFromLevelsAsync(
+        HybridCache cache,
+        Removal[] removals,
+        CancellationToken cancellationToken
+    )
+    {
+        CacheOperation.Current = null;
+
+        foreach (var (kind, name, _) in removals)
+        {
+            var removing =
+                kind == RemovalKind.Tag
+                    ? cache.RemoveByTagAsync(name, cancellationToken)
+                    : cache.RemoveAsync(name, cancellationToken);
+            await removing.ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask RemoveAsync(Removal[] removals, CancellationToken cancellationToken)
+    {
+        // The others are told after each part, so that a bulk removal from a slow second level does not keep them waiting.
+        var partSize = _levels.HasSecondLevel ? 256 : int.MaxValue;
+
+        for (var done = 0; done < removals.Length; )
+        {
+            var part =
+                removals.Length <= partSize
+                    ? removals
+                    : removals[done..Math.Min(done + partSize, removals.Length)];
+            done += part.Length;
+            var levels = BeginChange(part);
+            var change = RemoveFromLevelsAsync(levels.Cache, part, cancellationToken);
+            await EndChangeAsync(change, levels, part, null, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private CacheLevels BeginChange(Removal[] removals)
+    {
+        var levels = _levels;
+
+        foreach (var removal in removals)
+        {
+            _backplane.Removals.Note(removal);
+
+            if (removal.Kind == RemovalKind.Key && levels.HasSecondLevel)
+            {
+                _writes.RepairIfUnderWay(removal.Name);
+            }
+        }
+
+        return levels;
+    }
+
+    /// <summary>The others are told only after the change, or they would read the old value from the second level again.</summary>
+    private async ValueTask EndChangeAsync(
+        ValueTask change,
+        CacheLevels levels,
+        Removal[] removals,
+        CacheOperation? set,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await change.ConfigureAwait(false);
+        }
+        catch
+        {
+            RemoveLateCopies(levels, removals, set);
+            _ = _backplane.Send(removals);
+            throw;
+        }
+
+        RemoveLateCopies(levels, removals, set);
+        var isConfirmed = await _backplane.SendAsync(removals, cancellationToken).ConfigureAwait(false);
+
+        // An instance may have read an old value that another one has taken out of the second level only now (R21.6).
+        if (isConfirmed && _backplane.Options.WaitForAllInstances && levels.HasSecondLevel)
+        {
+            await _writes.Repairs.WaitAsync(cancellationToken).ConfigureAwait(false);
+            Removal[] copies =
+            [
+                .. from removal in removals
+                where removal.Kind == RemovalKind.Key
+                select Removal.OfCopy(removal.Name),
+            ];
+            RemoveLateCopies(levels, copies, set);
+            await _backplane.SendAsync(copies, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Removes what reads have brought into the memory during a change, and applies the change to levels that are newer than it.</summary>
+    private void RemoveLateCopies(CacheLevels changed, Removal[] removals, CacheOperation? set)
+    {
+        foreach (var removal in removals)
+        {
+            if (removal.Kind != RemovalKind.Tag)
+            {
+                if (changed.HasSecondLevel)
+                {
+                    _backplane.Removals.Note(Removal.OfCopy(removal.Name));
+                }
+
+                RemoveFromMemory(removal, set?.Stored);
+            }
+            else if (changed != _levels)
+            {
+                RemoveFromMemory(removal, stored: null);
+            }
+        }
+    }
+
+    /// <summary>The second level has held an old value of this key, which any instance may have read.</summary>
+    private void RemoveCopies(string key)
+    {
+        var copy = Removal.OfCopy(key);
+        _backplane.Removals.Note(copy);
+        RemoveFromMemory(copy, stored: null);
+        _ = _backplane.Send([copy]);
+    }
+
+    private void RemoveFromMemory(in Removal removal, object? stored)
+    {
+        if (removal.Kind == RemovalKind.Tag)
+        {
+            _ = RemoveTagFromMemoryAsync(removal.Name);
+        }
+        else if (stored is null)
+        {
+            _levels.Memory.Remove(removal.Name);
+        }
+        else
+        {
+            _levels.Memory.RemoveUnless(removal.Name, stored);
+        }
+    }
+
+    /// <summary>It completes at once, because nothing is written to the second level. It is async to keep the operation to itself.</summary>
+    private async Task RemoveTagFromMemoryAsync(string tag)
+    {
+        CacheOperation.Current = new CacheOperation(_backplane.Removals, ValueSource.None, tag, tags: null);
+        await _levels.Cache.RemoveByTagAsync(tag, CancellationToken.None).ConfigureAwait(false);
+    }
+}

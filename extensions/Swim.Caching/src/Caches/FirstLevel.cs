@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Caching.Memory;
+
+namespace Swim.Caching;
+
+/// <summary>The memory that Microsoft's <c>HybridCache</c> is given. It keeps no value that was removed while it was loaded.</summary>
+internal sealed class FirstLevel(Backplane backplane, MemoryCache memory) : IMemoryCache
+{
+    public GuardedMemory Guarded { get; } = new(memory);
+
+    public bool TryGetValue(object key, out object? value)
+    {
+        if (backplane.IsMemoryOff)
+        {
+            value = null;
+            return false;
+        }
+
+        return memory.TryGetValue(key, out value);
+    }
+
+    public ICacheEntry CreateEntry(object key)
+    {
+        var name = (string)key;
+        var operation = CacheOperation.For(name);
+        return Guarded.CreateEntry(name, entry => !TryStore(operation, name, entry.Value));
+    }
+
+    public void Remove(object key) => memory.Remove(key);
+
+    public void Dispose() => memory.Dispose();
+
+    /// <summary>A value of unknown origin is not stored, because it might be an old one.</summary>
+    private bool TryStore(CacheOperation? operation, string key, object? value)
+    {
+        if (operation is { IsOutdated: false })
+        {
+            operation.Stored = value;
+            return true;
+        }
+
+        // Callers that joined this load must find out, even if very many removals have followed.
+        backplane.Removals.KeepInMind(key);
+        return false;
+    }
+}

@@ -1,0 +1,197 @@
+using System.Buffers;
+using System.IO.Hashing;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// R21.6: the loaded values that this instance has lately written to the second level. Another instance may have changed and removed the key
+/// between the load and the write, and its removal arrives here only afterwards. The old value is then taken out again.
+/// </summary>
+/// <param name="backplane">The backplane of the cache.</param>
+/// <param name="repaired">Is called with each key whose old value the second level may have served, and no longer has.</param>
+internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
+{
+    private const int MaxWrites = 65_536;
+    private const int MaxRepairsAtOnce = 64;
+
+    // An instance sends a removal when the second level has answered, which is taken to need less than this.
+    private static readonly TimeSpan RemovalTime = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Write> _latest = new(StringComparer.Ordinal);
+    private readonly Queue<Write> _inOrder = [];
+
+    // The repairs of one key are in one chain, and the number of chains bounds the load on the second level.
+    private readonly Task[] _chains = [.. Enumerable.Repeat(Task.CompletedTask, MaxRepairsAtOnce)];
+    private bool _hasFailed;
+
+    /// <summary>Completes when all repairs that have begun are done. It never fails.</summary>
+    public Task Repairs
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Task.WhenAll(_chains.Where(chain => !chain.IsCompleted));
+            }
+        }
+    }
+
+    /// <summary>Writes a loaded value, unless it was removed meanwhile.</summary>
+    public async Task WriteAsync(
+        IDistributedCache level,
+        string key,
+        ReadOnlySequence<byte> value,
+        CacheOperation load,
+        Func<Task> send
+    )
+    {
+        var write = new Write(level, key, HashOf(value));
+
+        // A removal is noted before it looks for writes, so either this sees the removal, or the removal sees this write.
+        lock (_lock)
+        {
+            if (load.IsOutdated)
+            {
+                return;
+            }
+
+            write.Earlier = _latest.GetValueOrDefault(key);
+            _latest[key] = write;
+            _inOrder.Enqueue(write);
+
+            if (_inOrder.Count > MaxWrites)
+            {
+                ForgetOldest();
+            }
+        }
+
+        try
+        {
+            await send().ConfigureAwait(false);
+        }
+        finally
+        {
+            write.EndedAt = backplane.Clock.GetTimestamp();
+            write.Ended.SetResult();
+        }
+    }
+
+    /// <summary>Another instance has removed or set the key.</summary>
+    public void Repair(string key) => RepairIf(key, _ => true);
+
+    /// <summary>This instance is about to remove or set the key in the second level, which only a write that is under way can overtake.</summary>
+    public void RepairIfUnderWay(string key) => RepairIf(key, write => !write.Ended.Task.IsCompleted);
+
+    /// <summary>Removals were lost, so any of the writes may be an old value.</summary>
+    public void RepairAll()
+    {
+        lock (_lock)
+        {
+            _latest.Keys.ToList().ForEach(Repair);
+        }
+    }
+
+    /// <summary>Forgets the writes for which no removal can arrive any more, given that all removals older than this have arrived.</summary>
+    public void Confirmed(TimeSpan age)
+    {
+        lock (_lock)
+        {
+            while (
+                _inOrder.TryPeek(out var oldest)
+                && oldest.Ended.Task.IsCompleted
+                && backplane.Clock.GetElapsedTime(oldest.EndedAt) > age + RemovalTime
+            )
+            {
+                ForgetOldest();
+            }
+        }
+    }
+
+    private static ulong HashOf(ReadOnlySequence<byte> value) =>
+        XxHash3.HashToUInt64(value.IsSingleSegment ? value.FirstSpan : value.ToArray());
+
+    private void ForgetOldest()
+    {
+        var oldest = _inOrder.Dequeue();
+        oldest.Earlier = null;
+
+        if (_latest.GetValueOrDefault(oldest.Key) == oldest)
+        {
+            _latest.Remove(oldest.Key);
+        }
+    }
+
+    private void RepairIf(string key, Func<Write, bool> isInDoubt)
+    {
+        lock (_lock)
+        {
+            List<Write>? writes = null;
+            _latest.Remove(key, out var latest);
+
+            for (var write = latest; write is not null; write = write.Earlier)
+            {
+                if (isInDoubt(write))
+                {
+                    (writes ??= []).Add(write);
+                }
+            }
+
+            if (writes is not null)
+            {
+                ref var chain = ref _chains[(uint)key.GetHashCode(StringComparison.Ordinal) % _chains.Length];
+                chain = RepairAsync(chain, key, writes);
+            }
+        }
+    }
+
+    private async Task RepairAsync(Task previous, string key, List<Write> writes)
+    {
+        // It yields, because its caller holds locks.
+        await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        using var limit = new CancellationTokenSource(backplane.Options.MaxStaleTime, backplane.Clock);
+        var level = writes[0].Level;
+
+        try
+        {
+            await Task.WhenAll(writes.Select(write => write.Ended.Task))
+                .WaitAsync(limit.Token)
+                .ConfigureAwait(false);
+
+            // Any other value is newer, and removing it would cost a load.
+            var present = await level.GetAsync(key, limit.Token).ConfigureAwait(false);
+            var hash = present is null ? (ulong?)null : XxHash3.HashToUInt64(present);
+
+            if (writes.Exists(write => write.Hash == hash))
+            {
+                await level.RemoveAsync(key, limit.Token).ConfigureAwait(false);
+            }
+
+            _hasFailed = false;
+        }
+        catch (Exception exception)
+        {
+            if (!Interlocked.Exchange(ref _hasFailed, true))
+            {
+                CacheLog.NotRepaired(backplane.Logger, exception, backplane.Topic);
+            }
+        }
+
+        repaired(key);
+    }
+
+    private sealed class Write(IDistributedCache level, string key, ulong hash)
+    {
+        public IDistributedCache Level => level;
+        public string Key => key;
+        public ulong Hash => hash;
+
+        /// <summary>The write of the same key before this one, which may arrive later.</summary>
+        public Write? Earlier { get; set; }
+
+        public long EndedAt { get; set; }
+
+        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

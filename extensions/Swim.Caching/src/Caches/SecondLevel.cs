@@ -1,0 +1,104 @@
+using System.Buffers;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Swim.Caching;
+
+/// <summary>The level that all instances share, without the writes that must not reach it.</summary>
+internal class SecondLevel(IDistributedCache shared, RemovalClock removals, RecentWrites writes)
+    : IDistributedCache
+{
+    private Task? _firstRead;
+
+    public byte[]? Get(string key) => shared.Get(key);
+
+    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
+        Read(key, () => shared.GetAsync(key, token), token);
+
+    public void Refresh(string key) => shared.Refresh(key);
+
+    public Task RefreshAsync(string key, CancellationToken token = default) =>
+        shared.RefreshAsync(key, token);
+
+    public void Remove(string key) => shared.Remove(key);
+
+    public Task RemoveAsync(string key, CancellationToken token = default) => shared.RemoveAsync(key, token);
+
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
+        shared.Set(key, value, options);
+
+    public Task SetAsync(
+        string key,
+        byte[] value,
+        DistributedCacheEntryOptions options,
+        CancellationToken token = default
+    ) => Write(key, new ReadOnlySequence<byte>(value), () => shared.SetAsync(key, value, options, token));
+
+    /// <summary>
+    /// A new cache first reads when the tag <c>*</c> was removed, and takes every entry for valid until it knows. So other reads wait
+    /// until it has that answer. This method is not async, because its caller must see the operation that it begins.
+    /// </summary>
+    protected Task<T> Read<T>(string key, Func<Task<T>> read, CancellationToken token)
+    {
+        if (_firstRead is { } first)
+        {
+            CacheOperation.Current = new CacheOperation(removals, ValueSource.SecondLevel, key, tags: null);
+            return first.IsCompleted ? read() : ReadAfterAsync(first, read, token);
+        }
+
+        // The cache has taken the answer when this continuation ends, because its own runs within it.
+        var answer = new TaskCompletionSource<T>();
+        _firstRead = read()
+            .ContinueWith(
+                answer.SetFromTask,
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default
+            );
+        return answer.Task;
+    }
+
+    protected Task Write(string key, ReadOnlySequence<byte> value, Func<Task> write)
+    {
+        // The instance that has removed a tag has written that here already.
+        if (CacheOperation.Current is { Source: ValueSource.None })
+        {
+            return Task.CompletedTask;
+        }
+
+        return CacheOperation.For(key) is { Source: ValueSource.Factory } load
+            ? writes.WriteAsync(shared, key, value, load, write)
+            : write();
+    }
+
+    private static async Task<T> ReadAfterAsync<T>(Task first, Func<Task<T>> read, CancellationToken token)
+    {
+        await first.WaitAsync(token).ConfigureAwait(false);
+        return await read().ConfigureAwait(false);
+    }
+}
+
+/// <summary>A second level that takes and fills buffers, which saves Microsoft's cache an array for each read and write.</summary>
+internal sealed class BufferedSecondLevel(
+    IBufferDistributedCache buffered,
+    RemovalClock removals,
+    RecentWrites writes
+) : SecondLevel(buffered, removals, writes), IBufferDistributedCache
+{
+    public bool TryGet(string key, IBufferWriter<byte> destination) => buffered.TryGet(key, destination);
+
+    public ValueTask<bool> TryGetAsync(
+        string key,
+        IBufferWriter<byte> destination,
+        CancellationToken token = default
+    ) => new(Read(key, () => buffered.TryGetAsync(key, destination, token).AsTask(), token));
+
+    public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
+        buffered.Set(key, value, options);
+
+    public ValueTask SetAsync(
+        string key,
+        ReadOnlySequence<byte> value,
+        DistributedCacheEntryOptions options,
+        CancellationToken token = default
+    ) => new(Write(key, value, () => buffered.SetAsync(key, value, options, token).AsTask()));
+}

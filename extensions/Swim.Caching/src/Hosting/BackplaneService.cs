@@ -1,0 +1,207 @@
+using Microsoft.Extensions.Hosting;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// Drives a <see cref="Backplane"/> with a real member and real time. It runs from before the start of all other services until after
+/// their end, because they may use the cache in both.
+/// </summary>
+internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposable
+{
+    // The first event goes at once, and the removals that follow within this time go together.
+    private static readonly TimeSpan EventBatchTime = TimeSpan.FromMilliseconds(100);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Backplane _backplane;
+    private readonly ISwimCluster _cluster;
+    private readonly ISwimSubscription _subscription;
+    private readonly BackplaneWorld _world;
+    private Task _ready = Task.CompletedTask;
+    private Task _running = Task.CompletedTask;
+    private int _isLeaving;
+    private int _isDisposed;
+
+    public BackplaneService(Backplane backplane, ISwimCluster cluster, ISwimMessenger messenger)
+    {
+        _backplane = backplane;
+        _cluster = cluster;
+        _subscription = messenger.Subscribe(backplane.Topic);
+        messenger.AddPublication(backplane.Topic);
+        _world = new BackplaneWorld(backplane.Topic, cluster, messenger, _subscription, backplane.Clock);
+        backplane.Start(_world);
+        (cluster as SwimService)?.BeforeLeaving.Add(BeforeLeavingAsync);
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        var stop = _stop.Token;
+        var followed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ready = RunAsync(() => StepWhenReadyAsync(followed.Task, stop));
+        _running = Task.WhenAll(
+            RunAsync(() => ReceiveAsync(stop)),
+            RunAsync(() => FollowAsync(followed, stop)),
+            RunAsync(() => StepAsync(followed.Task, stop)),
+            RunAsync(() => ReceiveEventsAsync(stop)),
+            RunAsync(() => SendEventsAsync(stop))
+        );
+        return Task.CompletedTask;
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
+        {
+            return;
+        }
+
+        // A host can be disposed without being stopped.
+        await BeforeLeavingAsync(CancellationToken.None).ConfigureAwait(false);
+        _backplane.WarnIfUndelivered();
+        _backplane.Stop();
+
+        // The subscription stays, because the member's farewell must follow the last removal, and the member ends it then.
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_running, (_backplane.Logger as QueuedLog)?.FlushAsync() ?? Task.CompletedTask)
+            .WaitAsync(LeaveTimeout)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private TimeSpan LeaveTimeout =>
+        (_cluster as SwimService)?.Settings.LeaveTimeout ?? new SwimOptions().LeaveTimeout;
+
+    /// <summary>
+    /// A member that leaves learns of no further instances. So a tool that has just started first waits until it knows them, and they know
+    /// it. Otherwise its removals would be lost, or the others would have to fear that.
+    /// </summary>
+    private async Task BeforeLeavingAsync(CancellationToken cancellationToken)
+    {
+        if (
+            Interlocked.Exchange(ref _isLeaving, 1) != 0
+            || _cluster is not SwimService { Running: { ConnectionState: not ConnectionState.Defunct } node }
+        )
+        {
+            return;
+        }
+
+        if (_backplane.HasUnsent || node.Members.Count > 0)
+        {
+            await _ready
+                .WaitAsync(LeaveTimeout, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await PublishEventAsync(cancellationToken)
+            .WaitAsync(LeaveTimeout, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>If a part fails, all end, because the rest would let the memory be trusted while no removal arrives.</summary>
+    private async Task RunAsync(Func<Task> part)
+    {
+        try
+        {
+            await part().ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            // If the member did not start, the host says why.
+            if (
+                exception is not (OperationCanceledException or ObjectDisposedException)
+                && _world.Snapshot is not null
+            )
+            {
+                CacheLog.Failed(_backplane.Logger, exception, _backplane.Topic);
+            }
+
+            _backplane.Stop();
+            await _stop.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReceiveAsync(CancellationToken stop)
+    {
+        await foreach (var message in _subscription.WithCancellation(stop).ConfigureAwait(false))
+        {
+            _backplane.Receive(message);
+        }
+    }
+
+    private async Task FollowAsync(TaskCompletionSource followed, CancellationToken stop)
+    {
+        await foreach (var watched in _cluster.WatchAsync(stop).ConfigureAwait(false))
+        {
+            _world.Started();
+            _backplane.Follow(watched);
+            followed.TrySetResult();
+        }
+    }
+
+    private async Task StepWhenReadyAsync(Task followed, CancellationToken stop)
+    {
+        await followed.WaitAsync(stop).ConfigureAwait(false);
+        var ready = _world.HasChannels
+            ? _subscription.WaitUntilReadyAsync(stop)
+            : _cluster.WaitWhileJoiningAsync(stop);
+        await ready.WaitAsync(stop).ConfigureAwait(false);
+        _backplane.Step();
+    }
+
+    private async Task StepAsync(Task followed, CancellationToken stop)
+    {
+        await followed.WaitAsync(stop).ConfigureAwait(false);
+        using var timer = new PeriodicTimer(_backplane.StepPeriod, _backplane.Clock);
+
+        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        {
+            _backplane.Step();
+        }
+    }
+
+    private async Task ReceiveEventsAsync(CancellationToken stop)
+    {
+        await foreach (
+            var told in _cluster.SubscribeWithGapsAsync(_backplane.Topic, stop).ConfigureAwait(false)
+        )
+        {
+            _backplane.Receive(told);
+        }
+    }
+
+    private async Task SendEventsAsync(CancellationToken stop)
+    {
+        while (await _backplane.Events.WaitAsync(stop).ConfigureAwait(false))
+        {
+            await PublishEventAsync(stop).ConfigureAwait(false);
+            await Task.Delay(EventBatchTime, _backplane.Clock, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task PublishEventAsync(CancellationToken stop)
+    {
+        if (_backplane.TakeEvent() is not { } payload)
+        {
+            return;
+        }
+
+        try
+        {
+            await _cluster.PublishAsync(_backplane.Topic, payload, stop).ConfigureAwait(false);
+            _backplane.EventPublished(null);
+        }
+        catch (SwimException exception)
+        {
+            _backplane.EventPublished(exception);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>The backplane of one cache in the container, and the service that runs it. Any kind of cache is added through this.</summary>
+internal sealed class CacheRegistration
+{
+    private readonly string _cluster;
+
+    private CacheRegistration(string cluster, string topic, ClusterCacheOptions options)
+    {
+        _cluster = cluster;
+        Topic = topic;
+        Options = options;
+    }
+
+    /// <summary>It can be changed until the container is built, like <see cref="Options"/>.</summary>
+    public string Topic { get; set; }
+
+    public ClusterCacheOptions Options { get; set; }
+
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    public static ClusterCacheOptions OptionsOf(Action<ClusterCacheOptions>? configure)
+    {
+        var options = new ClusterCacheOptions();
+        configure?.Invoke(options);
+        options.Validate();
+        return options;
+    }
+
+    public static bool IsTaken(ISwimBuilder builder, string topic) =>
+        builder.Services.Any(service =>
+            service.ServiceKey is CacheRegistration other
+            && other._cluster == builder.Name
+            && other.Topic == topic
+        );
+
+    /// <summary>Adds a backplane, which runs while the host does.</summary>
+    /// <param name="builder">The builder of the member.</param>
+    /// <param name="topic">The name of its messages and events, and of the member's tag.</param>
+    /// <param name="options">Its options.</param>
+    /// <param name="resolveCache">Resolves the cache, which must have attached itself to <see cref="BackplaneOf"/> then.</param>
+    /// <exception cref="InvalidOperationException">Another cache of the member has this topic.</exception>
+    public static CacheRegistration Add(
+        ISwimBuilder builder,
+        string topic,
+        ClusterCacheOptions options,
+        Action<IServiceProvider> resolveCache
+    )
+    {
+        if (IsTaken(builder, topic))
+        {
+            throw new InvalidOperationException(
+                $"Two caches of this service would share their removals as {topic}. Add each cache once, and give each its own Name."
+            );
+        }
+
+        var registration = new CacheRegistration(builder.Name, topic, options);
+        builder.Services.AddKeyedSingleton(registration, (services, _) => registration.Create(services));
+        builder.Services.AddSingleton<IHostedService>(services =>
+        {
+            resolveCache(services);
+            return new BackplaneService(
+                registration.BackplaneOf(services),
+                services.GetRequiredKeyedService<ISwimCluster>(builder.Name),
+                services.GetRequiredKeyedService<ISwimMessenger>(builder.Name)
+            );
+        });
+        builder.AddTags(_ => new Dictionary<string, string> { [registration.Topic] = "on" });
+        return registration;
+    }
+
+    public static ILogger LoggerOf(IServiceProvider services) =>
+        services.GetService<ILogger<BackplaneService>>() ?? NullLogger<BackplaneService>.Instance;
+
+    public Backplane BackplaneOf(IServiceProvider services) =>
+        services.GetRequiredKeyedService<Backplane>(this);
+
+    private Backplane Create(IServiceProvider services) =>
+        new(
+            Topic,
+            Options,
+            services.GetService<TimeProvider>() ?? TimeProvider.System,
+            new CacheMetrics(services.GetService<IMeterFactory>(), Topic, _cluster is "" ? null : _cluster),
+            new QueuedLog(LoggerOf(services)) { NeverWaits = true }
+        );
+}

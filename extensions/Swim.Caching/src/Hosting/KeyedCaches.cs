@@ -1,0 +1,151 @@
+using System.IO.Hashing;
+using System.Text;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>Puts a cluster cache in the place of each of Microsoft's <see cref="HybridCache"/> registrations that has a service key.</summary>
+internal sealed class KeyedCaches
+{
+    private readonly IServiceCollection _services;
+    private readonly Dictionary<object, CacheRegistration> _taken = [];
+
+    private KeyedCaches(IServiceCollection services) => _services = services;
+
+    public static KeyedCaches Of(IServiceCollection services)
+    {
+        var known = services.FirstOrDefault(service => service.ServiceType == typeof(KeyedCaches));
+
+        if (known?.ImplementationInstance is not KeyedCaches caches)
+        {
+            caches = new KeyedCaches(services);
+            services.AddSingleton(caches);
+            services.AddSingleton<IHostedService>(provider => new LeftOutCheck(caches, provider));
+        }
+
+        return caches;
+    }
+
+    /// <summary>Takes over those that are registered so far, each under a name that has its key.</summary>
+    public void AddAll(ISwimBuilder builder, ClusterCacheOptions options)
+    {
+        foreach (var key in LeftOut().Where(key => key != KeyedService.AnyKey).ToList())
+        {
+            if (!_taken.ContainsKey(key) && !CacheRegistration.IsTaken(builder, TopicOf(options, key)))
+            {
+                Add(builder, key, options);
+            }
+        }
+    }
+
+    /// <summary>Takes over the cache of a key, or gives it other options if that has been done.</summary>
+    /// <exception cref="InvalidOperationException">The cache is not Microsoft's, or another one has its name.</exception>
+    public void Add(ISwimBuilder builder, object key, ClusterCacheOptions options)
+    {
+        var topic = TopicOf(options, key);
+
+        if (_taken.TryGetValue(key, out var registration))
+        {
+            registration.Topic = topic;
+            registration.Options = options;
+        }
+        else
+        {
+            if (Last(key) is null)
+            {
+                _services.AddKeyedHybridCache(key);
+            }
+
+            if (!IsMicrosofts(Last(key)!))
+            {
+                throw CachingBuilderExtensions.OtherCache<HybridCache>();
+            }
+
+            registration = CacheRegistration.Add(builder, topic, options, services => Resolve(services, key));
+            _taken[key] = registration;
+        }
+
+        if (Last(key) is { } inner && IsMicrosofts(inner))
+        {
+            Replace(inner, registration);
+        }
+    }
+
+    private static bool IsMicrosofts(ServiceDescriptor service) =>
+        service.KeyedImplementationFactory?.Target?.GetType().Assembly == typeof(HybridCacheOptions).Assembly;
+
+    /// <summary>A key that does not fit into the name of a message is replaced by its hash.</summary>
+    private static string TopicOf(ClusterCacheOptions options, object key)
+    {
+        var text = FormattableString.Invariant($"{key}");
+        var topic = $"cache.{options.Name}/{text}";
+        return topic.Length <= SharedItem.MaxKeyLength && Ascii.IsValid(text)
+            ? topic
+            : $"cache.{options.Name}/{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(text)):x8}";
+    }
+
+    private void Replace(ServiceDescriptor inner, CacheRegistration registration)
+    {
+        var key = inner.ServiceKey;
+        _services.Remove(inner);
+        _services.AddKeyedSingleton(key, Create);
+        _services.AddKeyedSingleton<HybridCache>(
+            key,
+            (services, _) => services.GetRequiredKeyedService<ClusterHybridCache>(key)
+        );
+
+        ClusterHybridCache Create(IServiceProvider services, object? _)
+        {
+            var backplane = registration.BackplaneOf(services);
+            return backplane.Attach(
+                new ClusterHybridCache(
+                    backplane,
+                    services,
+                    levels => (HybridCache)inner.KeyedImplementationFactory!(levels, key)
+                )
+            );
+        }
+    }
+
+    private static void Resolve(IServiceProvider services, object key) =>
+        services.GetRequiredKeyedService<ClusterHybridCache>(key);
+
+    private ServiceDescriptor? Last(object key) =>
+        _services.LastOrDefault(service =>
+            service.ServiceType == typeof(HybridCache) && key.Equals(service.ServiceKey)
+        );
+
+    /// <summary>The keys under which the container gives out Microsoft's cache itself.</summary>
+    private IEnumerable<object> LeftOut() =>
+        _services
+            .Where(service => service.ServiceType == typeof(HybridCache))
+            .Select(service => service.ServiceKey)
+            .OfType<object>()
+            .Distinct()
+            .Where(key => IsMicrosofts(Last(key)!));
+
+    /// <summary>Warns of those that were registered too late, which only the start of the host can know.</summary>
+    private sealed class LeftOutCheck(KeyedCaches caches, IServiceProvider services) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            foreach (var key in caches.LeftOut())
+            {
+                CacheLog.LeftOut(
+                    CacheRegistration.LoggerOf(services),
+                    $"{key}",
+                    key == KeyedService.AnyKey
+                        ? "Call AddKeyedClusterCache for each key that is used"
+                        : "Call AddKeyedClusterCache with this key, after AddKeyedHybridCache"
+                );
+            }
+
+            return Task.CompletedTask;
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
