@@ -40,7 +40,13 @@ let root: string = Path.GetFullPath $"{__SOURCE_DIRECTORY__}/../.."
 let room: string = $"{root}/artifacts/mutants"
 
 let libraries: string list =
-    [ "Swim.Host"; "Swim.Partitioning"; "Swim.ServiceDiscovery"; "Swim.AspNetCore" ]
+    [
+        "Swim.Host"
+        "Swim.Partitioning"
+        "Swim.ServiceDiscovery"
+        "Swim.AspNetCore"
+        "Swim.Caching"
+    ]
 
 /// A mistake with the number of its switch, the library whose suite must catch it, and the classes or methods to run.
 type Trial = { Number: int; Mutant: Mutant; Suite: string; Tests: string list }
@@ -69,6 +75,23 @@ let projectFolder (library: string) : string =
         $"{root}/{library}"
     else
         $"{root}/extensions/{library}"
+
+let sourceFiles (library: string) : string[] =
+    Directory.GetFiles($"{projectFolder library}/src", "*.cs", SearchOption.AllDirectories)
+
+let trials: Trial list = allTrials |> List.filter isChosen |> List.sortBy _.Suite
+
+/// The libraries that have a chosen mistake, each with a suite that uses it. Only these suites must have been built.
+let mutatedLibraries: Map<string, string> =
+    Map
+        [
+            for library in libraries do
+                let names = sourceFiles library |> Array.map Path.GetFileNameWithoutExtension
+
+                for trial in trials do
+                    if Array.contains trial.Mutant.File names then
+                        library, trial.Suite
+        ]
 
 let builtFolder (library: string) : string = $"{root}/tests/{library}.Tests/bin/Debug/net10.0"
 let copyFolder (library: string) : string = $"{room}/{library}.Tests/Debug/net10.0"
@@ -106,14 +129,14 @@ let mutateSource (source: string) (trials: Trial list) : string =
 
     List.foldBack replace (trials |> List.map locate |> List.sortBy (fun (start, _, _) -> start)) source
 
-/// Writes a project that compiles the mutated sources of a library against the assemblies of its suite.
-let writeProject (library: string) : unit =
-    let built = builtFolder library
+/// Writes a project that compiles the mutated sources of a library against the assemblies of a suite.
+let writeProject (library: string) (suite: string) : unit =
+    let built = builtFolder suite
     let folder = projectFolder library
 
     let sources =
         [
-            for file in Directory.GetFiles($"{folder}/src", "*.cs", SearchOption.AllDirectories) do
+            for file in sourceFiles library do
                 let name = Path.GetFileNameWithoutExtension file
                 let here = allTrials |> List.filter (fun trial -> trial.Mutant.File = name)
                 let source = File.ReadAllText(file).ReplaceLineEndings "\n"
@@ -148,10 +171,10 @@ let build () : unit =
     for name in [ "Build.props"; "Build.targets"; "Packages.props" ] do
         write $"{room}/Directory.{name}" "<Project />"
 
-    List.iter writeProject libraries
+    Map.iter writeProject mutatedLibraries
 
     let projects =
-        libraries
+        List.ofSeq mutatedLibraries.Keys
         |> List.map (fun library -> $"""<Project Path="{library}/{library}.csproj" />""")
 
     write $"{room}/Mutants.slnx" $"<Solution>{String.Concat projects}</Solution>"
@@ -180,7 +203,7 @@ let copySuite (suite: string) : unit =
         let name = Path.GetFileName file
         let library = Path.GetFileNameWithoutExtension file
         let mutated = $"{room}/{library}/bin/Debug/net10.0/{name}"
-        let isMutated = List.contains library libraries && name.EndsWith ".dll"
+        let isMutated = mutatedLibraries.ContainsKey library && name.EndsWith ".dll"
         File.Copy((if isMutated then mutated else file), $"{folder}/{name}", true)
 
 let isMethod (test: string) : bool = test.Contains '.'
@@ -308,8 +331,6 @@ let work (queue: ConcurrentQueue<Trial>) : int =
     finally
         for worker in workers.Values do
             (worker :> IDisposable).Dispose()
-
-let trials: Trial list = allTrials |> List.filter isChosen |> List.sortBy _.Suite
 
 if trials.IsEmpty then
     failwith $"No mistake of {options.List} contains one of these words: {String.Join(' ', options.Words)}"

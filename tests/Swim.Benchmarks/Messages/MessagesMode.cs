@@ -1,3 +1,5 @@
+using Swim.TestKit;
+
 namespace Swim.Benchmarks.Messages;
 
 /// <summary>Direct messages beside Redis. <c>spec/messages-performance.md</c> has the method and the figures.</summary>
@@ -37,9 +39,9 @@ internal static class MessagesMode
     /// <summary>The systems take turns within each row, so that a change in the machine's speed affects them alike.</summary>
     private static async Task<long> CompareAsync(MessagesOptions options)
     {
-        if (options.Variants.Contains(Variant.Redis))
+        if (options.Variants.Contains(Variant.Redis) && !RedisServer.IsInstalled)
         {
-            RedisServer.FindProgram();
+            throw new BenchmarkException($"{RedisServer.Missing} Or leave Redis out with `--system swim`.");
         }
 
         var report = new Report(options.IsJson);

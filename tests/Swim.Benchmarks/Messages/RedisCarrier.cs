@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using StackExchange.Redis;
+using Swim.TestKit;
 
 namespace Swim.Benchmarks.Messages;
 
