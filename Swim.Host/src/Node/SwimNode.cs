@@ -182,10 +182,8 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <inheritdoc cref="JoinHints.IsUnanswered"/>
     internal bool IsUnanswered => _parts.Diagnosis.Joining.IsUnanswered;
 
-    /// <summary>Whether this member hears no other, although others may be running.</summary>
-    internal bool MayBeCutOff =>
-        (IsUnanswered && !_parts.Diagnosis.Joining.AreSeedsVacant)
-        || Hints.Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
+    /// <inheritdoc cref="Diagnosis.MayBeCutOff"/>
+    internal bool MayBeCutOff => _parts.Diagnosis.MayBeCutOff;
 
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
 

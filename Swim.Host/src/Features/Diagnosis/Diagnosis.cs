@@ -37,6 +37,11 @@ internal sealed class Diagnosis : Feature
 
     private NodeIdentity Self => _member.Identity;
 
+    /// <summary>Whether this member hears no other, although others may be running. Any thread may read it.</summary>
+    public bool MayBeCutOff =>
+        Joining is { IsUnanswered: true, AreSeedsVacant: false }
+        || Hints.Read().Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
+
     public override void Noticed(Finding finding)
     {
         switch (finding)

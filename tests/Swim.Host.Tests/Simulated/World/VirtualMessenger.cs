@@ -5,6 +5,7 @@ internal sealed class VirtualMessenger : IMessengerEffects
 {
     private readonly VirtualCluster _cluster;
     private readonly Queue<Action<Messenger>> _posted = [];
+    private readonly List<(Transmission Transmission, Action Ended)> _followed = [];
     private long _tickAt = MemberClock.Never;
     private ulong _lastCallId;
 
@@ -54,6 +55,12 @@ internal sealed class VirtualMessenger : IMessengerEffects
         Logic.SetTime(Process.Now);
         call(Logic);
 
+        foreach (var followed in _followed.Where(one => one.Transmission.HasEnded).ToList())
+        {
+            _followed.Remove(followed);
+            Post(_ => followed.Ended());
+        }
+
         if (Logic.DueAt is var dueAt && dueAt < _tickAt)
         {
             _tickAt = dueAt;
@@ -79,6 +86,19 @@ internal sealed class VirtualMessenger : IMessengerEffects
     {
         _posted.Enqueue(action);
         _cluster.After(0, RunPosted);
+    }
+
+    /// <summary>Calls back when a transmission has ended, at once if it has.</summary>
+    public void WhenEnded(Transmission transmission, Action ended)
+    {
+        if (transmission.HasEnded)
+        {
+            ended();
+        }
+        else
+        {
+            _followed.Add((transmission, ended));
+        }
     }
 
     public IChannelSocket Connect(ChannelConnection connection, NodeIdentity to)

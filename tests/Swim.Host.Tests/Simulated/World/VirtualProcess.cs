@@ -45,7 +45,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             machine.MembersLines is { } lines ? MembersFile.Parse(lines) : null,
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
-            Published.Add,
+            Publish,
             () => Job?.StepAfter(TimeSpan.Zero),
             action => Messages.Post(action)
         );
@@ -99,6 +99,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     /// <summary>Raised when the process is killed, and the system closes its sockets.</summary>
     public event Action? Killed;
+
+    /// <summary>Raised for each event of the cluster that the member delivers.</summary>
+    public event Action<ClusterEvent>? EventPublished;
 
     public void Kill()
     {
@@ -223,6 +226,12 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         );
 
         void End() => Member.Request(Now, () => ended(read ?? Run(errand)));
+    }
+
+    private void Publish(ClusterEvent published)
+    {
+        Published.Add(published);
+        EventPublished?.Invoke(published);
     }
 
     private object? Run(Errand errand)
