@@ -3,7 +3,9 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
-internal sealed class Absences(ClusterCacheOptions options)
+/// <param name="options">The options of the cache.</param>
+/// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
+internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity> ended)
 {
     // How long a host finishes its requests after its member has left, unless it is told otherwise.
     private const long ShutdownTime = 30 * TimeSpan.TicksPerSecond;
@@ -15,18 +17,20 @@ internal sealed class Absences(ClusterCacheOptions options)
     // The silent instances that are no longer waited for. If one comes back after all, its removals were missed.
     private readonly Queue<NodeIdentity> _writtenOff = [];
 
+    // Whether an absence has ended, and the memory has not been cleared for that yet because others last.
+    private bool _hasEnded;
+
     public bool IsEmpty => _absent.Count == 0;
 
     /// <summary>When the latest of them was lost, if it may still serve values from its memory.</summary>
     public long? LastLostAt => _absent.Values.Max(absence => absence.HasLeft ? (long?)null : absence.Since);
 
-    /// <summary>One of them, for the log.</summary>
-    public NodeIdentity First => _absent.Keys.First();
+    public IEnumerable<NodeIdentity> Instances => _absent.Keys;
 
     public void Add(NodeIdentity instance, bool hasLeft, long now) =>
         _absent.TryAdd(instance, new Absence(now, hasLeft));
 
-    /// <summary>The instance has said farewell, so nothing of it is missing.</summary>
+    /// <summary>The instance has ended, and its mark has dealt with what is missing of it.</summary>
     public void Remove(NodeIdentity instance) => _absent.Remove(instance);
 
     /// <summary>Ends the absences that are over. Returns true if removals may have been missed until now, and are no longer.</summary>
@@ -35,8 +39,6 @@ internal sealed class Absences(ClusterCacheOptions options)
     /// <param name="now">The time.</param>
     public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, long now)
     {
-        var hasEnded = false;
-
         if (_absent.Count > 0)
         {
             var isMinority = present() < _absent.Values.Count(absence => !absence.HasLeft);
@@ -48,7 +50,8 @@ internal sealed class Absences(ClusterCacheOptions options)
                 if (isBack || IsOver(absence, isMinority, now))
                 {
                     _absent.Remove(instance);
-                    hasEnded = true;
+                    ended(instance);
+                    _hasEnded = true;
 
                     if (!isBack && !absence.HasLeft)
                     {
@@ -64,7 +67,7 @@ internal sealed class Absences(ClusterCacheOptions options)
 
             if (IsBack(instance, snapshot))
             {
-                hasEnded = true;
+                _hasEnded = true;
             }
             else
             {
@@ -72,7 +75,9 @@ internal sealed class Absences(ClusterCacheOptions options)
             }
         }
 
-        return hasEnded && IsEmpty;
+        var isOver = _hasEnded && IsEmpty;
+        _hasEnded &= !isOver;
+        return isOver;
     }
 
     /// <summary>Another identity at its address counts too: either the process has ended, or that identity is its new one.</summary>

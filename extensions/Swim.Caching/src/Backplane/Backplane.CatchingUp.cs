@@ -14,34 +14,38 @@ internal sealed partial class Backplane
     // Within this time gossip introduces two active members to each other, and then they need no forwarding.
     private const long IntroductionTime = 5 * TimeSpan.TicksPerSecond;
 
+    private const int MaxEnded = 1024;
+
     private readonly RemovalJournal _journal = new();
 
     // For a sender, the instances that do not hear it, and when each has said so.
     private readonly Dictionary<NodeIdentity, Dictionary<NodeIdentity, long>> _forwardings = [];
+
+    // The latest request of each instance, because a sender that it does not hear may only appear here a moment later.
+    private readonly Dictionary<NodeIdentity, (CatchUpRequest Request, long At)> _askers = [];
+
+    // The instances whose end this one has dealt with, and when. Asking for their removals could only cause another clearing.
+    private readonly Dictionary<NodeIdentity, long> _ended = [];
     private bool _isCatchUpDue = true;
     private bool _isCatchingUp;
-    private volatile bool _hasCaughtUp;
+    private bool _hasCaughtUp;
 
-    /// <summary>
-    /// Whether reads must ignore the memory. The others cannot wait for an instance that they do not know yet, so with that option it uses
-    /// its memory only when they do (R21.5).
-    /// </summary>
-    public bool IsMemoryOff => !_hasCaughtUp && options.WaitForAllInstances;
+    /// <summary>R21.5: whether reads must ignore the memory, because a removal might return without having waited for this instance.</summary>
+    public bool IsMemoryOff => options.WaitForAllInstances && !_trust.IsAwaited;
 
     /// <summary>Asks all other instances. If each of them answers, this one has all removals from before that time.</summary>
     private void CatchUp(long time)
     {
-        if (_isCatchingUp)
-        {
-            return;
-        }
-
-        var others = World.Others;
-        var age = TimeSpan.FromTicks(Now - _trust.CompleteAt) + CatchUpTimeout;
-        var heard = others.Append(World.Snapshot!.Identity).Select(one => one.ToString()).ToHashSet();
-        var open = others.Count + 1;
-        var hasFailed = false;
+        var others = Others;
+        var age = TimeSpan.FromTicks(Now - _trust.ConfirmedAt) + CatchUpTimeout;
+        var heard = others
+            .Union(_ended.Keys)
+            .Append(World.Snapshot!.Identity)
+            .Select(one => $"{one}")
+            .ToHashSet();
+        var answers = new List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)>();
         _isCatchingUp = true;
+        _isCatchUpDue = false;
 
         foreach (var other in others)
         {
@@ -51,63 +55,88 @@ internal sealed partial class Backplane
             World.Call(other, request, CatchUpTimeout, result => Answered(other, result.Reply));
         }
 
-        EndOne();
+        if (others.Count == 0)
+        {
+            EndCatchUp(time, answers);
+        }
 
         void Answered(NodeIdentity other, ReadOnlyMemory<byte>? reply)
         {
             lock (_lock)
             {
-                _trust.Advance();
-                hasFailed |= reply is null;
+                answers.Add((other, reply));
 
-                if (reply is { } bytes)
+                if (answers.Count == others.Count)
                 {
-                    Apply(CacheMessages.ReadRemovals(bytes.Span) ?? [Removal.All], other);
+                    _trust.Advance();
+                    EndCatchUp(time, answers);
                 }
-
-                EndOne();
-            }
-        }
-
-        void EndOne()
-        {
-            if (--open == 0)
-            {
-                EndCatchUp(time, hasFailed);
             }
         }
     }
 
-    private void EndCatchUp(long time, bool hasFailed)
+    private void EndCatchUp(long time, List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)> answers)
     {
         _isCatchingUp = false;
+        _isCatchUpDue |= answers.Exists(answer => answer.Reply is null);
 
-        if (!hasFailed)
+        // The next step asks again, and gets these removals once more.
+        if (_isCatchUpDue)
         {
-            DoubtEventsIfMissed(time);
-            _isCatchUpDue = false;
-            _hasCaughtUp = true;
-            Confirm(time);
-            ReportTrust();
+            return;
         }
+
+        foreach (var (other, reply) in answers)
+        {
+            Apply(CacheMessages.ReadRemovals(reply!.Value.Span) ?? [Removal.All], other);
+        }
+
+        // The first answers have all removals so far. After later ones, some may still wait in the queue.
+        _trust.KnownSince ??= _hasCaughtUp ? Now : time;
+        DoubtEventsIfMissed(time);
+        _hasCaughtUp = true;
+        Confirm(time);
+        ReportTrust();
     }
 
-    private byte[] AnswerCatchUp(NodeIdentity asker, CatchUpRequest request)
+    private void AnswerCatchUp(SwimMessage call, CatchUpRequest request)
     {
-        foreach (var sender in World.Others.Where(IsUnheard))
+        // So an instance that starts during a partition does not trust its memory either.
+        if (Absences.Instances.Any(request.Needs))
         {
-            _forwardings.TryAdd(sender, []);
-            _forwardings[sender][asker] = Now;
+            call.Fail("An instance cannot be heard, and may still be running.");
+            return;
         }
 
-        return CacheMessages.Join(_journal.Since(Now - request.Age.Ticks, IsUnheard) ?? [AllBatch()]);
+        _askers[call.Sender] = (request, Now);
+        Others.ForEach(BeginForwarding);
+        var batches = _journal.Since(Now - request.Age.Ticks, request.Needs);
+        call.Reply(CacheMessages.Join(batches ?? [AllBatch()]));
+    }
 
-        bool IsUnheard(NodeIdentity sender) => !request.Heard.Contains(sender.ToString());
+    private void AbsenceEnded(NodeIdentity instance)
+    {
+        _journal.AddGap(instance, Now);
+        _ended[instance] = Now;
+    }
+
+    private void BeginForwarding(NodeIdentity sender)
+    {
+        foreach (var (asker, (request, at)) in _askers)
+        {
+            if (request.Needs(sender) && !IsOwn(sender))
+            {
+                _forwardings.TryAdd(sender, []);
+                _forwardings[sender][asker] = at;
+            }
+        }
     }
 
     private void Forward(NodeIdentity sender, ReadOnlyMemory<byte> batch)
     {
-        if (_forwardings.Count > 0 && _forwardings.TryGetValue(sender, out var receivers))
+        BeginForwarding(sender);
+
+        if (_forwardings.TryGetValue(sender, out var receivers))
         {
             var message = CacheMessages.Forward(batch);
 
@@ -132,6 +161,22 @@ internal sealed partial class Backplane
         // An instance that needs older ones has cleared its memory since.
         _journal.DropBefore(Now - (options.MaxStaleTime + (2 * CatchUpTimeout)).Ticks);
         var present = _forwardings.Count == 0 ? [] : World.Others;
+
+        foreach (var (instance, at) in _ended)
+        {
+            if (_trust.ConfirmedAt - at > (2 * CatchUpTimeout).Ticks || _ended.Count > MaxEnded)
+            {
+                _ended.Remove(instance);
+            }
+        }
+
+        foreach (var (asker, (_, at)) in _askers)
+        {
+            if (Now - at >= IntroductionTime)
+            {
+                _askers.Remove(asker);
+            }
+        }
 
         foreach (var (sender, receivers) in _forwardings)
         {

@@ -92,22 +92,31 @@ internal sealed partial class Backplane
 
     private void ReceiveEvent(NodeIdentity publisher, ReadOnlyMemory<byte> payload)
     {
-        if (EventOutbox.Read(payload) is { } removals)
-        {
-            if (!IsOwn(publisher))
-            {
-                Apply(removals, publisher);
-            }
-        }
-        else if (!payload.Span.SequenceEqual(EventOutbox.Overflow))
+        var removals = payload.Span.SequenceEqual(EventOutbox.Overflow)
+            ? [Removal.All]
+            : EventOutbox.Read(payload);
+
+        if (removals is null)
         {
             Clear(ClearReason.Requested, $"{NameOf(publisher)} asked for that");
         }
-        else if (!IsOwn(publisher) && !SendsMessages(World.Snapshot!.GetMetadata(publisher)))
+        else if (IsOwn(publisher))
         {
-            Apply([Removal.All], publisher);
+            return;
+        }
+        else if (!SendsMessages(World.Snapshot!.GetMetadata(publisher)))
+        {
+            Apply(removals, publisher);
+        }
+        else if (_areMessagesStuck)
+        {
+            // Its message repairs the second level later. A repair for the event too would cause further events without end.
+            Apply(removals.ConvertAll(AsCopy), publisher);
         }
     }
+
+    private static Removal AsCopy(Removal removal) =>
+        removal.Kind == RemovalKind.Key ? Removal.OfCopy(removal.Name) : removal;
 
     private bool SendsMessages(MemberMetadata member) =>
         World.HasChannels && member.Offer.Subscriptions.ContainsKey(topic);
@@ -134,7 +143,7 @@ internal sealed partial class Backplane
         else if (_eventPeers.Remove(member) && !(isKnown && record.IsActive) && !SendsMessages(metadata))
         {
             // Events have no farewell, so it may have taken its last removals with it.
-            _absences.Add(member, isKnown && record.HasLeft, Now);
+            Absences.Add(member, isKnown && record.HasLeft, Now);
         }
     }
 
@@ -144,7 +153,11 @@ internal sealed partial class Backplane
         {
             foreach (var removal in removals)
             {
-                Events.Add(removal);
+                // An event has no kind for copies, and two instances without channels would repair for each other's without end.
+                if (removal.Kind != RemovalKind.Copy || World.HasChannels)
+                {
+                    Events.Add(removal);
+                }
             }
         }
     }

@@ -76,7 +76,7 @@ internal sealed partial class Backplane
         }
         else if (CacheMessages.ReadCatchUp(call.Payload.Span) is { } request)
         {
-            call.Reply(AnswerCatchUp(call.Sender, request));
+            AnswerCatchUp(call, request);
         }
         else
         {
@@ -88,11 +88,7 @@ internal sealed partial class Backplane
     {
         var sender = mark.Sender;
 
-        if (mark.Kind == SwimMessageKind.Farewell)
-        {
-            _absences.Remove(sender);
-        }
-        else
+        if (mark.Kind != SwimMessageKind.Farewell)
         {
             _journal.AddGap(sender, Now);
             Forward(sender, AllBatch());
@@ -101,9 +97,16 @@ internal sealed partial class Backplane
 
         if (mark.HasSenderEnded)
         {
+            Absences.Remove(sender);
             _eventPeers.Remove(sender);
             _forwardings.Remove(sender);
             StopWaitingFor(sender);
+
+            // A farewell says nothing of the time before the sender knew this instance.
+            if (_hasCaughtUp || mark.Kind == SwimMessageKind.Vanished)
+            {
+                _ended[sender] = Now;
+            }
         }
     }
 
@@ -138,7 +141,7 @@ internal sealed partial class Backplane
 
         if (!instance.HasSameAddress(snapshot.Identity) && !(isKnown && record.IsActive))
         {
-            _absences.Add(instance, isKnown && record.HasLeft, Now);
+            Absences.Add(instance, isKnown && record.HasLeft, Now);
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed partial class Backplane
         }
 
         // An instance that was lost a moment ago still trusts its memory. It may only be paused, and resume before that has expired.
-        var isLostOneTrusting = _absences.LastLostAt + options.MaxStaleTime.Ticks > Now;
+        var isLostOneTrusting = Absences.LastLostAt + options.MaxStaleTime.Ticks > Now;
 
         if (wait.Open is { Count: 0 } && !isLostOneTrusting)
         {
@@ -78,7 +78,8 @@ internal sealed partial class Backplane
 
     private void Ask(InstanceWait wait)
     {
-        var others = World.Others;
+        // The call to this instance itself follows any mark in its queue, for an instance that is no longer among the others.
+        var others = World.HasChannels ? [.. Others, World.Snapshot!.Identity] : Others;
         wait.Open = [.. others];
 
         foreach (var other in others)

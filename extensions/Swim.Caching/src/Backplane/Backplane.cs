@@ -25,7 +25,6 @@ internal sealed partial class Backplane(
 
     private readonly Lock _lock = new();
     private readonly Trust _trust = new(options.MaxStaleTime, clock);
-    private readonly Absences _absences = new(options);
     private ILocalCache _cache = null!;
     private IBackplaneWorld? _world;
     private bool _hasWarned;
@@ -46,7 +45,13 @@ internal sealed partial class Backplane(
     public TimeSpan StepPeriod =>
         TimeSpan.FromMilliseconds(Math.Min(options.MaxStaleTime.TotalMilliseconds / 10, 500));
 
+    private Absences Absences => field ??= new Absences(options, AbsenceEnded);
+
     private IBackplaneWorld World => _world!;
+
+    /// <summary>The other instances that messages reach. A member that only listens to the topic is none, because it answers no call.</summary>
+    private List<NodeIdentity> Others =>
+        [.. World.Others.Where(other => World.Snapshot!.GetMetadata(other).Tags.ContainsKey(topic))];
 
     private long Now => _trust.Now;
 
@@ -102,10 +107,11 @@ internal sealed partial class Backplane(
                 return;
             }
 
-            if (_absences.Review(snapshot, () => World.Others.Count + _eventPeers.Count + 1, Now))
+            if (Absences.Review(snapshot, () => Others.Count + _eventPeers.Count + 1, Now))
             {
-                Recover("an instance that could not be heard is back, or is taken for gone");
                 _isCatchUpDue = true;
+                _trust.KnownSince = null;
+                Recover("an instance that could not be heard is back, or is taken for gone");
             }
 
             var unconfirmed = World.UnconfirmedTime;
@@ -145,7 +151,15 @@ internal sealed partial class Backplane(
             World.RequestConfirmation();
         }
 
-        if (!_absences.IsEmpty || _joinDoubtUntil is not null || World.MayBeCutOff)
+        // Instances that start from now on do not send to a member that has left, nor wait for it.
+        if (World.Snapshot!.HasLeft)
+        {
+            _isCatchUpDue = true;
+            _trust.KnownSince = null;
+            return;
+        }
+
+        if (_isCatchingUp || !Absences.IsEmpty || _joinDoubtUntil is not null || World.MayBeCutOff)
         {
             return;
         }
@@ -201,12 +215,13 @@ internal sealed partial class Backplane(
 
     private void ReportTrust()
     {
+        var snapshot = World.Snapshot!;
         var isLate = Now - _trust.ConfirmedAt >= options.MaxStaleTime.Ticks;
-        metrics.IsTrusted = _hasCaughtUp && !isLate && _absences.IsEmpty;
+        metrics.IsTrusted = _hasCaughtUp && !isLate && Absences.IsEmpty;
         _wasTrusted |= metrics.IsTrusted;
 
         // A member may take long to start, and logs by itself why it does not join.
-        if (isLate && !_hasWarned && (_wasTrusted || World.Snapshot!.Members.Count > 0))
+        if (isLate && !_hasWarned && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
         {
             _hasWarned = true;
             CacheLog.Distrusted(logger, topic, options.MaxStaleTime.TotalSeconds, WhyUnconfirmed());
@@ -223,10 +238,12 @@ internal sealed partial class Backplane(
         {
             null => "its member has not started",
             _ when _isStopped => "its member has stopped",
-            _ when !_absences.IsEmpty =>
-                $"{NameOf(_absences.First)} cannot be heard, and may still be running",
+            _ when !Absences.IsEmpty =>
+                $"{NameOf(Absences.Instances.First())} cannot be heard, and may still be running",
             _ when World.MayBeCutOff => "this instance reaches no other member",
             _ when _joinDoubtUntil is not null => "removals that travel as events may have been missed",
+            { HasLeft: true } when World.UnconfirmedTime.Ticks <= StallTime =>
+                "its member has left the cluster",
             _ => "another instance has not confirmed its removals in time",
         };
 

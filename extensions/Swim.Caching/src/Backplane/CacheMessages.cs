@@ -23,7 +23,10 @@ internal enum CacheMessageKind : byte
 /// <summary>Asks an instance for the removals that the caller may not have received.</summary>
 /// <param name="Age">How far back they are needed.</param>
 /// <param name="Heard">The instances whose removals the caller has, and so does not need.</param>
-internal sealed record CatchUpRequest(TimeSpan Age, IReadOnlySet<string> Heard);
+internal sealed record CatchUpRequest(TimeSpan Age, IReadOnlySet<string> Heard)
+{
+    public bool Needs(NodeIdentity sender) => !Heard.Contains(sender.ToString());
+}
 
 /// <summary>Writes and reads the messages between caches (section 16 of the wire format).</summary>
 internal static class CacheMessages

@@ -1,8 +1,8 @@
 namespace Swim.Caching;
 
 /// <summary>
-/// R21.2: until when the memory may be used. It has no value that was removed before <see cref="CompleteAt"/>, so it expires
-/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpired"/> may be called without the backplane's lock.
+/// R21.2: until when the memory may be used. It has no value that was removed before its last clearing or <see cref="ConfirmedAt"/>, so it expires
+/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpired"/> and <see cref="IsAwaited"/> may be read without the backplane's lock.
 /// </summary>
 /// <remarks>
 /// Its times are ticks since the start. They follow the monotonic clock, which stands still while a machine sleeps, so forward jumps of the
@@ -19,6 +19,7 @@ internal sealed class Trust
     private long _jumpedAt;
     private long _clearedAt;
     private long _completeAtTimeOfDay;
+    private long _awaitedAtTimeOfDay;
 
     public Trust(TimeSpan maxStaleTime, TimeProvider clock)
     {
@@ -35,7 +36,14 @@ internal sealed class Trust
     /// <summary>All removals that were made before this time have been applied.</summary>
     public long ConfirmedAt { get; private set; }
 
-    public long CompleteAt => Math.Max(ConfirmedAt, _clearedAt);
+    /// <summary>Since when all other instances wait for this one when they remove (R21.5); null while that is not known.</summary>
+    public long? KnownSince { get; set; }
+
+    /// <summary>Whether the others still wait for this instance. They stop that once they have not heard it for the same time.</summary>
+    public bool IsAwaited =>
+        Math.Abs(_clock.GetUtcNow().UtcTicks - Volatile.Read(ref _awaitedAtTimeOfDay)) < _maxStale;
+
+    private long CompleteAt => Math.Max(ConfirmedAt, _clearedAt);
 
     /// <summary>It is also true if the clock has been set far back, which the next <see cref="Advance"/> corrects.</summary>
     public bool HasExpired =>
@@ -75,5 +83,10 @@ internal sealed class Trust
         Publish();
     }
 
-    private void Publish() => Volatile.Write(ref _completeAtTimeOfDay, _timeOfDay - (Now - CompleteAt));
+    private void Publish()
+    {
+        var start = _timeOfDay - Now;
+        Volatile.Write(ref _completeAtTimeOfDay, start + CompleteAt);
+        Volatile.Write(ref _awaitedAtTimeOfDay, ConfirmedAt >= KnownSince ? start + ConfirmedAt : -_maxStale);
+    }
 }

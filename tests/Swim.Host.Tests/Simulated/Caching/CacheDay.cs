@@ -15,6 +15,8 @@ internal sealed class CacheDay
     private readonly ClusterCacheOptions _options;
     private readonly List<VirtualCache> _caches = [];
     private readonly HashSet<VirtualCache> _wereReady = [];
+    private readonly Dictionary<VirtualCache, double> _startedAt = [];
+    private readonly List<double> _stoppedAt = [];
     private readonly bool _isStormy;
     private double _faultUntil;
 
@@ -30,9 +32,23 @@ internal sealed class CacheDay
         History = new CacheHistory(_options.MaxStaleTime.TotalSeconds);
     }
 
+    private enum Fault
+    {
+        Crash,
+        Pause,
+        Split,
+        Mute,
+        Loss,
+        Reset,
+    }
+
     public CacheHistory History { get; }
 
-    public int Clearings => _caches.Sum(cache => cache.Clearings.Count);
+    /// <summary>What has happened, for a day that fails.</summary>
+    public List<string> Story { get; } = [];
+
+    /// <summary>The clearings at instances that have no reason of their own.</summary>
+    public int Clearings => _caches.Where(HasNoReasonToExpire).Sum(one => one.Clearings.Count);
 
     private Random Random => _cluster.Random;
 
@@ -73,7 +89,11 @@ internal sealed class CacheDay
     {
         var machine = _cluster.Add(null, [.. Serving.Select(cache => cache.Machine)]);
         _caches.Add(new VirtualCache(_cluster, machine, _options));
-        return _caches[^1];
+        var cache = _caches[^1];
+        cache.Log.OnLog = entry => Tell($"{cache}: {entry.Message}");
+        _startedAt[cache] = Now;
+        Tell($"{cache} starts");
+        return cache;
     }
 
     /// <summary>Keys with low numbers change often, and the others never.</summary>
@@ -98,7 +118,11 @@ internal sealed class CacheDay
             return;
         }
 
-        History.Miss(cache, key, Now);
+        if (HasNoReasonToExpire(cache))
+        {
+            History.Miss(cache, key, Now);
+        }
+
         var began = Now;
         var entry = cache.Memory.CreateEntry(key);
         entry.Value = History.ValueOf(key);
@@ -111,10 +135,15 @@ internal sealed class CacheDay
         }
     }
 
+    /// <summary>One that has left lets its entries expire. So does one that started just as another left, and never got its removals.</summary>
+    private bool HasNoReasonToExpire(VirtualCache cache) =>
+        !cache.IsStopping && !_stoppedAt.Exists(time => Math.Abs(time - _startedAt[cache]) < 1);
+
     private void Write(VirtualCache cache)
     {
         var key = $"key:{Random.Next(20)}";
         var change = History.Change(key, Now);
+        Tell($"{cache} removes {key}");
         var waiting = cache.RemoveAndWait(key);
         var known = cache.Others.ToHashSet();
         var madeAt = Now;
@@ -136,7 +165,7 @@ internal sealed class CacheDay
         {
             var tool = Start();
             Write(tool);
-            tool.Stop();
+            Stop(tool, finishSeconds: 0);
         }
         else if (Serving.Length < 4 || (choice == 1 && Serving.Length < 6))
         {
@@ -145,30 +174,44 @@ internal sealed class CacheDay
         else
         {
             // The oldest that serves stays, so that one instance outlives each that finishes its requests.
-            _cluster.Draw(Serving[1..]).Stop(finishSeconds: _cluster.Draw([0, 0.5, 20]));
+            Stop(_cluster.Draw(Serving[1..]), _cluster.Draw([0, 0.5, 20]));
         }
     }
+
+    private void Stop(VirtualCache cache, double finishSeconds)
+    {
+        Tell($"{cache} stops, and finishes its requests for {finishSeconds} s");
+        _stoppedAt.Add(Now);
+        cache.Stop(finishSeconds);
+    }
+
+    private void Tell(string what) => Story.Add($"{Now:0.000} {what}");
 
     private void Disturb()
     {
         var victim = _cluster.Draw(Available);
         var seconds = _cluster.Draw([1.5, 4, 8, 15, 40]);
+        var fault = _cluster.Draw(Enum.GetValues<Fault>());
+        var side = Available.Where(_ => Random.Next(2) == 0).ToArray();
+        Tell(
+            $"{fault} for {seconds} s: {(fault == Fault.Split ? string.Join<VirtualCache>(", ", side) : victim)}"
+        );
 
-        switch (Random.Next(6))
+        switch (fault)
         {
-            case 0 when Serving.Length > 2:
+            case Fault.Crash when Serving.Length > 2:
                 victim.Machine.Crash();
                 break;
-            case 1:
+            case Fault.Pause:
                 victim.Process.Pause(seconds);
                 break;
-            case 2:
-                _cluster.Split([.. Available.Where(_ => Random.Next(2) == 0).Select(one => one.Machine)]);
+            case Fault.Split:
+                _cluster.Split([.. side.Select(one => one.Machine)]);
                 break;
-            case 3:
+            case Fault.Mute:
                 _cluster.Network.Mute(victim.Machine.Number, 1_000_000);
                 break;
-            case 4:
+            case Fault.Loss:
                 _cluster.Degrade(15);
                 break;
             default:

@@ -22,7 +22,10 @@ public sealed class CacheDayTests
         history.Change("key", 0.5).HasWaited = _ => hasWaited;
         var failure = Record.Exception(() => history.Hit("instance", "key", value, time));
 
-        Assert.True(fault is null ? failure is null : failure?.Message.Contains(fault) == true, failure?.Message);
+        Assert.True(
+            fault is null ? failure is null : failure?.Message.Contains(fault) == true,
+            failure?.Message
+        );
     }
 
     [Theory]
@@ -41,7 +44,14 @@ public sealed class CacheDayTests
     private static void Play(int randomSeed)
     {
         var day = new CacheDay(randomSeed);
-        day.Play();
+
+        if (Record.Exception(day.Play) is { } failure)
+        {
+            var story = day.Story.Where(line =>
+                line.Split(" removes ") is not [_, var key] || failure.Message.Contains($"{key} ")
+            );
+            Assert.Fail(string.Join('\n', [.. story.TakeLast(30), failure]));
+        }
 
         Assert.True(day.History.Hits > 10_000, $"Only {day.History.Hits} reads were hits.");
         Assert.True(randomSeed % 3 != 0 || day.Clearings == 0, $"A calm day had {day.Clearings} clearings.");

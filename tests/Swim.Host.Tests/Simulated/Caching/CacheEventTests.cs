@@ -1,5 +1,3 @@
-using Swim.Caching;
-
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R21.7: beside an instance without channels, removals also travel as events.</summary>
@@ -105,11 +103,12 @@ public sealed class CacheEventTests : CacheTest
     {
         var caches = Form(2);
         Cluster.Network.HasStreams = false;
-        Read(20);
+        Read(21);
+        Fill(caches[1]);
         caches[0].Memory.Remove(Price);
-        Read(1);
+        Cluster.Run(1);
 
-        Assert.Equal(Price, Assert.Single(EventOutbox.Read(Assert.Single(caches[0].SentEvents))!).Name);
+        Assert.Equal((false, true), (caches[1].Has(Price), caches[1].Has(Stays)));
     }
 
     private (VirtualCache Old, VirtualCache Current) Mixed()

@@ -8,7 +8,11 @@ public sealed class CacheMessageTests : CacheTest
     [Fact]
     public void A_batch_has_these_bytes()
     {
-        ReadOnlySpan<Removal> removals = [Removal.OfKey("ö"), new(RemovalKind.Tag, "\uD800", new byte[] { 7 })];
+        ReadOnlySpan<Removal> removals =
+        [
+            Removal.OfKey("ö"),
+            new(RemovalKind.Tag, "\uD800", new byte[] { 7 }),
+        ];
         var batch = CacheMessages.TakeBatch(ref removals, new DateTimeOffset(258, TimeSpan.Zero));
 
         Assert.Equal(

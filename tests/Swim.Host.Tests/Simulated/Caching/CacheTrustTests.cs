@@ -82,7 +82,8 @@ public sealed class CacheTrustTests : CacheTest
             writer.Memory.Remove(Price);
             Cluster.Run(10);
             Assert.False(reader.Has(Price));
-            Assert.Contains("cannot be heard", Assert.Single(reader.Log.Entries(3)).Message);
+            Assert.Single(reader.Log.Entries(3));
+            Assert.Contains("cannot be heard", reader.Log.Entries(1)[^1].Message);
         }
 
         Cluster.Network.Heal();
@@ -196,7 +197,13 @@ public sealed class CacheTrustTests : CacheTest
     [Fact]
     public void A_subscriber_that_was_skipped_clears_its_memory()
     {
-        var caches = Form(2, Defaults with { Messaging = new() { BufferBytes = 256 << 10, QueueBytes = 256 << 10 } });
+        var caches = Form(
+            2,
+            Defaults with
+            {
+                Messaging = new() { BufferBytes = 256 << 10, QueueBytes = 256 << 10 },
+            }
+        );
         caches[1].Subscription.IsReading = false;
 
         for (var count = 0; count < 40; count++)

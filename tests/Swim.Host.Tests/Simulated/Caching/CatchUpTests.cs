@@ -46,7 +46,20 @@ public sealed class CatchUpTests : CacheTest
         Cluster.Run(0.01);
         Assert.False(newcomer.Has(Price));
         Read(60);
-        AssertNoClearings();
+        Assert.All(Caches.Except([caches[2]]), cache => Assert.Empty(cache.Clearings));
+    }
+
+    [Fact]
+    public void An_instance_that_has_left_expires_its_entries_because_newcomers_do_not_send_to_it()
+    {
+        var caches = Form(2);
+        caches[1].Stop(finishSeconds: 25);
+        Cluster.Run(2);
+        Start().Memory.Remove(Price);
+        Cluster.Run(10);
+
+        Assert.False(caches[1].Has(Price));
+        Assert.Empty(caches[1].Log.Entries(3));
     }
 
     [Fact]
@@ -135,6 +148,21 @@ public sealed class CatchUpTests : CacheTest
 
         Cluster.Run(4);
         Assert.Equal(("Gap", ""), (ClearingsOf(newcomer), ClearingsOf(caches[1])));
+    }
+
+    [Fact]
+    public void A_newcomer_in_a_partition_expires_its_entries_until_that_ends()
+    {
+        var caches = Form(3);
+        Cluster.Split(caches[0].Machine);
+        Read(20);
+        var newcomer = Start();
+        Read(35);
+        Assert.Equal("Unconfirmed Unconfirmed Unconfirmed", ClearingsOf(newcomer));
+
+        Cluster.Network.Heal();
+        Read(60);
+        Assert.Single(newcomer.Log.Entries(4));
     }
 
     [Fact]

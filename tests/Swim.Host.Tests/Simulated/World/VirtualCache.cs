@@ -189,7 +189,8 @@ internal sealed class VirtualCache : TimeProvider, IBackplaneWorld, ILocalCache
             }
         );
 
-    private void Every(double seconds, Action action) => Later(action + (() => Every(seconds, action)), seconds);
+    private void Every(double seconds, Action action) =>
+        Later(action + (() => Every(seconds, action)), seconds);
 
     private void Receive(ClusterEvent told)
     {

@@ -195,6 +195,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     private long? DelayTo(VirtualMachine other, int bytes) =>
         cluster.Network.SendOverStream(owner.Machine.Number, other.Number, bytes, bytes == 0)
             is { IsValueSome: true } delay
+        && cluster.Network.HasStreams
         && owner.Machine.HasRoute
         && other.HasRoute
             ? Math.Max(delay.Value, TicksOf(0.0001))
