@@ -12,6 +12,9 @@ internal sealed partial class SwimService
     /// <summary>Ends what another member takes over, such as jobs. The host may stop its services in any order, or all at once.</summary>
     public ConcurrentBag<Func<CancellationToken, Task>> BeforeLeaving { get; } = [];
 
+    /// <summary>Ends what needs the member until its end. A host that was not stopped disposes its services in any order.</summary>
+    public ConcurrentBag<IAsyncDisposable> Dependents { get; } = [];
+
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (Running is not { ConnectionState: not ConnectionState.Defunct } node)

@@ -167,6 +167,8 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public async ValueTask DisposeAsync()
     {
+        await Task.WhenAll(Dependents.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
+
         if (Running is { } node)
         {
             Running = null;

@@ -19,6 +19,7 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
     private readonly BackplaneWorld _world;
     private Task _ready = Task.CompletedTask;
     private Task _running = Task.CompletedTask;
+    private bool _hasWarned;
     private int _isLeaving;
     private int _isDisposed;
 
@@ -31,6 +32,7 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
         _world = new BackplaneWorld(backplane.Topic, cluster, messenger, _subscription, backplane.Clock);
         backplane.Start(_world);
         (cluster as SwimService)?.BeforeLeaving.Add(BeforeLeavingAsync);
+        (cluster as SwimService)?.Dependents.Add(this);
     }
 
     public Task StartingAsync(CancellationToken cancellationToken)
@@ -67,7 +69,12 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
 
         // A host can be disposed without being stopped.
         await BeforeLeavingAsync(CancellationToken.None).ConfigureAwait(false);
-        _backplane.WarnIfUndelivered();
+
+        if (!_hasWarned)
+        {
+            _backplane.WarnIfUndelivered();
+        }
+
         _backplane.Stop();
 
         // The subscription stays, because the member's farewell must follow the last removal, and the member ends it then.
@@ -94,11 +101,18 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
             return;
         }
 
-        if (_backplane.HasUnsent || node.Members.Count > 0)
+        if (_world.HasPublished || node.Members.Count > 0)
         {
             await _ready
                 .WaitAsync(LeaveTimeout, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // After it has left, a member no longer shows that it never joined.
+        if (_world.HasPublished && node.IsJoining)
+        {
+            _hasWarned = true;
+            CacheLog.NotDelivered(_backplane.Logger, _backplane.Topic, "it has not joined the cluster");
         }
 
         await PublishEventAsync(cancellationToken)
@@ -122,6 +136,9 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
             )
             {
                 CacheLog.Failed(_backplane.Logger, exception, _backplane.Topic);
+
+                // Otherwise the others would wait for answers that never come.
+                _subscription.Dispose();
             }
 
             _backplane.Stop();

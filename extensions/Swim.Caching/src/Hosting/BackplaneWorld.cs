@@ -15,6 +15,9 @@ internal sealed class BackplaneWorld(
 
     public SwimSnapshot<NodeIdentity>? Snapshot => _hasStarted || Node is not null ? cluster.Snapshot : null;
 
+    /// <summary>Whether this instance has ever tried to send a removal.</summary>
+    public bool HasPublished { get; private set; }
+
     public bool HasChannels => (cluster as ITraitsRequester)?.NodeOptions.Streams == true;
 
     public bool MayBeCutOff => Node?.MayBeCutOff == true;
@@ -42,6 +45,8 @@ internal sealed class BackplaneWorld(
 
     public async ValueTask<string?> PublishAsync(byte[] message)
     {
+        HasPublished = true;
+
         try
         {
             await messenger.PublishAsync(topic, message, CancellationToken.None).ConfigureAwait(false);

@@ -19,10 +19,9 @@ internal sealed class CacheRegistration
         Options = options;
     }
 
-    /// <summary>It can be changed until the container is built, like <see cref="Options"/>.</summary>
-    public string Topic { get; set; }
+    public string Topic { get; private set; }
 
-    public ClusterCacheOptions Options { get; set; }
+    public ClusterCacheOptions Options { get; private set; }
 
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public static ClusterCacheOptions OptionsOf(Action<ClusterCacheOptions>? configure)
@@ -53,13 +52,7 @@ internal sealed class CacheRegistration
         Action<IServiceProvider> resolveCache
     )
     {
-        if (IsTaken(builder, topic))
-        {
-            throw new InvalidOperationException(
-                $"Two caches of this service would share their removals as {topic}. Add each cache once, and give each its own Name."
-            );
-        }
-
+        RequireFree(builder, topic);
         var registration = new CacheRegistration(builder.Name, topic, options);
         builder.Services.AddKeyedSingleton(registration, (services, _) => registration.Create(services));
         builder.Services.AddSingleton<IHostedService>(services =>
@@ -80,6 +73,29 @@ internal sealed class CacheRegistration
 
     public Backplane BackplaneOf(IServiceProvider services) =>
         services.GetRequiredKeyedService<Backplane>(this);
+
+    /// <summary>Gives it another topic and other options, before the container is built.</summary>
+    /// <exception cref="InvalidOperationException">Another cache of the member has this topic.</exception>
+    public void Change(ISwimBuilder builder, string topic, ClusterCacheOptions options)
+    {
+        if (topic != Topic)
+        {
+            RequireFree(builder, topic);
+        }
+
+        Topic = topic;
+        Options = options;
+    }
+
+    private static void RequireFree(ISwimBuilder builder, string topic)
+    {
+        if (IsTaken(builder, topic))
+        {
+            throw new InvalidOperationException(
+                $"Two caches of this service would share their removals as {topic}. Add each cache once, and give each its own Name."
+            );
+        }
+    }
 
     private Backplane Create(IServiceProvider services) =>
         new(

@@ -49,8 +49,7 @@ internal sealed class KeyedCaches
 
         if (_taken.TryGetValue(key, out var registration))
         {
-            registration.Topic = topic;
-            registration.Options = options;
+            registration.Change(builder, topic, options);
         }
         else
         {
