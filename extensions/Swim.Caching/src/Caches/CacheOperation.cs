@@ -46,13 +46,16 @@ internal sealed class CacheOperation(
 
     public ValueSource Source => source;
 
+    /// <summary>They are copied, because the caller may change its list while the value is still being written.</summary>
+    public string[] Tags { get; } = tags is null ? [] : [.. tags];
+
     /// <summary>What it has stored in the memory, if anything.</summary>
     public object? Stored { get; set; }
 
     public bool IsOutdated =>
         source == ValueSource.SecondLevel
             ? removals.WasCopyRemovedSince(_began, key)
-            : removals.WasRemovedSince(_began, key, tags);
+            : removals.WasRemovedSince(_began, key, Tags);
 
     /// <summary>The operation of this flow, if it is about this key.</summary>
     public static CacheOperation? For(string key) =>

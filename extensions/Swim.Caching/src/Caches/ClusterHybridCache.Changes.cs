@@ -5,6 +5,9 @@ namespace Swim.Caching;
 /// <content>The changes of this instance, which go to the second level first and then to the others, and the removals of the others.</content>
 internal sealed partial class ClusterHybridCache
 {
+    // So many removals go to the second level at once. The others are told after each part, because their repairs need a prompt removal.
+    private const int PartSize = 64;
+
     public Task Applied => _levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
 
     public override async ValueTask SetAsync<T>(
@@ -27,7 +30,7 @@ internal sealed partial class ClusterHybridCache
         var operation = new CacheOperation(_backplane.Removals, ValueSource.Caller, key, tags);
         CacheOperation.Current = operation;
         var change = levels.Cache.SetAsync(key, value, options, tags, cancellationToken);
-        await EndChangeAsync(change, levels, removals, operation, cancellationToken).ConfigureAwait(false);
+        await EndChangeAsync(change, removals, operation, cancellationToken).ConfigureAwait(false);
     }
 
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
@@ -67,57 +70,51 @@ internal sealed partial class ClusterHybridCache
         {
             _writes.Repair(removal.Name);
         }
+        else if (removal.Kind == RemovalKind.Tag)
+        {
+            _writes.RepairTag(removal.Name);
+        }
     }
 
     public bool Clear(ClearReason reason)
     {
         var hadEntries = _levels.Memory.Inner.Count > 0;
         _levels = _createLevels();
-
-        // Removals that are only late still arrive, and repair the second level then.
-        if (reason is ClearReason.Gap or ClearReason.Vanished or ClearReason.Recovered)
-        {
-            _writes.RepairAll();
-        }
-
+        _writes.RepairAll();
         return hadEntries;
     }
 
     public void Confirmed(TimeSpan age) => _writes.Confirmed(age);
 
-    private static async ValueTask RemoveFromLevelsAsync(
+    /// <summary>The removal of what reads of the second level have copied into a memory. A tag has no special form for that.</summary>
+    private static Removal CopiesOf(Removal removal) =>
+        removal.Kind == RemovalKind.Key ? Removal.OfCopy(removal.Name) : removal;
+
+    private static async Task RemoveFromLevelsAsync(
         HybridCache cache,
-        Removal[] removals,
+        Removal removal,
         CancellationToken cancellationToken
     )
     {
-        CacheOperation.Current = null;
-
-        foreach (var (kind, name, _) in removals)
-        {
-            var removing =
-                kind == RemovalKind.Tag
-                    ? cache.RemoveByTagAsync(name, cancellationToken)
-                    : cache.RemoveAsync(name, cancellationToken);
-            await removing.ConfigureAwait(false);
-        }
+        var removing =
+            removal.Kind == RemovalKind.Tag
+                ? cache.RemoveByTagAsync(removal.Name, cancellationToken)
+                : cache.RemoveAsync(removal.Name, cancellationToken);
+        await removing.ConfigureAwait(false);
     }
 
     private async ValueTask RemoveAsync(Removal[] removals, CancellationToken cancellationToken)
     {
-        // The others are told after each part, so that a bulk removal from a slow second level does not keep them waiting.
-        var partSize = _levels.HasSecondLevel ? 256 : int.MaxValue;
-
-        for (var done = 0; done < removals.Length; )
+        foreach (var part in removals.Chunk(_levels.HasSecondLevel ? PartSize : int.MaxValue))
         {
-            var part =
-                removals.Length <= partSize
-                    ? removals
-                    : removals[done..Math.Min(done + partSize, removals.Length)];
-            done += part.Length;
             var levels = BeginChange(part);
-            var change = RemoveFromLevelsAsync(levels.Cache, part, cancellationToken);
-            await EndChangeAsync(change, levels, part, null, cancellationToken).ConfigureAwait(false);
+            var change = Task.WhenAll(
+                Array.ConvertAll(
+                    part,
+                    removal => RemoveFromLevelsAsync(levels.Cache, removal, cancellationToken)
+                )
+            );
+            await EndChangeAsync(new ValueTask(change), part, null, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -141,7 +138,6 @@ internal sealed partial class ClusterHybridCache
     /// <summary>The others are told only after the change, or they would read the old value from the second level again.</summary>
     private async ValueTask EndChangeAsync(
         ValueTask change,
-        CacheLevels levels,
         Removal[] removals,
         CacheOperation? set,
         CancellationToken cancellationToken
@@ -153,47 +149,35 @@ internal sealed partial class ClusterHybridCache
         }
         catch
         {
-            RemoveLateCopies(levels, removals, set);
+            RemoveLateCopies(removals, set);
             _ = _backplane.Send(removals);
             throw;
         }
 
-        RemoveLateCopies(levels, removals, set);
+        RemoveLateCopies(removals, set);
         var isConfirmed = await _backplane.SendAsync(removals, cancellationToken).ConfigureAwait(false);
 
         // An instance may have read an old value that another one has taken out of the second level only now (R21.6).
-        if (isConfirmed && _backplane.Options.WaitForAllInstances && levels.HasSecondLevel)
+        if (isConfirmed && _backplane.Options.WaitForAllInstances && _levels.HasSecondLevel)
         {
             await _writes.Repairs.WaitAsync(cancellationToken).ConfigureAwait(false);
-            Removal[] copies =
-            [
-                .. from removal in removals
-                where removal.Kind == RemovalKind.Key
-                select Removal.OfCopy(removal.Name),
-            ];
-            RemoveLateCopies(levels, copies, set);
+            var copies = Array.ConvertAll(removals, CopiesOf);
+            RemoveLateCopies(copies, set);
             await _backplane.SendAsync(copies, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Removes what reads have brought into the memory during a change, and applies the change to levels that are newer than it.</summary>
-    private void RemoveLateCopies(CacheLevels changed, Removal[] removals, CacheOperation? set)
+    /// <summary>Removes what reads have brought into the memory during a change, which also reaches levels that are newer than it.</summary>
+    private void RemoveLateCopies(Removal[] removals, CacheOperation? set)
     {
         foreach (var removal in removals)
         {
-            if (removal.Kind != RemovalKind.Tag)
+            if (_levels.HasSecondLevel)
             {
-                if (changed.HasSecondLevel)
-                {
-                    _backplane.Removals.Note(Removal.OfCopy(removal.Name));
-                }
+                _backplane.Removals.Note(CopiesOf(removal));
+            }
 
-                RemoveFromMemory(removal, set?.Stored);
-            }
-            else if (changed != _levels)
-            {
-                RemoveFromMemory(removal, stored: null);
-            }
+            RemoveFromMemory(removal, set?.Stored);
         }
     }
 

@@ -71,7 +71,10 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
     {
         var value = await result.ConfigureAwait(false);
 
-        return read.Ticket.HasLoaded || !_backplane.Removals.Remembers(read.Key, read.Tags)
+        // While the memory is off, removals may be missing, so any load that was under way is in doubt.
+        var isInDoubt = _backplane.IsMemoryOff || _backplane.Removals.Remembers(read.Key, read.Tags);
+
+        return read.Ticket.HasLoaded || !isInDoubt
             ? value
             : await read.StartAsync(options, cancellationToken).ConfigureAwait(false);
     }

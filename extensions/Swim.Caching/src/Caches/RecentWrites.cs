@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Swim.Caching;
@@ -20,6 +21,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Write> _latest = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<Write>> _byTag = new(StringComparer.Ordinal);
     private readonly Queue<Write> _inOrder = [];
 
     // The repairs of one key are in one chain, and the number of chains bounds the load on the second level.
@@ -47,7 +49,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         Func<Task> send
     )
     {
-        var write = new Write(level, key, HashOf(value));
+        var write = new Write(level, key, load.Tags, HashOf(value));
 
         // A removal is noted before it looks for writes, so either this sees the removal, or the removal sees this write.
         lock (_lock)
@@ -57,14 +59,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
                 return;
             }
 
-            write.Earlier = _latest.GetValueOrDefault(key);
-            _latest[key] = write;
-            _inOrder.Enqueue(write);
-
-            if (_inOrder.Count > MaxWrites)
-            {
-                ForgetOldest();
-            }
+            Remember(write);
         }
 
         try
@@ -80,6 +75,28 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
 
     /// <summary>Another instance has removed or set the key.</summary>
     public void Repair(string key) => RepairIf(key, _ => true);
+
+    /// <summary>
+    /// Another instance has removed the tag. The time of that removal does not cover each old value, because the clocks of instances differ, and
+    /// Microsoft's cache gives a load the time of its end if the tag was also removed just before it.
+    /// </summary>
+    public void RepairTag(string tag)
+    {
+        lock (_lock)
+        {
+            if (tag == "*")
+            {
+                RepairAll();
+            }
+            else if (_byTag.Remove(tag, out var writes))
+            {
+                foreach (var write in writes)
+                {
+                    Repair(write.Key);
+                }
+            }
+        }
+    }
 
     /// <summary>This instance is about to remove or set the key in the second level, which only a write that is under way can overtake.</summary>
     public void RepairIfUnderWay(string key) => RepairIf(key, write => !write.Ended.Task.IsCompleted);
@@ -112,6 +129,23 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
     private static ulong HashOf(ReadOnlySequence<byte> value) =>
         XxHash3.HashToUInt64(value.IsSingleSegment ? value.FirstSpan : value.ToArray());
 
+    private void Remember(Write write)
+    {
+        write.Earlier = _latest.GetValueOrDefault(write.Key);
+        _latest[write.Key] = write;
+        _inOrder.Enqueue(write);
+
+        foreach (var tag in write.Tags)
+        {
+            (CollectionsMarshal.GetValueRefOrAddDefault(_byTag, tag, out _) ??= []).Add(write);
+        }
+
+        if (_inOrder.Count > MaxWrites)
+        {
+            ForgetOldest();
+        }
+    }
+
     private void ForgetOldest()
     {
         var oldest = _inOrder.Dequeue();
@@ -120,6 +154,14 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         if (_latest.GetValueOrDefault(oldest.Key) == oldest)
         {
             _latest.Remove(oldest.Key);
+        }
+
+        foreach (var tag in oldest.Tags)
+        {
+            if (_byTag.TryGetValue(tag, out var writes) && writes.Remove(oldest) && writes.Count == 0)
+            {
+                _byTag.Remove(tag);
+            }
         }
     }
 
@@ -181,10 +223,11 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         repaired(key);
     }
 
-    private sealed class Write(IDistributedCache level, string key, ulong hash)
+    private sealed class Write(IDistributedCache level, string key, string[] tags, ulong hash)
     {
         public IDistributedCache Level => level;
         public string Key => key;
+        public string[] Tags => tags;
         public ulong Hash => hash;
 
         /// <summary>The write of the same key before this one, which may arrive later.</summary>

@@ -7,7 +7,13 @@ namespace Swim.Caching;
 internal class SecondLevel(IDistributedCache shared, RemovalClock removals, RecentWrites writes)
     : IDistributedCache
 {
-    private Task? _firstRead;
+    // Microsoft's cache stores the time of a tag's removal under this prefix.
+    private const string TagPrefix = "__MSFT_HCT__";
+
+    private readonly Lock _lock = new();
+
+    // It completes when Microsoft's cache has the answers to all reads of tags so far, and never fails.
+    private volatile Task _tagReads = Task.CompletedTask;
 
     public byte[]? Get(string key) => shared.Get(key);
 
@@ -34,27 +40,19 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
     ) => Write(key, new ReadOnlySequence<byte>(value), () => shared.SetAsync(key, value, options, token));
 
     /// <summary>
-    /// A new cache first reads when the tag <c>*</c> was removed, and takes every entry for valid until it knows. So other reads wait
-    /// until it has that answer. This method is not async, because its caller must see the operation that it begins.
+    /// Microsoft's cache reads a tag when it first meets it, and takes an entry for valid if that arrives before the answer. So an entry is
+    /// held back until the earlier reads of tags have ended. This method is not async, because its caller must see the operation that it begins.
     /// </summary>
     protected Task<T> Read<T>(string key, Func<Task<T>> read, CancellationToken token)
     {
-        if (_firstRead is { } first)
+        if (key.StartsWith(TagPrefix, StringComparison.Ordinal))
         {
-            CacheOperation.Current = new CacheOperation(removals, ValueSource.SecondLevel, key, tags: null);
-            return first.IsCompleted ? read() : ReadAfterAsync(first, read, token);
+            return FollowTagRead(read());
         }
 
-        // The cache has taken the answer when this continuation ends, because its own runs within it.
-        var answer = new TaskCompletionSource<T>();
-        _firstRead = read()
-            .ContinueWith(
-                answer.SetFromTask,
-                CancellationToken.None,
-                TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default
-            );
-        return answer.Task;
+        CacheOperation.Current = new CacheOperation(removals, ValueSource.SecondLevel, key, tags: null);
+        var tagReads = _tagReads;
+        return tagReads.IsCompleted ? read() : HoldBackAsync(read(), tagReads, token);
     }
 
     protected Task Write(string key, ReadOnlySequence<byte> value, Func<Task> write)
@@ -70,10 +68,30 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
             : write();
     }
 
-    private static async Task<T> ReadAfterAsync<T>(Task first, Func<Task<T>> read, CancellationToken token)
+    private static async Task<T> HoldBackAsync<T>(Task<T> reading, Task tagReads, CancellationToken token)
     {
-        await first.WaitAsync(token).ConfigureAwait(false);
-        return await read().ConfigureAwait(false);
+        var value = await reading.ConfigureAwait(false);
+        await tagReads.WaitAsync(token).ConfigureAwait(false);
+        return value;
+    }
+
+    private Task<T> FollowTagRead<T>(Task<T> reading)
+    {
+        // The cache has taken the answer when this continuation ends, because its own runs within it.
+        var answer = new TaskCompletionSource<T>();
+        var taken = reading.ContinueWith(
+            answer.SetFromTask,
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
+
+        lock (_lock)
+        {
+            _tagReads = Task.WhenAll(_tagReads, taken);
+        }
+
+        return answer.Task;
     }
 }
 
