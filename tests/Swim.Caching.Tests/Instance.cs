@@ -1,78 +1,162 @@
-using Microsoft.Extensions.Caching.Distributed;
-using Microsoft.Extensions.Caching.Hybrid;
-using Microsoft.Extensions.Caching.Memory;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Swim.Host;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 
 namespace Swim.Caching.Tests;
 
-/// <summary>An instance of a service with both caches. No time clears them, so only removals can make a test pass.</summary>
-internal sealed class Instance(IHost host) : IAsyncDisposable
+/// <summary>How an <see cref="Instance"/> differs from the usual one.</summary>
+internal sealed record Setup
 {
-    public ISwimCluster Cluster => host.Services.GetRequiredService<ISwimCluster>();
+    /// <summary>The second level. Without one, the service has that of <c>AddDistributedMemoryCache</c>.</summary>
+    public IDistributedCache? Shared { get; init; }
 
-    public HybridCache Cache => host.Services.GetRequiredService<HybridCache>();
+    public RedisServer? Redis { get; init; }
 
-    public IMemoryCache Memory => host.Services.GetRequiredService<IMemoryCache>();
+    public bool WaitsForAll { get; init; }
 
-    public static async Task<Instance> StartAsync(Instance? seed = null, IDistributedCache? shared = null)
+    /// <summary>By default no time clears a cache, so only removals can make a test pass.</summary>
+    public TimeSpan MaxStaleTime { get; init; } = TimeSpan.FromHours(1);
+
+    public Action<SwimOptions>? Member { get; init; }
+
+    /// <summary>Registers services before the caches are added.</summary>
+    public Action<ISwimBuilder>? Before { get; init; }
+
+    public Action<ISwimBuilder>? After { get; init; }
+
+    public void Configure(ClusterCacheOptions options)
     {
+        options.MaxStaleTime = MaxStaleTime;
+        options.WaitForAllInstances = WaitsForAll;
+    }
+}
+
+/// <summary>An instance of a service with both caches, in a real host on a loopback port.</summary>
+internal sealed class Instance : IAsyncDisposable
+{
+    private bool _isDisposed;
+
+    /// <summary>Builds the host, and does not start it.</summary>
+    public Instance(Instance? seed = null, Setup? setup = null)
+    {
+        setup ??= new Setup();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder
-            .Services.AddSwim(options =>
-            {
-                (options.Bind, options.Preset) = ("127.0.0.1:0", SwimPreset.Local);
-                options.ConfigureNode = node => node with { Config = Patient(node.Config) };
-                options.Seeds.Add($"{seed?.Cluster.LocalEndPoint}");
-            })
-            .AddClusterCache(options => options.MaxStaleTime = TimeSpan.FromHours(1))
-            .AddClusterMemoryCache(options => options.MaxStaleTime = TimeSpan.FromHours(1));
+        builder.Logging.AddProvider(new FakeLoggerProvider(Log));
+        var swim = builder.Services.AddSwim(options =>
+        {
+            options.Bind = "127.0.0.1:0";
+            options.Preset = SwimPreset.Local;
+            options.LeaveTimeout = Deadline.Generous;
+            options.ConfigureNode = node => node with { Config = Patient(node.Config) };
+            options.Seeds.Add($"{seed?.Cluster.LocalEndPoint}");
+            setup.Member?.Invoke(options);
+        });
+        AddSecondLevel(builder.Services, setup);
+        setup.Before?.Invoke(swim);
+        swim.AddClusterCache(setup.Configure).AddClusterMemoryCache(setup.Configure, keyPrefix: "a");
         builder.Services.AddHybridCache();
-        _ = shared is null
-            ? builder.Services.AddDistributedMemoryCache()
-            : builder.Services.AddSingleton(shared);
+        setup.After?.Invoke(swim);
 
-        var host = builder.Build();
-        await host.StartAsync(Deadline.Token);
-        var instance = new Instance(host);
+        Host = builder.Build();
+        Meters = new Meters(Host.Services);
+    }
 
-        // What is removed before it has joined does not reach it.
+    public IHost Host { get; }
+
+    public Meters Meters { get; }
+
+    public FakeLogCollector Log { get; } = new();
+
+    public ISwimCluster Cluster => Host.Services.GetRequiredService<ISwimCluster>();
+
+    public HybridCache Cache => Host.Services.GetRequiredService<HybridCache>();
+
+    /// <summary>Only its keys that begin with <c>a</c> are shared.</summary>
+    public IMemoryCache Memory => Host.Services.GetRequiredService<IMemoryCache>();
+
+    public Backplane Backplane => ((ClusterHybridCache)Cache).Backplane;
+
+    /// <summary>What the caches have logged as warnings and errors.</summary>
+    public IEnumerable<string> Warnings =>
+        from record in Log.GetSnapshot()
+        where record.Level >= LogLevel.Warning && record.Category == typeof(BackplaneService).FullName
+        select record.Message;
+
+    /// <summary>Completes when its caches have caught up, so that no earlier removal can still arrive.</summary>
+    public static async Task<Instance> StartAsync(Instance? seed = null, Setup? setup = null)
+    {
+        var instance = new Instance(seed, setup);
+        await instance.Host.StartAsync(Deadline.Token);
+        await (seed is null ? Task.CompletedTask : KnowEachOtherAsync(seed, instance));
         await Deadline.UntilAsync(
-            () =>
-                seed is null || instance.Cluster.RecentProbes.Count(probe => probe.RoundTrip is not null) > 2,
-            () => "it joins"
+            () => instance.Meters.AreAllTrusted,
+            () => $"it joins and catches up: {string.Join('\n', instance.Log.GetSnapshot())}"
         );
         return instance;
     }
 
-    /// <summary>The cached value, or else this one. The tag is the first letter of the key.</summary>
-    public async Task<string> GetAsync(string key, string value) =>
-        await Cache.GetOrCreateAsync(
-            key,
-            _ => ValueTask.FromResult(value),
-            tags: [key[..1]],
-            cancellationToken: Deadline.Token
+    public static Task KnowEachOtherAsync(Instance one, Instance other) =>
+        Deadline.UntilAsync(() => one.Knows(other) && other.Knows(one), () => "they know each other");
+
+    public HybridCache Keyed(object key) => Host.Services.GetRequiredKeyedService<HybridCache>(key);
+
+    /// <inheritdoc cref="Reading.GetAsync"/>
+    public Task<string> GetAsync(string key, string value) => Cache.GetAsync(key, value);
+
+    /// <inheritdoc cref="Reading.LoadsAsync"/>
+    public Task LoadsAsync(string key, string value) => Cache.LoadsAsync(key, value);
+
+    /// <summary>Waits until the HybridCache has applied this number of removals of other instances.</summary>
+    public Task AppliesAsync(int count) =>
+        Deadline.UntilAsync(
+            () => Meters.Sum("swim.cache.removals.applied") >= count,
+            () => $"{count} removals are applied, and not {Meters.Sum("swim.cache.removals.applied")}"
         );
 
-    public Task LoadsAsync(string key, string value) =>
+    public Task WarnsAsync(string text) =>
         Deadline.UntilAsync(
-            () => Task.Run(() => GetAsync(key, value)).Result == value,
-            () => $"{key} is {value}"
+            () => Warnings.Any(warning => warning.Contains(text)),
+            () => $"a warning has '{text}': {string.Join('\n', Warnings)}"
         );
 
     /// <summary>Clears the memory of the HybridCache, as a message does that it cannot read.</summary>
-    public Task ClearAsync()
+    public void Clear() =>
+        Backplane.Receive(new SwimMessage(SwimMessageKind.Message, Backplane.Topic, default, default));
+
+    /// <summary>Disposes the host without stopping it.</summary>
+    public async Task AbandonAsync()
     {
-        var backplane = ((ClusterHybridCache)Cache).Backplane;
-        backplane.Receive(new SwimMessage(SwimMessageKind.Message, backplane.Topic, default, default));
-        return Task.CompletedTask;
+        _isDisposed = true;
+        await ((IAsyncDisposable)Host).DisposeAsync();
+        Meters.Dispose();
     }
 
     public async ValueTask DisposeAsync()
     {
-        await host.StopAsync(Deadline.Token);
-        host.Dispose();
+        if (!_isDisposed)
+        {
+            await Host.StopAsync(Deadline.Token);
+            await AbandonAsync();
+        }
+    }
+
+    private static void AddSecondLevel(IServiceCollection services, Setup setup)
+    {
+        if (setup.Redis is { } redis)
+        {
+            // A busy machine must not make an operation fail.
+            services.AddStackExchangeRedisCache(options =>
+                options.Configuration = $"{redis.Address},connectTimeout=30000,asyncTimeout=30000"
+            );
+        }
+        else if (setup.Shared is { } shared)
+        {
+            services.AddSingleton(shared);
+        }
+        else
+        {
+            services.AddDistributedMemoryCache();
+        }
     }
 
     /// <summary>No member is declared down, however busy the machine is.</summary>
@@ -82,4 +166,7 @@ internal sealed class Instance(IHost host) : IAsyncDisposable
             SuspectToDownAfter = TimeSpan.FromMinutes(10),
             AccountableAccusers = false,
         };
+
+    private bool Knows(Instance other) =>
+        Cluster.GetMetadata(other.Cluster.Identity).Tags.ContainsKey(Backplane.Topic);
 }

@@ -1,8 +1,6 @@
-using Microsoft.Extensions.Caching.Memory;
-
 namespace Swim.Caching.Tests;
 
-/// <summary>What one instance removes goes from the memory of the others, and nothing else does.</summary>
+/// <summary>R21.1: what one instance removes goes from the memory of the others, and nothing else does.</summary>
 public sealed class RemovalTests
 {
     [Theory]
@@ -10,179 +8,134 @@ public sealed class RemovalTests
     [InlineData("set", "old", "old")]
     [InlineData("a", "new", "old")]
     [InlineData("*", "new", "new")]
-    [Trait("Tier", "Long")]
-    public async Task A_removal_reaches_the_other_instance(string how, string sameTag, string otherTag)
+    public async Task A_removal_reaches_both_instances(string how, string sameTag, string otherTag)
     {
         await using var first = await Instance.StartAsync();
         await using var second = await Instance.StartAsync(first);
+        Instance[] both = [first, second];
         await Task.WhenAll(
-            second.GetAsync("a1", "old"),
-            second.GetAsync("a2", "old"),
-            second.GetAsync("b1", "old")
+            from one in both
+            from key in new[] { "a1", "a2", "b1" }
+            select one.GetAsync(key, "old")
         );
 
-        await RemoveAsync(first, how);
+        await first.Cache.ChangeAsync(how);
+        Assert.Equal("new", await first.GetAsync("a1", "new"));
         await second.LoadsAsync("a1", "new");
-        Assert.Equal(
-            (sameTag, otherTag),
-            (await second.GetAsync("a2", "new"), await second.GetAsync("b1", "new"))
-        );
+
+        foreach (var one in both)
+        {
+            Assert.Equal(sameTag, await one.GetAsync("a2", "new"));
+            Assert.Equal(otherTag, await one.GetAsync("b1", "new"));
+        }
     }
 
+    [Fact]
+    public Task A_removal_of_5000_keys_drops_nothing_else() => RemoveInBulkAsync(5_000, isOneCall: true);
+
     [Theory]
-    [InlineData("key")]
-    [InlineData("a")]
-    [InlineData("*")]
+    [InlineData(true)]
+    [InlineData(false)]
     [Trait("Tier", "Long")]
-    public async Task The_receiver_does_not_repeat_a_removal_in_the_second_level(string how)
-    {
-        var shared = new SharedLevel();
-        await using var first = await Instance.StartAsync(shared: shared);
-        await using var second = await Instance.StartAsync(first, shared);
-        await second.GetAsync("a1", "old");
-        await shared.HasChangesAsync(1);
-
-        await RemoveAsync(first, how);
-        await second.LoadsAsync("a1", "new");
-        await Deadline.UntilAsync(
-            () => shared.Changed.Count >= 3 && shared.Changed.Last() == "a1",
-            () => "the new value is written"
-        );
-
-        // A read that overlaps the removal may load and write the value once more, so only removals are counted.
-        Assert.Single(how == "key" ? shared.Removed : shared.Changed.Where(key => key != "a1"));
-    }
-
-    [Theory]
-    [InlineData("a", "old")]
-    [InlineData("*", "new")]
-    public async Task After_its_memory_is_cleared_an_instance_takes_what_is_valid_from_the_second_level(
-        string missed,
-        string otherTag
-    )
-    {
-        var shared = new SharedLevel();
-        await using var first = await Instance.StartAsync(shared: shared);
-        await using var apart = await Instance.StartAsync(shared: shared);
-        await Task.WhenAll(apart.GetAsync("a1", "old"), apart.GetAsync("b1", "old"));
-        await shared.HasChangesAsync(2);
-        await RemoveAsync(first, missed);
-
-        // What it says of tags comes after the value.
-        var slow = new TaskCompletionSource();
-        shared.Reading = key => key.EndsWith(missed) ? slow.Task : Task.CompletedTask;
-        await apart.ClearAsync();
-        var reading = apart.Cache.GetOrCreateAsync(
-            "a1",
-            _ => ValueTask.FromResult("new"),
-            tags: ["a"],
-            cancellationToken: CancellationToken.None
-        );
-        slow.SetResult();
-        Assert.Equal(("new", otherTag), (await reading, await apart.GetAsync("b1", "new")));
-    }
-
-    [Theory]
-    [InlineData("key")]
-    [InlineData("a")]
-    public async Task A_value_that_is_removed_while_it_is_loaded_is_kept_in_no_level(string how)
-    {
-        var shared = new SharedLevel();
-        await using var only = await Instance.StartAsync(shared: shared);
-
-        await only.Cache.GetOrCreateAsync(
-            "a1",
-            async _ =>
-            {
-                await RemoveAsync(only, how);
-                return "old";
-            },
-            tags: ["a"],
-            cancellationToken: Deadline.Token
-        );
-
-        await shared.HasChangesAsync(1);
-        Assert.Equal("new", await only.GetAsync("a1", "new"));
-    }
-
-    [Theory]
-    [InlineData(false, 3)]
-    [InlineData(true, 2)]
-    public async Task A_write_to_the_second_level_that_a_removal_or_a_clearing_overtook_is_undone(
-        bool clears,
-        int changes
-    )
-    {
-        var slow = new TaskCompletionSource();
-        var shared = new SharedLevel { Writing = slow.Task };
-        await using var only = await Instance.StartAsync(shared: shared);
-        await only.Cache.GetOrCreateAsync(
-            "a1",
-            _ => ValueTask.FromResult("old"),
-            cancellationToken: CancellationToken.None
-        );
-        await (clears ? only.ClearAsync() : RemoveAsync(only, "key").AsTask());
-
-        slow.SetResult();
-        await shared.HasChangesAsync(changes);
-        Assert.Equal("new", await only.GetAsync("a1", "new"));
-    }
+    public Task A_removal_of_200000_keys_drops_nothing_else(bool isOneCall) =>
+        RemoveInBulkAsync(200_000, isOneCall);
 
     [Fact]
-    public async Task A_read_of_the_second_level_that_a_removal_overtook_is_made_again()
-    {
-        var (shared, slow) = (new SharedLevel(), new TaskCompletionSource());
-        await using var only = await Instance.StartAsync(shared: shared);
-        await only.Cache.SetAsync("a1", "old", cancellationToken: Deadline.Token);
-        await only.ClearAsync();
-        shared.Reading = _ => slow.Task;
-
-        var reading = only.Cache.GetOrCreateAsync(
-            "a1",
-            _ => ValueTask.FromResult("new"),
-            cancellationToken: CancellationToken.None
-        );
-        await RemoveAsync(only, "key");
-        slow.SetResult();
-        Assert.Equal("new", await reading);
-    }
-
-    [Fact]
-    public async Task A_key_of_the_memory_cache_goes_everywhere_and_an_unknown_payload_clears_all()
+    public async Task A_key_arrives_as_it_is_even_if_it_is_no_valid_text()
     {
         await using var first = await Instance.StartAsync();
         await using var second = await Instance.StartAsync(first);
-        Array.ForEach<object>(["a", "b", 7], key => second.Memory.Set(key, "old"));
+        string[] keys = ["größe:🙂", "half:\ud83d", new('k', 1024)];
+        await Task.WhenAll(keys.Append("kept").Select(key => second.GetAsync(key, "old")));
 
-        first.Memory.Remove("a");
-        await Deadline.UntilAsync(() => second.Memory.Get("a") is null, () => "a goes");
-        Assert.Equal("old", second.Memory.Get("b"));
-
-        await first.Cluster.PublishAsync("memory-cache.default", new byte[] { 1, 0, 200 }, Deadline.Token);
-        await Deadline.UntilAsync(() => second.Memory.Get("b") is null, () => "b goes");
-        Assert.Equal("old", second.Memory.Get(7));
+        await first.Cache.RemoveAsync(keys, Deadline.Token);
+        await Task.WhenAll(keys.Select(key => second.LoadsAsync(key, "new")));
+        Assert.Equal("old", await second.GetAsync("kept", "new"));
     }
 
     [Fact]
-    public async Task The_memory_cache_keeps_no_value_that_is_removed_while_it_is_loaded()
+    public async Task A_null_key_is_refused_and_a_blank_tag_is_ignored()
     {
         await using var only = await Instance.StartAsync();
-        only.Memory.GetOrCreate(
-            "a",
-            _ =>
-            {
-                only.Memory.Remove("a");
-                return "old";
-            }
+        await only.GetAsync("a1", "old");
+
+        await Assert.ThrowsAsync<ArgumentNullException>(async () =>
+            await only.Cache.RemoveAsync((string)null!, Deadline.Token)
         );
-        Assert.Null(only.Memory.Get("a"));
+        await Assert.ThrowsAsync<ArgumentNullException>(async () =>
+            await only.Cache.RemoveAsync(["a1", null!], Deadline.Token)
+        );
+        await only.Cache.RemoveByTagAsync([null!, " "], Deadline.Token);
+        Assert.Equal("old", await only.GetAsync("a1", "new"));
+        Assert.Equal(0, only.Meters.Sum("swim.cache.removals.sent"));
     }
 
-    private static ValueTask RemoveAsync(Instance instance, string how) =>
-        how switch
+    [Fact]
+    public async Task Instances_that_fill_a_key_in_turn_keep_their_values()
+    {
+        await using var first = await Instance.StartAsync();
+        await using var second = await Instance.StartAsync(first);
+        await first.Cache.FillAsync("a1", "first", tags: ["a"], cancellationToken: Deadline.Token);
+        await second.Cache.FillAsync("a1", "second", cancellationToken: Deadline.Token);
+        await second.Cache.FillAsync("a1", "ignored", cancellationToken: Deadline.Token);
+
+        // Removals arrive in order, so one that a fill had sent would be there before this one.
+        await second.Cache.RemoveAsync("other", Deadline.Token);
+        await first.AppliesAsync(1);
+        Assert.Equal("first", await first.GetAsync("a1", "loaded"));
+        Assert.Equal("second", await second.GetAsync("a1", "loaded"));
+
+        await second.Cache.ChangeAsync("a");
+        await first.LoadsAsync("a1", "loaded");
+    }
+
+    /// <summary>R21.7.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Removals_travel_to_and_from_an_instance_with_Streams_off(bool otherHasStreams)
+    {
+        await using var first = new Instance(
+            null,
+            new() { Member = member => member.Streams = otherHasStreams }
+        );
+        await first.Host.StartAsync(Deadline.Token);
+        await using var second = new Instance(first, new() { Member = member => member.Streams = false });
+        await second.Host.StartAsync(Deadline.Token);
+        await Instance.KnowEachOtherAsync(first, second);
+
+        foreach (var (from, to, tag) in new[] { (first, second, "a"), (second, first, "b") })
         {
-            "key" => instance.Cache.RemoveAsync("a1", Deadline.Token),
-            "set" => instance.Cache.SetAsync("a1", "new", cancellationToken: Deadline.Token),
-            _ => instance.Cache.RemoveByTagAsync(how, Deadline.Token),
-        };
+            await Task.WhenAll(to.GetAsync($"{tag}1", "old"), to.GetAsync($"{tag}2", "old"));
+            await from.Cache.RemoveAsync($"{tag}1", Deadline.Token);
+            await to.LoadsAsync($"{tag}1", "new");
+            Assert.Equal("old", await to.GetAsync($"{tag}2", "new"));
+
+            await from.Cache.RemoveByTagAsync(tag, Deadline.Token);
+            await to.LoadsAsync($"{tag}2", "new");
+        }
+
+        Assert.Empty(first.Warnings.Concat(second.Warnings));
+    }
+
+    private static async Task RemoveInBulkAsync(int count, bool isOneCall)
+    {
+        await using var first = await Instance.StartAsync();
+        await using var second = await Instance.StartAsync(first);
+        var keys = Enumerable.Range(0, count).Select(number => $"a{number}".PadRight(100, '.')).ToList();
+        var cached = keys.Where((_, index) => index % 100 == 99).ToList();
+        await Task.WhenAll(cached.Append("kept").Select(key => second.GetAsync(key, "old")));
+        await first.GetAsync("kept", "old");
+        var token = Deadline.Token;
+
+        foreach (var part in keys.Chunk(isOneCall ? count : 1))
+        {
+            await first.Cache.RemoveAsync(part, token);
+        }
+
+        await second.AppliesAsync(count);
+        Assert.DoesNotContain("old", await Task.WhenAll(cached.Select(key => second.GetAsync(key, "new"))));
+        Assert.Equal("old", await first.GetAsync("kept", "new"));
+        Assert.Equal("old", await second.GetAsync("kept", "new"));
+    }
 }

@@ -1,0 +1,149 @@
+namespace Swim.Caching.Tests;
+
+/// <summary>R21.1 holds for each cache that is added, with or without a service key. A cache that cannot be added is reported.</summary>
+public sealed class RegistrationTests
+{
+    private const string LongKey =
+        "a key that is far too long to be a part of the name of a message, or of a member's tag";
+
+    [Theory]
+    [InlineData("prices", "before")]
+    [InlineData("prices", "after")]
+    [InlineData("prices", "alone")]
+    [InlineData("prices", "before and after")]
+    [InlineData("größe", "before")]
+    [InlineData("a key=with, signs", "before")]
+    [InlineData(LongKey, "before")]
+    [InlineData(DayOfWeek.Monday, "before")]
+    public async Task A_keyed_cache_shares_removals_with_the_caches_of_its_key(object key, string when)
+    {
+        var setup = new Setup
+        {
+            Before = when.StartsWith("before") ? swim => swim.Services.AddKeyedHybridCache(key) : null,
+            After = when == "before" ? null : AddAfter,
+        };
+        await using var first = await Instance.StartAsync(null, setup);
+        await using var second = await Instance.StartAsync(first, setup);
+        await Task.WhenAll(second.Keyed(key).GetAsync("a1", "old"), second.GetAsync("a1", "without key"));
+        Assert.Equal("old", await second.Keyed(key).GetAsync("a1", "new"));
+
+        await first.Keyed(key).ChangeAsync("key");
+        await second.Keyed(key).LoadsAsync("a1", "new");
+        Assert.Equal("without key", await second.GetAsync("a1", "new"));
+        Assert.Empty(second.Warnings);
+
+        void AddAfter(ISwimBuilder swim)
+        {
+            if (when != "alone")
+            {
+                swim.Services.AddKeyedHybridCache(key);
+            }
+
+            swim.AddKeyedClusterCache(key, new Setup().Configure);
+        }
+    }
+
+    [Fact]
+    public async Task A_keyed_cache_keeps_its_own_options_of_both_kinds()
+    {
+        var setup = new Setup
+        {
+            Before = swim =>
+                swim.Services.AddKeyedHybridCache("short", options => options.MaximumKeyLength = 2),
+            After = swim => swim.AddKeyedClusterCache("short", options => options.Name = "shop"),
+        };
+        await using var only = await Instance.StartAsync(null, setup);
+        var cache = (ClusterHybridCache)only.Keyed("short");
+
+        await cache.GetAsync("too long", "old");
+        Assert.Equal("new", await cache.GetAsync("too long", "new"));
+        Assert.Equal("shop", cache.Backplane.Options.Name);
+        Assert.Contains("cache.shop/short", only.Cluster.GetMetadata(only.Cluster.Identity).Tags.Keys);
+    }
+
+    [Theory]
+    [InlineData(
+        false,
+        "with the key late do not reach other instances. Call AddKeyedClusterCache with this key"
+    )]
+    [InlineData(true, "Call AddKeyedClusterCache for each key that is used")]
+    public async Task A_keyed_cache_that_is_left_out_is_named_in_a_warning(bool isAnyKey, string warning)
+    {
+        var setup = isAnyKey
+            ? new Setup { Before = swim => swim.Services.AddKeyedHybridCache(KeyedService.AnyKey) }
+            : new Setup { After = swim => swim.Services.AddKeyedHybridCache("late") };
+        await using var only = await Instance.StartAsync(null, setup);
+
+        Assert.Contains(warning, Assert.Single(only.Warnings));
+    }
+
+    [Fact]
+    public void A_key_cannot_be_given_the_name_of_another_cache()
+    {
+        var swim = new ServiceCollection().AddSwim().AddKeyedClusterCache(1);
+        swim.AddKeyedClusterCache("1", options => options.Name = "other");
+
+        var error = Assert.Throws<InvalidOperationException>(() => swim.AddKeyedClusterCache("1"));
+        Assert.Contains("would share their removals as cache.default/1", error.Message);
+    }
+
+    [Fact]
+    public void Two_keys_with_the_same_text_are_refused()
+    {
+        var swim = new ServiceCollection().AddSwim().AddKeyedClusterCache(1);
+
+        var error = Assert.Throws<InvalidOperationException>(() => swim.AddKeyedClusterCache("1"));
+        Assert.Contains("give each its own Name", error.Message);
+    }
+
+    [Fact]
+    public void A_cache_other_than_Microsofts_is_refused()
+    {
+        var swim = new ServiceCollection().AddSwim();
+        swim.Services.AddSingleton<HybridCache>(_ => null!);
+        swim.Services.AddSingleton<IMemoryCache>(_ => null!);
+        swim.Services.AddKeyedSingleton<HybridCache>("own", (_, _) => null!);
+
+        Assert.All<Action>(
+            [
+                () => swim.AddClusterCache(),
+                () => swim.AddClusterMemoryCache(),
+                () => swim.AddKeyedClusterCache("own"),
+            ],
+            add => Assert.Contains("than Microsoft's", Assert.Throws<InvalidOperationException>(add).Message)
+        );
+    }
+
+    [Fact]
+    public async Task A_cache_that_is_replaced_afterwards_fails_the_start()
+    {
+        var setup = new Setup { After = swim => swim.Services.AddSingleton<IMemoryCache, MemoryCache>() };
+        await using var only = new Instance(null, setup);
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            only.Host.StartAsync(Deadline.Token)
+        );
+        await only.AbandonAsync();
+        Assert.Contains("another IMemoryCache", error.Message);
+    }
+
+    [Fact]
+    public void A_bad_option_is_refused_with_its_name()
+    {
+        var swim = new ServiceCollection().AddSwim();
+
+        Refuses("Name", () => swim.AddClusterCache(options => options.Name = ""));
+        Refuses(
+            "MaxStaleTime",
+            () => swim.AddClusterMemoryCache(options => options.MaxStaleTime = TimeSpan.Zero)
+        );
+        Refuses(
+            "MaxPartitionTime",
+            () => swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MaxValue)
+        );
+        Refuses("serviceKey", () => swim.AddKeyedClusterCache(KeyedService.AnyKey));
+
+        static void Refuses(string name, Action add) =>
+            Assert.Contains(name, Assert.ThrowsAny<ArgumentException>(add).Message);
+    }
+}

@@ -1,0 +1,147 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Swim.Caching.Tests;
+
+/// <summary>R21.1: an orderly start or stop delivers its removals or warns, and costs the other instances nothing.</summary>
+public sealed class StartAndStopTests
+{
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    public async Task The_removal_of_a_tool_that_ends_at_once_arrives(bool removesBeforeStart, bool stops)
+    {
+        await using var first = await Instance.StartAsync();
+        await using var second = await Instance.StartAsync(first);
+        Instance[] both = [first, second];
+        await Task.WhenAll(
+            from one in both
+            from key in new[] { "a1", "kept" }
+            select one.GetAsync(key, "old")
+        );
+
+        await using var tool = new Instance(first);
+        await (removesBeforeStart ? tool.Cache.ChangeAsync("key") : ValueTask.CompletedTask);
+        await tool.Host.StartAsync(Deadline.Token);
+        await (removesBeforeStart ? ValueTask.CompletedTask : tool.Cache.ChangeAsync("key"));
+        var identity = tool.Cluster.Identity;
+        await (stops ? tool.DisposeAsync().AsTask() : tool.AbandonAsync());
+
+        foreach (var one in both)
+        {
+            await one.LoadsAsync("a1", "new");
+            await ForgetsAsync(one, identity);
+            Assert.Equal("old", await one.GetAsync("kept", "new"));
+        }
+
+        Assert.Empty(tool.Warnings);
+    }
+
+    /// <summary>R21.7.</summary>
+    [Fact]
+    public async Task The_removal_of_a_tool_with_Streams_off_arrives()
+    {
+        await using var service = await Instance.StartAsync();
+        await service.GetAsync("a1", "old");
+
+        await using var tool = new Instance(service, new() { Member = member => member.Streams = false });
+        await tool.Host.StartAsync(Deadline.Token);
+        await tool.Cache.ChangeAsync("key");
+        await tool.DisposeAsync();
+        await service.LoadsAsync("a1", "new");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_tool_that_reaches_no_seed_warns_if_it_has_removed_something(bool removes)
+    {
+        using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var tool = new Instance(null, new() { Member = Configure });
+        await tool.Host.StartAsync(Deadline.Token);
+        await (removes ? tool.Cache.ChangeAsync("key") : ValueTask.CompletedTask);
+        await tool.DisposeAsync().Within("it stops");
+
+        Assert.Equal(
+            removes ? 1 : 0,
+            tool.Warnings.Count(warning => warning.Contains("it has not joined the cluster"))
+        );
+
+        void Configure(SwimOptions member)
+        {
+            member.Seeds[0] = $"{silent.Client.LocalEndPoint}";
+            member.LeaveTimeout = TimeSpan.FromSeconds(1);
+        }
+    }
+
+    [Fact]
+    public async Task The_removal_of_a_request_that_ends_after_the_member_has_left_arrives()
+    {
+        await using var staying = await Instance.StartAsync();
+        var request = new LateRequest();
+        var setup = new Setup { After = swim => swim.Services.AddHostedService(_ => request) };
+        await using var leaving = await Instance.StartAsync(staying, setup);
+        await Task.WhenAll(staying.GetAsync("a1", "old"), staying.GetAsync("kept", "old"));
+        var identity = leaving.Cluster.Identity;
+
+        request.Finish = async () =>
+        {
+            await Deadline.UntilAsync(() => staying.Cluster.Members.Count == 0, () => "the member has left");
+            await leaving.Cache.ChangeAsync("key");
+        };
+        await leaving.DisposeAsync();
+
+        await staying.LoadsAsync("a1", "new");
+        await ForgetsAsync(staying, identity);
+        Assert.Equal("old", await staying.GetAsync("kept", "new"));
+        Assert.Empty(leaving.Warnings);
+    }
+
+    [Fact]
+    public async Task Replacing_instances_makes_no_instance_load_twice()
+    {
+        await using var staying = await Instance.StartAsync();
+        await using var old = await Instance.StartAsync(staying);
+        await staying.GetAsync("kept", "first");
+        await old.Cache.ChangeAsync("key");
+
+        await using var newcomer = new Instance(staying);
+        await newcomer.GetAsync("kept", "first");
+        await newcomer.Host.StartAsync(Deadline.Token);
+        await Deadline.UntilAsync(() => newcomer.Meters.AreAllTrusted, () => "it catches up");
+        var identity = old.Cluster.Identity;
+        await old.DisposeAsync();
+
+        foreach (var one in new[] { staying, newcomer })
+        {
+            await ForgetsAsync(one, identity);
+            Assert.Equal("first", await one.GetAsync("kept", "second"));
+        }
+    }
+
+    /// <summary>Waits until an instance has read the mark that ends the messages of another one.</summary>
+    private static async Task ForgetsAsync(Instance instance, NodeIdentity gone)
+    {
+        var messenger = instance.Host.Services.GetRequiredService<ISwimMessenger>();
+        var topic = instance.Backplane.Topic;
+        await Deadline.UntilAsync(
+            () => !messenger.GetReceivers(topic).Contains(gone),
+            () => $"{gone} is gone"
+        );
+
+        // The call is queued behind the mark.
+        await messenger.CallAsync(instance.Cluster.Identity, topic, CacheMessages.Confirm, Deadline.Generous);
+    }
+
+    /// <summary>Stands for a web server, which finishes its requests when it is stopped.</summary>
+    private sealed class LateRequest : Microsoft.Extensions.Hosting.IHostedService
+    {
+        public Func<Task> Finish { get; set; } = () => Task.CompletedTask;
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Finish();
+    }
+}
