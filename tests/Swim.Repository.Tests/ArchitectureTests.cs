@@ -13,6 +13,8 @@ public sealed class ArchitectureTests
         ["Swim.Aspire"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Aspire.Hosting"] = [],
         ["Swim.Caching"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
+        ["Swim.Caching.FusionCache"] = ["Swim.Caching", "Swim.Host", "Swim.CSharp", "Swim.Core"],
+        ["Swim.Caching.OutputCache"] = ["Swim.Caching", "Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Partitioning"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.ServiceDiscovery"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Simulation"] = ["Swim.CSharp", "Swim.Core"],

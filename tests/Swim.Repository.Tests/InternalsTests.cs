@@ -14,6 +14,8 @@ public sealed class InternalsTests
         "Swim.CSharp -> Swim.Partitioning",
         "Swim.CSharp -> Swim.Simulation",
         "Swim.CSharp -> swim",
+        "Swim.Caching -> Swim.Caching.FusionCache",
+        "Swim.Caching -> Swim.Caching.OutputCache",
         "Swim.Core -> Swim.CSharp",
         "Swim.Host -> Swim.Caching",
         "Swim.Host -> Swim.Partitioning",

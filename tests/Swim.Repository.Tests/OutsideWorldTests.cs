@@ -49,12 +49,19 @@ public sealed class OutsideWorldTests
         ],
         ["Microsoft.Extensions.Options"] =
         [
+            "Swim.Caching.OutputCache/.",
             "Swim.Caching/.",
             "Swim.Host/Hosting",
             "Swim.Partitioning/Hosting",
             "Swim.ServiceDiscovery/.",
         ],
-        ["Microsoft.AspNetCore"] = ["Swim.AspNetCore/.", "Swim.Cli/Agent", "Swim.ServiceDiscovery/."],
+        ["Microsoft.AspNetCore"] =
+        [
+            "Swim.AspNetCore/.",
+            "Swim.Caching.OutputCache/.",
+            "Swim.Cli/Agent",
+            "Swim.ServiceDiscovery/.",
+        ],
         ["ScottPlot"] = ["Swim.Cli/Simulate"],
         ["Spectre.Console"] = ["Swim.Cli/Demo", "Swim.Cli/Top"],
     };

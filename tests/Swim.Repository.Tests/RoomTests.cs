@@ -144,6 +144,8 @@ public sealed class RoomTests
         ["Swim.Aspire.Hosting"] = new() { ["."] = [] },
         ["Swim.CSharp"] = CSharp,
         ["Swim.Caching"] = new() { ["."] = [] },
+        ["Swim.Caching.FusionCache"] = new() { ["."] = [] },
+        ["Swim.Caching.OutputCache"] = new() { ["."] = [] },
         ["Swim.Cli"] = Cli,
         ["Swim.Core"] = Core,
         ["Swim.Foca"] = new() { ["."] = [] },

@@ -1,0 +1,146 @@
+using System.IO.Hashing;
+using System.Text;
+using Microsoft.Extensions.Caching.Memory;
+using ZiggyCreatures.Caching.Fusion;
+using ZiggyCreatures.Caching.Fusion.Backplane;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// Connects one FusionCache to its <see cref="Backplane"/>. It exists before the cache, which may be built at its first use. This file sends
+/// the messages.
+/// </summary>
+internal sealed partial class FusionBackplane(Backplane backplane)
+    : IFusionCacheBackplane,
+        ILocalCache,
+        IDisposable
+{
+    private volatile BackplaneSubscriptionOptions? _subscription;
+    private volatile FusionMemory? _memory;
+    private volatile IFusionCache? _cache;
+    private FusionCacheOptions _options = new();
+    private ulong _channel;
+
+    public Loads Loads { get; } = new(backplane);
+
+    private string KeyPrefix => _options.CacheKeyPrefix ?? "";
+
+    public FusionMemory CreateMemory(MemoryCache? shared, FusionCacheOptions options)
+    {
+        _options = options;
+        _memory = new FusionMemory(
+            backplane,
+            Loads,
+            shared,
+            KeyPrefix + options.InternalStrings.TagCacheKeyPrefix
+        )
+        {
+            HasSecondLevel = () => _cache is { HasDistributedCache: true },
+        };
+        return _memory;
+    }
+
+    /// <summary>Takes the cache when it has been built.</summary>
+    public void Serve(IFusionCache cache) => _cache = cache;
+
+    public void Subscribe(BackplaneSubscriptionOptions options)
+    {
+        _channel = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(options.ChannelName ?? ""));
+        _subscription = options;
+        options.ConnectHandler?.Invoke(new BackplaneConnectionInfo(isReconnection: false));
+    }
+
+    public ValueTask SubscribeAsync(BackplaneSubscriptionOptions options)
+    {
+        Subscribe(options);
+        return ValueTask.CompletedTask;
+    }
+
+    public void Unsubscribe() => _subscription = null;
+
+    public ValueTask UnsubscribeAsync()
+    {
+        Unsubscribe();
+        return ValueTask.CompletedTask;
+    }
+
+    public void Publish(
+        BackplaneMessage message,
+        FusionCacheEntryOptions options,
+        CancellationToken token = default
+    ) => PublishAsync(message, options, token).AsTask().GetAwaiter().GetResult();
+
+    public async ValueTask PublishAsync(
+        BackplaneMessage message,
+        FusionCacheEntryOptions options,
+        CancellationToken token = default
+    )
+    {
+        var key = message.CacheKey!;
+
+        if (
+            message.Action == BackplaneMessageAction.EntrySet
+            && !_memory!.IsTag(key)
+            && Loads.EndedAround(key, message.Timestamp) is { } load
+        )
+        {
+            Announce(load, message);
+            return;
+        }
+
+        NoteOwnChange(message, options);
+        var removal = FusionMessages.Write(RemovalKind.Key, message, _channel);
+
+        if (!options.AllowBackgroundBackplaneOperations)
+        {
+            await backplane.SendAsync([removal], token).ConfigureAwait(false);
+        }
+        else if (backplane.Send([removal]) is { } room)
+        {
+            await room.WaitAsync(token).ConfigureAwait(false);
+        }
+    }
+
+    public void Dispose()
+    {
+        _subscription = null;
+        _memory?.Dispose();
+    }
+
+    /// <summary>
+    /// A load changes nothing at the source. So its message concerns only the copies, and does not outdate the loads of other instances.
+    /// </summary>
+    private void Announce(Load load, BackplaneMessage message)
+    {
+        if (!Loads.IsOutdated(load))
+        {
+            _ = backplane.Send([FusionMessages.Write(RemovalKind.Copy, message, _channel)]);
+            return;
+        }
+
+        // The others must drop their copies, and not fetch this value.
+        _ = backplane.Send([Removal.OfCopy(load.Key)]);
+        Repair(load.Key);
+    }
+
+    private void NoteOwnChange(BackplaneMessage message, FusionCacheEntryOptions options)
+    {
+        var key = message.CacheKey!;
+        Loads.Changed(key, message.Timestamp);
+        backplane.Removals.Note(Removal.OfCopy(key));
+
+        if (_memory!.IsTag(key))
+        {
+            LatestTimestamp(key, message.Timestamp);
+        }
+        else if (
+            message.Action == BackplaneMessageAction.EntryRemove
+            && _memory.HasSecondLevel()
+            && !options.SkipMemoryCacheWrite
+        )
+        {
+            // FusionCache removes from the memory first, so a reader may have fetched the old value from the second level since.
+            _memory.Drop(key);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Caching.Memory;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// The memory that FusionCache is given. It expires with the backplane's trust (R21.2), and keeps no value that was removed while it was
+/// loaded (R21.1).
+/// </summary>
+/// <param name="backplane">The backplane of the cache.</param>
+/// <param name="loads">The loads of the cache.</param>
+/// <param name="shared">A memory that others may use too; null for one of its own.</param>
+/// <param name="tagPrefix">How the keys begin under which FusionCache keeps the time at which a tag was removed.</param>
+internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache? shared, string tagPrefix)
+    : IMemoryCache
+{
+    private readonly GuardedMemory _guarded = new(shared ?? new MemoryCache(new MemoryCacheOptions()));
+
+    // In a shared memory, the entries of this cache.
+    private readonly ConcurrentDictionary<string, ICacheEntry>? _own = shared is null ? null : new();
+
+    // The entries that FusionCache is replacing with the value of the second level. They have the old value until then.
+    private readonly ConcurrentDictionary<string, Task> _updates = new();
+    private readonly RecentTime _recent = new(backplane);
+
+    /// <summary>The cache can get and lose its second level at any time.</summary>
+    public Func<bool> HasSecondLevel { get; set; } = () => false;
+
+    public bool IsTag(string key) => key.StartsWith(tagPrefix, StringComparison.Ordinal);
+
+    public bool TryGetValue(object key, out object? value)
+    {
+        var name = (string)key;
+        backplane.ClearIfExpired();
+
+        // The entry is dropped and not only hidden, because FusionCache also looks here for the entries that it must expire.
+        if (_updates.ContainsKey(name) || (backplane.IsMemoryOff && !IsOnlyRecord(name)))
+        {
+            Drop(name);
+        }
+
+        return _guarded.Inner.TryGetValue(key, out value);
+    }
+
+    public ICacheEntry CreateEntry(object key)
+    {
+        backplane.ClearIfExpired();
+        return _guarded.CreateEntry((string)key, entry => !TryStore((string)key, entry));
+    }
+
+    public void Remove(object key)
+    {
+        loads.Changed((string)key, long.MaxValue);
+        Drop((string)key);
+    }
+
+    /// <summary>Removes the copy of a value, and leaves a load of its key valid.</summary>
+    public void Drop(string key) => _guarded.Remove(key);
+
+    /// <summary>Keeps readers from an entry until its update has ended, and drops it if that fails.</summary>
+    public async Task HideDuringAsync(string key, Task update)
+    {
+        _updates[key] = update;
+        await update.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (!update.IsCompletedSuccessfully)
+        {
+            Drop(key);
+        }
+
+        _updates.TryRemove(KeyValuePair.Create(key, update));
+    }
+
+    /// <summary>Removes the entries of this cache. Returns false if there were none.</summary>
+    public bool Clear() => _guarded.RemoveAll(key => _own?.ContainsKey(key) ?? true);
+
+    public void Dispose()
+    {
+        if (shared is null)
+        {
+            _guarded.Inner.Dispose();
+        }
+    }
+
+    /// <summary>Without a second level, the memory has the only record that a tag was removed.</summary>
+    private bool IsOnlyRecord(string key) => IsTag(key) && !HasSecondLevel();
+
+    private bool TryStore(string key, ICacheEntry entry)
+    {
+        if (!IsOnlyRecord(key) && !Admit(key, entry, HasSecondLevel()))
+        {
+            return false;
+        }
+
+        if (_own is not null)
+        {
+            _own[key] = entry;
+            entry.RegisterPostEvictionCallback(
+                (_, _, _, _) => _own.TryRemove(KeyValuePair.Create(key, entry))
+            );
+        }
+
+        return true;
+    }
+
+    private bool Admit(string key, ICacheEntry entry, bool hasSecondLevel)
+    {
+        if (loads.Running(key) is { } load)
+        {
+            return !loads.IsOutdated(load)
+                && !(hasSecondLevel && backplane.Removals.WasCopyRemovedSince(load.Began, key));
+        }
+
+        // TryGet reads the second level without a lock, so it is not known when it began. Soon after a removal it may bring the old value.
+        if (hasSecondLevel && backplane.Removals.WasCopyRemovedSince(_recent.Start(), key))
+        {
+            var limit = TimeProvider.System.GetUtcNow() + _recent.Length;
+            entry.AbsoluteExpiration = entry.AbsoluteExpiration < limit ? entry.AbsoluteExpiration : limit;
+        }
+
+        return true;
+    }
+
+    /// <summary>Samples the <see cref="RemovalClock"/>, to tell which removals were made in the last half of MaxStaleTime.</summary>
+    private sealed class RecentTime(Backplane backplane)
+    {
+        private readonly Lock _lock = new();
+        private long _older;
+        private long _newer;
+        private long _sampledAt = backplane.Clock.GetTimestamp();
+
+        public TimeSpan Length => backplane.Options.MaxStaleTime / 2;
+
+        /// <summary>A time of that clock from at least <see cref="Length"/> ago.</summary>
+        public long Start()
+        {
+            lock (_lock)
+            {
+                if (backplane.Clock.GetElapsedTime(_sampledAt) >= Length)
+                {
+                    _older = _newer;
+                    _newer = backplane.Removals.Now;
+                    _sampledAt = backplane.Clock.GetTimestamp();
+                }
+
+                return _older;
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System.Buffers.Binary;
+using System.Text;
+using ZiggyCreatures.Caching.Fusion.Backplane;
+
+namespace Swim.Caching;
+
+/// <summary>Writes and reads a message of FusionCache as a removal (section 16 of the wire format).</summary>
+internal static class FusionMessages
+{
+    // The action, the timestamp, and the hash of the channel.
+    private const int HeaderSize = 1 + sizeof(long) + sizeof(ulong);
+
+    /// <summary>The time in FusionCache's timestamps, which follow no <see cref="TimeProvider"/>.</summary>
+    public static long Now => TimeProvider.System.GetUtcNow().UtcTicks;
+
+    public static Removal Write(RemovalKind kind, BackplaneMessage message, ulong channel)
+    {
+        var source = message.SourceId ?? "";
+        var detail = new byte[HeaderSize + Encoding.UTF8.GetByteCount(source)];
+        detail[0] = (byte)message.Action;
+        BinaryPrimitives.WriteInt64LittleEndian(detail.AsSpan(1), message.Timestamp);
+        BinaryPrimitives.WriteUInt64LittleEndian(detail.AsSpan(1 + sizeof(long)), channel);
+        Encoding.UTF8.GetBytes(source, detail.AsSpan(HeaderSize));
+        return new Removal(kind, message.CacheKey!, detail);
+    }
+
+    public static bool IsOfOtherChannel(in Removal removal, ulong channel) =>
+        removal.Detail.Length >= HeaderSize
+        && BinaryPrimitives.ReadUInt64LittleEndian(removal.Detail.Span[(1 + sizeof(long))..]) != channel;
+
+    /// <summary>Returns null if the removal has no detail that FusionCache would accept, as when it came as an event.</summary>
+    public static BackplaneMessage? Read(in Removal removal)
+    {
+        var detail = removal.Detail.Span;
+
+        if (detail.Length < HeaderSize)
+        {
+            return null;
+        }
+
+        var message = new BackplaneMessage(BinaryPrimitives.ReadInt64LittleEndian(detail[1..]))
+        {
+            Action = (BackplaneMessageAction)detail[0],
+            CacheKey = removal.Name,
+            SourceId = Encoding.UTF8.GetString(detail[HeaderSize..]),
+        };
+        return message.IsValid() ? message : null;
+    }
+}

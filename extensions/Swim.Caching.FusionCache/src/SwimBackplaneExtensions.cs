@@ -1,0 +1,83 @@
+using System.IO.Hashing;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Host;
+using ZiggyCreatures.Caching.Fusion;
+
+namespace Swim.Caching;
+
+/// <summary>Gives FusionCache a backplane that needs no server.</summary>
+public static class SwimBackplaneExtensions
+{
+    private const int MaxTopicLength = 80;
+
+    /// <summary>
+    /// Sends the messages of this cache to the caches of its name at all instances, through the member that <c>AddSwim</c> adds before
+    /// this call or after it. It also takes the place of a registered backplane. The memory is cleared when messages may be lost.
+    /// </summary>
+    /// <param name="builder">The builder that <c>AddFusionCache</c> returned.</param>
+    /// <param name="configure">
+    /// Sets the options; null for the defaults. <see cref="ClusterCacheOptions.WaitForAllInstances"/> makes only those callers wait whose
+    /// entry options have <see cref="FusionCacheEntryOptions.AllowBackgroundBackplaneOperations"/> off.
+    /// </param>
+    /// <param name="cluster">The name that was given to <c>AddSwim</c>; empty for the default cluster.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">It was called before for a cache of this name.</exception>
+    public static IFusionCacheBuilder WithSwimBackplane(
+        this IFusionCacheBuilder builder,
+        Action<ClusterCacheOptions>? configure = null,
+        string cluster = ""
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(cluster);
+        var options = CacheRegistration.OptionsOf(configure);
+        var setup = new CacheSetup(builder);
+        var registration = CacheRegistration.Add(
+            new Member(builder.Services, cluster),
+            TopicOf(options.Name, builder.CacheName),
+            options,
+            services => setup.BackplaneOf(services)
+        );
+
+        builder.Services.AddKeyedSingleton(
+            setup,
+            (services, _) =>
+            {
+                RequireMember(services, cluster);
+                var backplane = registration.BackplaneOf(services);
+                return backplane.Attach(new FusionBackplane(backplane));
+            }
+        );
+        setup.Install();
+        return builder;
+    }
+
+    private static void RequireMember(IServiceProvider services, string cluster)
+    {
+        if (
+            services
+                .GetService<IServiceProviderIsKeyedService>()
+                ?.IsKeyedService(typeof(ISwimCluster), cluster) == false
+        )
+        {
+            var argument = cluster is "" ? "" : $"\"{cluster}\"";
+            throw new InvalidOperationException(
+                $"WithSwimBackplane needs a member of the cluster. Call services.AddSwim({argument}) too."
+            );
+        }
+    }
+
+    /// <summary>Names that do not fit into the name of a message are replaced by their hash.</summary>
+    private static string TopicOf(string name, string cacheName)
+    {
+        var names = cacheName == FusionCacheOptions.DefaultCacheName ? name : $"{name}/{cacheName}";
+        var topic = $"fusion-cache.{names}";
+        return topic.Length <= MaxTopicLength && Ascii.IsValid(topic)
+            ? topic
+            : $"fusion-cache.{XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(names)):x16}";
+    }
+
+    private sealed record Member(IServiceCollection Services, string Name) : ISwimBuilder;
+}

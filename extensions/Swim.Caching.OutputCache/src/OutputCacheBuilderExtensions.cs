@@ -1,0 +1,92 @@
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>Makes what one instance of a service evicts from its output cache go from those of all others.</summary>
+public static class OutputCacheBuilderExtensions
+{
+    /// <summary>
+    /// Adds output caching in memory, whose <see cref="IOutputCacheStore.EvictByTagAsync"/> then reaches all instances.
+    /// <c>AddOutputCache</c> sets its options and policies, before this call or after it.
+    /// </summary>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// It was called before, or the service has another store than Microsoft's memory store. If that store is added later, the start of
+    /// the host throws this.
+    /// </exception>
+    public static ISwimBuilder AddClusterOutputCache(
+        this ISwimBuilder builder,
+        Action<ClusterCacheOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var options = CacheRegistration.OptionsOf(configure);
+        var createMemory = TakeOverMemoryStore(builder.Services);
+        var registration = CacheRegistration.Add(
+            builder,
+            $"output-cache.{options.Name}",
+            options,
+            ResolveStore
+        );
+
+        builder.Services.AddSingleton(services =>
+        {
+            var backplane = registration.BackplaneOf(services);
+            return backplane.Attach(
+                new ClusterOutputStore(backplane, () => (IOutputCacheStore)createMemory(services))
+            );
+        });
+        builder.Services.AddSingleton<IOutputCacheStore>(services =>
+            services.GetRequiredService<ClusterOutputStore>()
+        );
+        builder
+            .Services.AddOptions<OutputCacheOptions>()
+            .Configure<IServiceProvider>(
+                (output, services) =>
+                    output.AddBasePolicy(new RenderPolicy(registration.BackplaneOf(services)))
+            );
+        return builder;
+    }
+
+    private static Func<IServiceProvider, object> TakeOverMemoryStore(IServiceCollection services)
+    {
+        if (services.Any(service => service.ServiceType == typeof(ClusterOutputStore)))
+        {
+            throw new InvalidOperationException(
+                "A service has one output cache, so call AddClusterOutputCache once."
+            );
+        }
+
+        services.AddOutputCache();
+        var known = services.Last(service =>
+            service.ServiceType == typeof(IOutputCacheStore) && !service.IsKeyedService
+        );
+
+        if (known.ImplementationFactory?.Method.Module.Assembly != typeof(OutputCacheOptions).Assembly)
+        {
+            throw OtherStore();
+        }
+
+        services.Remove(known);
+        return known.ImplementationFactory;
+    }
+
+    private static void ResolveStore(IServiceProvider services)
+    {
+        if (services.GetRequiredService<IOutputCacheStore>() is not ClusterOutputStore)
+        {
+            throw OtherStore();
+        }
+    }
+
+    private static InvalidOperationException OtherStore() =>
+        new(
+            "The service has another IOutputCacheStore than Microsoft's memory store. A shared store, such as Redis, already evicts "
+                + "for all instances. Remove either that store or the call of AddClusterOutputCache."
+        );
+}
