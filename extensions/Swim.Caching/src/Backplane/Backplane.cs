@@ -86,12 +86,17 @@ internal sealed partial class Backplane(
     }
 
     /// <summary>R21.2: must be called before each use of the memory.</summary>
-    public void ClearIfExpired()
+    /// <returns>The time of day of the check, in ticks.</returns>
+    public long ClearIfExpired()
     {
-        if (_trust.HasExpired)
+        var timeOfDay = clock.GetUtcNow().UtcTicks;
+
+        if (_trust.HasExpiredAt(timeOfDay))
         {
             Expire();
         }
+
+        return timeOfDay;
     }
 
     /// <summary>Takes what the other instances have confirmed. It is also worth a call when the subscription becomes ready.</summary>

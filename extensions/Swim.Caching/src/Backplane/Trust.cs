@@ -2,7 +2,7 @@ namespace Swim.Caching;
 
 /// <summary>
 /// R21.2: until when the memory may be used. It has no value that was removed before its last clearing or <see cref="ConfirmedAt"/>, so it expires
-/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpired"/> and <see cref="IsAwaited"/> may be read without the backplane's lock.
+/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpiredAt"/> and <see cref="IsAwaited"/> may be used without the backplane's lock.
 /// </summary>
 /// <remarks>
 /// Its times are ticks since the start. They follow the monotonic clock, which stands still while a machine sleeps, so forward jumps of the
@@ -46,8 +46,11 @@ internal sealed class Trust
     private long CompleteAt => Math.Max(ConfirmedAt, _clearedAt);
 
     /// <summary>It is also true if the clock has been set far back, which the next <see cref="Advance"/> corrects.</summary>
-    public bool HasExpired =>
-        Math.Abs(_clock.GetUtcNow().UtcTicks - Volatile.Read(ref _completeAtTimeOfDay)) >= _maxStale;
+    public bool HasExpired => HasExpiredAt(_clock.GetUtcNow().UtcTicks);
+
+    /// <inheritdoc cref="HasExpired"/>
+    public bool HasExpiredAt(long timeOfDay) =>
+        Math.Abs(timeOfDay - Volatile.Read(ref _completeAtTimeOfDay)) >= _maxStale;
 
     public void Advance()
     {

@@ -33,7 +33,8 @@ internal sealed class CacheLevels : IKeyedServiceProvider
         _services = services;
         _backplane = backplane;
         _writes = writes;
-        var memory = new MemoryCache(services.GetRequiredService<IOptions<MemoryCacheOptions>>());
+        var options = services.GetRequiredService<IOptions<MemoryCacheOptions>>().Value;
+        var memory = new MemoryCache(MemoryClock.AddTo(options));
         _first = new FirstLevel(backplane, memory);
         Cache = create(this);
     }

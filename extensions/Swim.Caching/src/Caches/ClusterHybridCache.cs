@@ -5,10 +5,6 @@ namespace Swim.Caching;
 /// <summary>Microsoft's cache, with its removals sent to the other instances. This file has the reads.</summary>
 internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
 {
-    // A hit must not allocate, so each thread keeps the ticket that its last hit did not use.
-    [ThreadStatic]
-    private static Ticket? _spareTicket;
-
     private readonly Backplane _backplane;
     private readonly RecentWrites _writes;
     private readonly Func<CacheLevels> _createLevels;
@@ -40,22 +36,39 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         CancellationToken cancellationToken = default
     )
     {
-        _backplane.ClearIfExpired();
-        ref var spare = ref _spareTicket;
-        var ticket = spare ?? new Ticket();
-        spare = null;
+        var thread = ReadingThread.Current;
+        var cache = BeginRead(thread);
+        var ticket = thread.SpareTicket ?? new LoadTicket();
+        thread.SpareTicket = null;
 
         var read = new Read<TState, T>(this, ticket, key, state, factory, tags);
-        var result = read.StartAsync(options, cancellationToken);
+        var result = cache.GetOrCreateAsync(
+            key,
+            read,
+            static (read, stop) => read.LoadAsync(stop),
+            options,
+            tags,
+            cancellationToken
+        );
 
-        if (!result.IsCompletedSuccessfully)
+        // A load that this caller has joined may be complete already, and its value is no hit.
+        if (!result.IsCompletedSuccessfully || !(thread.HasHit || ticket.HasLoaded))
         {
             return FinishAsync(result, read, options, cancellationToken);
         }
 
         ticket.HasLoaded = false;
-        spare = ticket;
-        return result;
+        thread.SpareTicket = ticket;
+
+        // A new ValueTask is measurably faster than a copy of the one that was just written.
+        return new ValueTask<T>(result.Result);
+    }
+
+    /// <summary>Returns the cache that a read may use (R21.2). The read must follow at once, on the same thread.</summary>
+    private HybridCache BeginRead(ReadingThread thread)
+    {
+        thread.Begin(_backplane.Clock, _backplane.ClearIfExpired());
+        return _levels.Cache;
     }
 
     /// <summary>
@@ -76,39 +89,29 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
 
         return read.Ticket.HasLoaded || !isInDoubt
             ? value
-            : await read.StartAsync(options, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Tells a caller whether its own factory has run.</summary>
-    private sealed class Ticket
-    {
-        public bool HasLoaded { get; set; }
+            : await BeginRead(ReadingThread.Current)
+                .GetOrCreateAsync(
+                    read.Key,
+                    read,
+                    static (read, stop) => read.LoadAsync(stop),
+                    options,
+                    read.Tags,
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
     }
 
     private readonly record struct Read<TState, T>(
         ClusterHybridCache Cache,
-        Ticket Ticket,
+        LoadTicket Ticket,
         string Key,
         TState State,
         Func<TState, CancellationToken, ValueTask<T>> Factory,
         IEnumerable<string>? Tags
     )
     {
-        public ValueTask<T> StartAsync(
-            HybridCacheEntryOptions? options,
-            CancellationToken cancellationToken
-        ) =>
-            Cache._levels.Cache.GetOrCreateAsync(
-                Key,
-                this,
-                static (read, stop) => read.LoadAsync(stop),
-                options,
-                Tags,
-                cancellationToken
-            );
-
         /// <summary>This method is not async, because its caller must see the operation that it begins.</summary>
-        private ValueTask<T> LoadAsync(CancellationToken stop)
+        public ValueTask<T> LoadAsync(CancellationToken stop)
         {
             Ticket.HasLoaded = true;
             var load = new CacheOperation(Cache._backplane.Removals, ValueSource.Factory, Key, Tags);

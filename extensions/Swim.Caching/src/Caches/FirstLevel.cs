@@ -15,17 +15,26 @@ internal sealed class FirstLevel(Backplane backplane, MemoryCache memory) : IMem
             return false;
         }
 
-        return memory.TryGetValue(key, out value);
+        var isFound = memory.TryGetValue(key, out value);
+        ReadingThread.Current.HasHit = isFound;
+        return isFound;
     }
 
     public ICacheEntry CreateEntry(object key)
     {
+        // A read that skips the memory leaves its time unused, and a value must be stored with the time after its load.
+        ReadingThread.Current.BeganAt = 0;
         var name = (string)key;
         var operation = CacheOperation.For(name);
         return Guarded.CreateEntry(name, entry => !TryStore(operation, name, entry.Value));
     }
 
-    public void Remove(object key) => memory.Remove(key);
+    /// <summary>A read calls this too, for an entry that it has found and whose tag was removed.</summary>
+    public void Remove(object key)
+    {
+        ReadingThread.Current.HasHit = false;
+        memory.Remove(key);
+    }
 
     public void Dispose() => memory.Dispose();
 
