@@ -248,7 +248,7 @@ internal sealed partial class Messenger(
         }
 
         var isFinal = channel.HasPeerStopped || standing == Standing.Replaced;
-        var mayConnect = standing is Standing.Left or Standing.Unknown && !isFinal;
+        var mayConnect = standing is Standing.Left or Standing.Unknown && !isFinal && !channel.WasRefused;
         var vanishAt = channel.AbsentSince + (mayConnect ? LeavingTime : 0);
         var giveUpAt = isFinal ? vanishAt : vanishAt + options.ResumeTime.Ticks;
 

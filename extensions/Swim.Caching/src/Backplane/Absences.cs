@@ -22,9 +22,6 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
 
     public bool IsEmpty => _absent.Count == 0;
 
-    /// <summary>When the latest of them was lost, if it may still serve values from its memory.</summary>
-    public long? LastLostAt => _absent.Values.Max(absence => absence.HasLeft ? (long?)null : absence.Since);
-
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
 
     public void Add(NodeIdentity instance, bool hasLeft, long now) =>

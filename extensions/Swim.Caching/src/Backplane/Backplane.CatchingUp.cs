@@ -33,6 +33,13 @@ internal sealed partial class Backplane
     /// <summary>R21.5: whether reads must ignore the memory, because a removal might return without having waited for this instance.</summary>
     public bool IsMemoryOff => options.WaitForAllInstances && !_trust.IsAwaited;
 
+    /// <summary>Others may not have known this instance for a while, so they neither sent to it nor waited for it.</summary>
+    private void RequireCatchUp()
+    {
+        _isCatchUpDue = true;
+        _trust.KnownSince = null;
+    }
+
     /// <summary>Asks all other instances. If each of them answers, this one has all removals from before that time.</summary>
     private void CatchUp(long time)
     {
@@ -57,20 +64,30 @@ internal sealed partial class Backplane
 
         if (others.Count == 0)
         {
-            EndCatchUp(time, answers);
+            EndIfAnswered();
         }
 
         void Answered(NodeIdentity other, ReadOnlyMemory<byte>? reply)
         {
             lock (_lock)
             {
+                _trust.Advance();
                 answers.Add((other, reply));
+                EndIfAnswered();
+            }
+        }
 
-                if (answers.Count == others.Count)
-                {
-                    _trust.Advance();
-                    EndCatchUp(time, answers);
-                }
+        // Replies overtake the queue of the subscription, so a last call to this instance itself waits for the marks that are in it.
+        void EndIfAnswered()
+        {
+            if (answers.Count == others.Count && World.HasChannels)
+            {
+                var self = World.Snapshot!.Identity;
+                World.Call(self, CacheMessages.Confirm, CatchUpTimeout, result => Answered(self, result.Reply));
+            }
+            else if (answers.Count >= others.Count)
+            {
+                EndCatchUp(time, answers);
             }
         }
     }
@@ -91,8 +108,7 @@ internal sealed partial class Backplane
             Apply(CacheMessages.ReadRemovals(reply!.Value.Span) ?? [Removal.All], other);
         }
 
-        // The first answers have all removals so far. After later ones, some may still wait in the queue.
-        _trust.KnownSince ??= _hasCaughtUp ? Now : time;
+        _trust.KnownSince ??= time;
         DoubtEventsIfMissed(time);
         _hasCaughtUp = true;
         Confirm(time);

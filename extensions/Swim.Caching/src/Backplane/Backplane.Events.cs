@@ -5,6 +5,9 @@ namespace Swim.Caching;
 /// <content>R21.7: exchanges removals as gossiped events with instances that get no direct messages, such as those of release 459.</content>
 internal sealed partial class Backplane
 {
+    // It is longer than membership needs to notice a crash or a partition.
+    private const long StuckTime = 15 * TimeSpan.TicksPerSecond;
+
     private readonly HashSet<NodeIdentity> _eventPeers = [];
 
     // Until the member has joined it is not known who needs events, so the removals are kept for one.
@@ -167,7 +170,7 @@ internal sealed partial class Backplane
     {
         _waitingSince =
             snapshot.Members.Count > 0 && unconfirmed.Ticks > StallTime ? _waitingSince ?? Now : null;
-        _areMessagesStuck = Now - _waitingSince >= options.MaxStaleTime.Ticks;
+        _areMessagesStuck = Now - _waitingSince >= StuckTime;
         _needsEvents = _eventPeers.Count > 0 || _areMessagesStuck || !_isReady;
 
         if (_needsEvents)

@@ -129,19 +129,33 @@ internal sealed partial class Backplane
 
         if (!mark.HasSenderEnded)
         {
-            AddAbsence(sender);
+            Lose(sender);
         }
     }
 
-    /// <summary>An instance that is active has only lost its channel, which begins again, and one at this address is this process.</summary>
-    private void AddAbsence(NodeIdentity instance)
+    /// <summary>The process of an instance may still be running, but its removals no longer arrive.</summary>
+    private void Lose(NodeIdentity instance)
     {
         var snapshot = World.Snapshot!;
         var isKnown = snapshot.TryGetMember(instance, out var record);
+        var hasLeft = isKnown && record.HasLeft;
+        RequireCatchUp();
 
-        if (!instance.HasSameAddress(snapshot.Identity) && !(isKnown && record.IsActive))
+        // That is this process, which has taken a new identity.
+        if (instance.HasSameAddress(snapshot.Identity))
         {
-            Absences.Add(instance, isKnown && record.HasLeft, Now);
+            return;
+        }
+
+        if (!hasLeft)
+        {
+            _lostAt[instance] = Now;
+        }
+
+        // One that is active has only lost its channel, which begins again.
+        if (!(isKnown && record.IsActive))
+        {
+            Absences.Add(instance, hasLeft, Now);
         }
     }
 

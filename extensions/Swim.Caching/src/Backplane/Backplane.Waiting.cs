@@ -6,6 +6,9 @@ namespace Swim.Caching;
 internal sealed partial class Backplane
 {
     private readonly HashSet<InstanceWait> _waits = [];
+
+    // When each instance was lost that may still be running. It may only be paused, and trusts its memory for MaxStaleTime.
+    private readonly Dictionary<NodeIdentity, long> _lostAt = [];
     private long _quietUntil;
 
     /// <summary>Completes within <see cref="ClusterCacheOptions.MaxStaleTime"/> and one step, with false if an instance has not confirmed.</summary>
@@ -49,6 +52,14 @@ internal sealed partial class Backplane
 
     private void CheckWaits()
     {
+        foreach (var (instance, at) in _lostAt)
+        {
+            if (Now - at >= options.MaxStaleTime.Ticks)
+            {
+                _lostAt.Remove(instance);
+            }
+        }
+
         foreach (var wait in _waits.Count == 0 ? [] : _waits.ToList())
         {
             Check(wait);
@@ -62,10 +73,7 @@ internal sealed partial class Backplane
             Ask(wait);
         }
 
-        // An instance that was lost a moment ago still trusts its memory. It may only be paused, and resume before that has expired.
-        var isLostOneTrusting = Absences.LastLostAt + options.MaxStaleTime.Ticks > Now;
-
-        if (wait.Open is { Count: 0 } && !isLostOneTrusting)
+        if (wait.Open is { Count: 0 } && _lostAt.Keys.All(wait.Asked.Contains))
         {
             End(wait, isConfirmed: true);
         }
@@ -80,6 +88,7 @@ internal sealed partial class Backplane
     {
         // The call to this instance itself follows any mark in its queue, for an instance that is no longer among the others.
         var others = World.HasChannels ? [.. Others, World.Snapshot!.Identity] : Others;
+        wait.Asked = others;
         wait.Open = [.. others];
 
         foreach (var other in others)
@@ -102,6 +111,8 @@ internal sealed partial class Backplane
 
     private void StopWaitingFor(NodeIdentity instance)
     {
+        _lostAt.Remove(instance);
+
         foreach (var wait in _waits)
         {
             wait.Open?.Remove(instance);
@@ -136,6 +147,8 @@ internal sealed partial class Backplane
     private sealed class InstanceWait(long deadline)
     {
         public long Deadline => deadline;
+
+        public List<NodeIdentity> Asked { get; set; } = [];
 
         /// <summary>The instances that have not confirmed; null until this instance knows whom to ask.</summary>
         public HashSet<NodeIdentity>? Open { get; set; }

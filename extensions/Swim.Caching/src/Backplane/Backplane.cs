@@ -114,8 +114,7 @@ internal sealed partial class Backplane(
 
             if (Absences.Review(snapshot, () => Others.Count + _eventPeers.Count + 1, Now))
             {
-                _isCatchUpDue = true;
-                _trust.KnownSince = null;
+                RequireCatchUp();
                 Recover("an instance that could not be heard is back, or is taken for gone");
             }
 
@@ -159,8 +158,7 @@ internal sealed partial class Backplane(
         // Instances that start from now on do not send to a member that has left, nor wait for it.
         if (World.Snapshot!.HasLeft)
         {
-            _isCatchUpDue = true;
-            _trust.KnownSince = null;
+            RequireCatchUp();
             return;
         }
 

@@ -37,7 +37,15 @@ internal sealed class Trust
     public long ConfirmedAt { get; private set; }
 
     /// <summary>Since when all other instances wait for this one when they remove (R21.5); null while that is not known.</summary>
-    public long? KnownSince { get; set; }
+    public long? KnownSince
+    {
+        get;
+        set
+        {
+            field = value;
+            Publish();
+        }
+    }
 
     /// <summary>Whether the others still wait for this instance. They stop that once they have not heard it for the same time.</summary>
     public bool IsAwaited =>

@@ -15,10 +15,9 @@ internal sealed class CacheDay
     private readonly ClusterCacheOptions _options;
     private readonly List<VirtualCache> _caches = [];
     private readonly HashSet<VirtualCache> _wereReady = [];
-    private readonly Dictionary<VirtualCache, double> _startedAt = [];
-    private readonly List<double> _stoppedAt = [];
     private readonly bool _isStormy;
     private double _faultUntil;
+    private double _deployedAt;
 
     public CacheDay(int randomSeed)
     {
@@ -47,8 +46,8 @@ internal sealed class CacheDay
     /// <summary>What has happened, for a day that fails.</summary>
     public List<string> Story { get; } = [];
 
-    /// <summary>The clearings at instances that have no reason of their own.</summary>
-    public int Clearings => _caches.Where(HasNoReasonToExpire).Sum(one => one.Clearings.Count);
+    /// <summary>The clearings at instances that are not stopping.</summary>
+    public int Clearings => _caches.Where(one => !one.IsStopping).Sum(one => one.Clearings.Count);
 
     private Random Random => _cluster.Random;
 
@@ -91,7 +90,6 @@ internal sealed class CacheDay
         _caches.Add(new VirtualCache(_cluster, machine, _options));
         var cache = _caches[^1];
         cache.Log.OnLog = entry => Tell($"{cache}: {entry.Message}");
-        _startedAt[cache] = Now;
         Tell($"{cache} starts");
         return cache;
     }
@@ -118,7 +116,8 @@ internal sealed class CacheDay
             return;
         }
 
-        if (HasNoReasonToExpire(cache))
+        // An instance that has left lets its entries expire. A newcomer may get old events, which repeat their removals.
+        if (!cache.IsStopping && cache.Process.Published.Count == 0)
         {
             History.Miss(cache, key, Now);
         }
@@ -134,10 +133,6 @@ internal sealed class CacheDay
             History.Loaded(cache, key, began);
         }
     }
-
-    /// <summary>One that has left lets its entries expire. So does one that started just as another left, and never got its removals.</summary>
-    private bool HasNoReasonToExpire(VirtualCache cache) =>
-        !cache.IsStopping && !_stoppedAt.Exists(time => Math.Abs(time - _startedAt[cache]) < 1);
 
     private void Write(VirtualCache cache)
     {
@@ -159,7 +154,14 @@ internal sealed class CacheDay
 
     private void Deploy()
     {
+        // An instance that leaves before it has learned of a newcomer cannot vouch for what that has missed.
+        if (Now - _deployedAt < 2 && Now > _faultUntil)
+        {
+            return;
+        }
+
         var choice = Random.Next(3);
+        _deployedAt = Now;
 
         if (choice == 0)
         {
@@ -181,7 +183,6 @@ internal sealed class CacheDay
     private void Stop(VirtualCache cache, double finishSeconds)
     {
         Tell($"{cache} stops, and finishes its requests for {finishSeconds} s");
-        _stoppedAt.Add(Now);
         cache.Stop(finishSeconds);
     }
 

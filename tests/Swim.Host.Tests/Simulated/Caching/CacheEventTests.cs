@@ -103,7 +103,7 @@ public sealed class CacheEventTests : CacheTest
     {
         var caches = Form(2);
         Cluster.Network.HasStreams = false;
-        Read(21);
+        Read(31);
         Fill(caches[1]);
         caches[0].Memory.Remove(Price);
         Cluster.Run(1);

@@ -38,6 +38,34 @@ public sealed class CacheWaitingTests : CacheTest
         Cluster.Within(0.01, () => waiting.IsCompleted);
     }
 
+    [Fact]
+    public void An_instance_that_is_cut_off_reads_its_memory_only_while_the_others_wait_for_it()
+    {
+        var caches = Form(3);
+        Cluster.Split(caches[2].Machine);
+        Cluster.Run(1);
+        var waiting = caches[0].RemoveAndWait(Price);
+        Cluster.Within(11, () => waiting.IsCompleted);
+        Assert.True(caches[2].Backplane.IsMemoryOff);
+
+        Cluster.Run(20);
+        Assert.True(caches[2].Backplane.IsMemoryOff);
+        Cluster.Network.Heal();
+        Cluster.Within(60, () => caches.All(cache => !cache.Backplane.IsMemoryOff));
+    }
+
+    [Fact]
+    public void An_instance_that_returns_during_the_wait_is_still_waited_for()
+    {
+        var caches = Form(3);
+        Cluster.Split(caches[2].Machine);
+        Cluster.Within(15, () => caches[0].Clearings.Contains(Caching.ClearReason.Vanished));
+        var waiting = caches[0].RemoveAndWait(Price);
+        Cluster.Network.Heal();
+
+        Assert.InRange(Cluster.Within(11, () => waiting.IsCompleted), 9.5, 11);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
