@@ -16,6 +16,7 @@ public sealed class ReferenceTableTests
     [
         ("docs/logs.md", "id", "`Swim.Host`"),
         ("docs/message-telemetry.md", "id", "`Swim.Host`"),
+        ("docs/cache-telemetry.md", "id", "`Swim.Caching`"),
         ("docs/jobs.md", "id", "`Swim.Partitioning`"),
         ("docs/logs.md", "package", ""),
     ];
@@ -35,6 +36,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/health.md", "hint", typeof(SwimHintKind))]
     [InlineData("docs/settings.md", "setting", typeof(SwimOptions))]
     [InlineData("docs/delivery.md", "option", typeof(MessagingOptions))]
+    [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     public void A_table_names_every_member_of_its_type(string page, string column, Type type) =>
         AssertSame(NamesOf(type), Rows(page, column).SelectMany(row => Find(@"`(\w+)[`(]", row[column])));
 
@@ -113,6 +115,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/settings.md", "setting", typeof(SwimOptions))]
     [InlineData("docs/jobs.md", "option", typeof(ClusterJobOptions))]
     [InlineData("docs/delivery.md", "option", typeof(MessagingOptions))]
+    [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     public void A_table_has_the_defaults_of_its_options(string page, string column, Type type) =>
         Offenders.AssertNone(
             from row in Rows(page, column)
