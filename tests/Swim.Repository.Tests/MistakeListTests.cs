@@ -51,7 +51,7 @@ public sealed class MistakeListTests
     public void Each_file_with_a_branch_or_a_loop_has_a_mistake() =>
         Offenders.AssertNone(
             from name in Sources.Keys.Except(Mistakes.Select(mistake => mistake.File)).Except(Exempt.Keys)
-            where HasLogic(Sources[name]) && !Sources[name].Contains("namespace Swim.Caching;")
+            where HasLogic(Sources[name])
             select $"{name}.cs has logic. Add a mistake that a test catches to {ListPath}."
         );
 

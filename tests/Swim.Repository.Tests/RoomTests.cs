@@ -143,7 +143,12 @@ public sealed class RoomTests
         ["Swim.Aspire"] = new() { ["."] = [] },
         ["Swim.Aspire.Hosting"] = new() { ["."] = [] },
         ["Swim.CSharp"] = CSharp,
-        ["Swim.Caching"] = new() { ["."] = [] },
+        ["Swim.Caching"] = new()
+        {
+            ["Backplane"] = [],
+            ["Caches"] = ["Backplane"],
+            ["Hosting"] = ["Backplane", "Caches"],
+        },
         ["Swim.Caching.FusionCache"] = new() { ["."] = [] },
         ["Swim.Caching.OutputCache"] = new() { ["."] = [] },
         ["Swim.Cli"] = Cli,

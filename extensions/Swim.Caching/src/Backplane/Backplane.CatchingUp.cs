@@ -83,7 +83,12 @@ internal sealed partial class Backplane
             if (answers.Count == others.Count && World.HasChannels)
             {
                 var self = World.Snapshot!.Identity;
-                World.Call(self, CacheMessages.Confirm, CatchUpTimeout, result => Answered(self, result.Reply));
+                World.Call(
+                    self,
+                    CacheMessages.Confirm,
+                    CatchUpTimeout,
+                    result => Answered(self, result.Reply)
+                );
             }
             else if (answers.Count >= others.Count)
             {

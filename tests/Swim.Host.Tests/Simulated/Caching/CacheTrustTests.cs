@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Caching.Memory;
 using Swim.Caching;
 
 namespace Swim.Host.Tests.Simulated;
@@ -53,6 +54,55 @@ public sealed class CacheTrustTests : CacheTest
 
         Assert.All(caches[1..], cache => Assert.Equal("Vanished", ClearingsOf(cache)));
         Assert.Contains("is gone", Assert.Single(caches[1].Log.Entries(1)).Message);
+    }
+
+    [Fact]
+    public void After_another_has_left_the_last_survivor_of_a_crash_still_clears_its_memory()
+    {
+        var caches = Form(3);
+        caches[2].Stop();
+        Cluster.Run(5);
+        Cluster.Split(caches[1].Machine);
+        caches[1].Memory.Remove(Price);
+        caches[1].Process.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true));
+        caches[1].Machine.Crash();
+        Cluster.Network.Heal();
+        Read(30);
+
+        Assert.False(caches[0].Has(Price));
+    }
+
+    [Fact]
+    public void A_firewall_that_rejects_connections_is_no_sign_of_a_crash()
+    {
+        var caches = Form(3);
+        Cluster.Network.HasStreams = false;
+        Read(8);
+
+        // The virtual network refuses connections to a machine without streams, while the process there goes on.
+        caches[2].Machine.Options = Defaults with { Streams = false };
+        caches[2].Process.Pause(100);
+        Cluster.Network.HasStreams = true;
+        Read(60);
+        Assert.Contains("cannot be heard", caches[0].Log.Entries(1)[^1].Message);
+    }
+
+    [Fact]
+    public void A_value_that_is_loaded_during_a_clearing_is_not_kept()
+    {
+        var caches = Form(2);
+        caches[1]
+            .Memory.GetOrCreate(
+                "slow",
+                _ =>
+                {
+                    caches[0].Machine.Crash();
+                    Cluster.Run(15);
+                    return 1;
+                }
+            );
+
+        Assert.False(caches[1].Has("slow"));
     }
 
     [Fact]
@@ -151,8 +201,6 @@ public sealed class CacheTrustTests : CacheTest
 
         // The last confirmation is from before the sleep, although the monotonic clock takes it for new.
         Cluster.Split(caches[1].Machine);
-        caches[1].Machine.ClockError = TimeSpan.FromHours(1);
-        caches[1].Process.Kill();
         caches[0].Machine.ClockError += TimeSpan.FromSeconds(10);
         Cluster.Run(0.6);
         Assert.False(caches[0].Has(Price));

@@ -224,12 +224,13 @@ public sealed class ResumeTests : ChannelTest
         subscription.IsReading = false;
         PublishInTurn(from, 1, 20, 64 * Kilobyte);
         Cluster.Run(2);
-        Assert.InRange(subscription.UnconfirmedSeconds, 0, 1.05);
+        Assert.True(subscription.UnconfirmedSeconds > 2, "What is unread counts as confirmed.");
 
         // The publisher cannot hear that there is room again, so only an earlier echo can have brought the gap.
         Cluster.Split(from);
         subscription.IsReading = true;
         Cluster.Run(0.1);
+        Assert.InRange(subscription.UnconfirmedSeconds, 0, 1.15);
         Assert.Equal(20, subscription.Read.Sum(message => message.Missed ?? 1));
     }
 
