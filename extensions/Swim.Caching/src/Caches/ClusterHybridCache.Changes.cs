@@ -6,7 +6,10 @@ namespace Swim.Caching;
 internal sealed partial class ClusterHybridCache
 {
     // So many removals go to the second level at once. The others are told after each part, because their repairs need a prompt removal.
-    private const int PartSize = 64;
+    private const int SecondLevelPartSize = 64;
+
+    // A bulk removal waits for room after each part. Messages that all waited at once would reach the limit of that wait, and be dropped.
+    private const int PartSize = 1024;
 
     public Task Applied => _levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
 
@@ -105,7 +108,7 @@ internal sealed partial class ClusterHybridCache
 
     private async ValueTask RemoveAsync(Removal[] removals, CancellationToken cancellationToken)
     {
-        foreach (var part in removals.Chunk(_levels.HasSecondLevel ? PartSize : int.MaxValue))
+        foreach (var part in removals.Chunk(_levels.HasSecondLevel ? SecondLevelPartSize : PartSize))
         {
             var levels = BeginChange(part);
             var change = Task.WhenAll(
