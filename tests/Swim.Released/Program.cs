@@ -8,6 +8,7 @@ return args switch
     ["tour"] => await Tour.RunAsync(),
     ["settings", var libraries] => await Case.PlayAsync(SettingCases.All, libraries, atOnce: 4),
     ["clusters", var libraries] => await Case.PlayAsync(ClusterCases.All, libraries, atOnce: int.MaxValue),
+    ["member", "prices", .. var rest] => await PriceService.RunAsync(rest),
     ["member", .. var rest] => await DrivenMember.RunAsync(rest),
     _ => 2,
 };

@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.Extensions.Caching.Hybrid;
+using Swim.Caching;
+using Swim.Host;
+
+namespace Swim.Released.Mixed;
+
+/// <content>
+/// It is driven by lines, like <see cref="DrivenMember"/>, and says when it hears an event of its cache. Its arguments are
+/// <c>MaxStaleTime</c> and the addresses of its seeds.
+/// </content>
+internal static partial class PriceService
+{
+    static partial void Start(string[] arguments, ref Task<int> running) => running = ServeAsync(arguments);
+
+    private static async Task<int> ServeAsync(string[] arguments)
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddCommandLine([
+            "Swim:Bind=127.0.0.1:0",
+            "Swim:Preset=Local",
+            $"Swim:Seeds={arguments[1]}",
+        ]);
+        builder
+            .Services.AddSwim()
+            .AddClusterCache(options =>
+                options.MaxStaleTime = TimeSpan.Parse(arguments[0], CultureInfo.InvariantCulture)
+            );
+
+        using var host = builder.Build();
+        await host.StartAsync();
+        var cluster = host.Services.GetRequiredService<ISwimCluster>();
+        var cache = host.Services.GetRequiredService<HybridCache>();
+        _ = HearAsync(cluster);
+        await cluster.WaitWhileJoiningAsync();
+        Print(new { reply = cluster.LocalEndPoint.ToString() });
+
+        while (await Console.In.ReadLineAsync() is { } line and not "leave")
+        {
+            Print(new { reply = await AnswerAsync(cache, line.Split(' ')) });
+        }
+
+        await host.StopAsync();
+        Print(new { reply = (string?)null });
+        return 0;
+    }
+
+    private static async Task<string?> AnswerAsync(HybridCache cache, string[] words)
+    {
+        switch (words)
+        {
+            case ["read", var key, var source]:
+                return await cache.GetOrCreateAsync(key, _ => ValueTask.FromResult(source), tags: [key]);
+            case ["remove", var key]:
+                await cache.RemoveAsync(key);
+                return null;
+            case ["remove-tag", var tag]:
+                await cache.RemoveByTagAsync(tag);
+                return null;
+            default:
+                throw new InvalidOperationException($"'{string.Join(' ', words)}' is no command.");
+        }
+    }
+
+    private static async Task HearAsync(ISwimCluster cluster)
+    {
+        await foreach (var heard in cluster.SubscribeAsync("cache.default"))
+        {
+            Print(new { heard = heard.Name });
+        }
+    }
+
+    private static void Print(object line) => Console.WriteLine(JsonSerializer.Serialize(line));
+}
