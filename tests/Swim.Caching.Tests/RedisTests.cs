@@ -8,6 +8,9 @@ public sealed class RedisTests : IAsyncLifetime
 {
     private RedisServer? _redis;
 
+    private static ParallelOptions Concurrently =>
+        new() { MaxDegreeOfParallelism = 50, CancellationToken = Deadline.Token };
+
     public async ValueTask InitializeAsync()
     {
         Needs.Redis();
@@ -60,11 +63,11 @@ public sealed class RedisTests : IAsyncLifetime
 
         await first.Cache.RemoveAsync(keys, Deadline.Token);
         await second.AppliesAsync(keys.Count);
-
-        foreach (var key in keys)
-        {
-            await second.LoadsAsync(key, "new");
-        }
+        await Parallel.ForEachAsync(
+            keys,
+            Concurrently,
+            async (key, _) => await second.LoadsAsync(key, "new")
+        );
 
         Assert.Equal("old", await second.GetAsync("kept", "new"));
         Assert.Equal(0, second.Meters.Sum("swim.cache.clearings"));
@@ -81,15 +84,10 @@ public sealed class RedisTests : IAsyncLifetime
         await using var reader = await StartAsync(writer);
         var source = new ConcurrentDictionary<string, string>();
         var keys = Enumerable.Range(0, 600).Select(number => $"{(char)('\u0100' + number)}1").ToList();
-        var parallel = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = 30,
-            CancellationToken = Deadline.Token,
-        };
 
         await Parallel.ForEachAsync(
             keys.Index(),
-            parallel,
+            Concurrently,
             async (one, token) =>
             {
                 var writing = WriteTwiceAsync(one.Item, TimeSpan.FromMilliseconds(one.Index % 60), token);

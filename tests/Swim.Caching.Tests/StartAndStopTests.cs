@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -119,6 +120,26 @@ public sealed class StartAndStopTests
             await ForgetsAsync(one, identity);
             Assert.Equal("first", await one.GetAsync("kept", "second"));
         }
+    }
+
+    [Fact]
+    public async Task A_cache_that_has_failed_says_so_and_holds_up_no_other()
+    {
+        var setup = new Setup { WaitsForAll = true };
+        await using var healthy = await Instance.StartAsync(null, setup);
+        await using var failing = await Instance.StartAsync(healthy, setup);
+        using var faulty = new MeterListener();
+        faulty.SetMeasurementEventCallback<long>((_, _, _, _) => throw new InvalidOperationException());
+        faulty.EnableMeasurementEvents(
+            failing.Meters.Attributes.Keys.Single(one => one.Name == "swim.cache.removals.applied")
+        );
+
+        var removing = healthy.Cache.ChangeAsync("key");
+        await failing.WarnsAsync("gets no more removals");
+        await ForgetsAsync(healthy, failing.Cluster.Identity);
+        await healthy.Cache.ChangeAsync("key").Within("a later removal ends");
+        await healthy.DisposeAsync();
+        await removing.Within("the first removal ends");
     }
 
     /// <summary>Waits until an instance has read the mark that ends the messages of another one.</summary>

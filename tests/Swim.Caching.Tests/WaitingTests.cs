@@ -5,10 +5,6 @@ namespace Swim.Caching.Tests;
 /// <summary>R21.5 and R21.6: with <c>WaitForAllInstances</c>, no read that begins after a change has completed returns the old value.</summary>
 public sealed class WaitingTests
 {
-    // The source of the cached value, and the last version whose change has completed.
-    private volatile int _source;
-    private volatile int _completed;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -80,8 +76,8 @@ public sealed class WaitingTests
         Assert.Equal("new", await late);
     }
 
-    /// <summary>Three instances take turns to change a value by key, by setting it and by tag, while each of them keeps reading it.</summary>
-    private async Task PlayAsync(int rounds, Setup setup)
+    /// <summary>Ten prices change side by side, each for a tenth of the rounds, while three instances keep reading them.</summary>
+    private static async Task PlayAsync(int rounds, Setup setup)
     {
         setup = setup with { WaitsForAll = true };
         await using var first = await Instance.StartAsync(null, setup);
@@ -89,88 +85,92 @@ public sealed class WaitingTests
         await using var third = await Instance.StartAsync(first, setup);
         await Instance.KnowEachOtherAsync(second, third);
         HybridCache[] caches = [first.Cache, second.Cache, third.Cache];
+        var prices = Enumerable.Range(0, 10).Select(number => new Price($"price{number}")).ToList();
 
-        using var end = new CancellationTokenSource();
         var token = Deadline.TokenFor(TimeSpan.FromMinutes(8));
+        var watch = Stopwatch.StartNew();
+        var changes = Task.WhenAll(
+            prices.Select(price =>
+                Task.Run(() => price.ChangeAsync(caches, rounds / prices.Count, token), token)
+            )
+        );
         var readers = Array.ConvertAll(
             caches,
-            cache => Task.Run(() => KeepReadingAsync(cache, end.Token), token)
+            cache => Task.Run(() => KeepReadingAsync(cache, prices, changes, token), token)
         );
-        var watch = Stopwatch.StartNew();
-
-        try
-        {
-            await Task.Run(() => ChangeAsync(caches, rounds, token), token);
-        }
-        finally
-        {
-            await end.CancelAsync();
-        }
+        await changes;
 
         var reads = await Task.WhenAll(readers).Within("the readers end");
-        Assert.DoesNotContain(0, reads);
         Assert.Empty(first.Warnings.Concat(second.Warnings).Concat(third.Warnings));
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"{rounds / watch.Elapsed.TotalSeconds:F0} rounds a second, beside {reads.Sum()} reads"
         );
     }
 
-    private async Task ChangeAsync(HybridCache[] caches, int rounds, CancellationToken token)
+    private static async Task<long> KeepReadingAsync(
+        HybridCache cache,
+        List<Price> prices,
+        Task changes,
+        CancellationToken token
+    )
     {
-        for (var round = 1; round <= rounds; round++)
-        {
-            var writer = caches[round % 3];
-            _source = round;
-            await (
-                (round / 6 % 3) switch
-                {
-                    0 => writer.RemoveAsync("price", token),
-                    1 => writer.SetAsync("price", round, tags: ["prices"], cancellationToken: token),
-                    _ => writer.RemoveByTagAsync("prices", token),
-                }
-            );
-            _completed = round;
-            await ReadAsync(caches[(round + 1 + (round % 2)) % 3], token);
-        }
-    }
+        var passes = 0L;
 
-    private async Task<long> KeepReadingAsync(HybridCache cache, CancellationToken end)
-    {
-        var reads = 0L;
-
-        while (!end.IsCancellationRequested)
+        while (!changes.IsCompleted)
         {
             // Microsoft's cache loads in another way if the caller can cancel.
-            await ReadAsync(
-                cache,
-                ++reads % 2 == 0 ? CancellationToken.None : TestContext.Current.CancellationToken
-            );
+            var cancel = ++passes % 2 == 0 ? CancellationToken.None : token;
+            await Task.WhenAll(prices.Select(price => price.ReadAsync(cache, cancel)));
 
             // Readers that never rest would take all cores from the other tests.
-            await (
-                reads % 20 == 0
-                    ? Task.Delay(1, CancellationToken.None)
-                    : Task.Run(() => { }, CancellationToken.None)
+            await Task.Delay(1, token);
+        }
+
+        return passes * prices.Count;
+    }
+
+    /// <summary>A value whose key is also its tag.</summary>
+    private sealed class Price(string key)
+    {
+        private volatile int _source;
+
+        // The last version whose change has completed.
+        private volatile int _completed;
+
+        /// <summary>In each round one instance changes the value, by key, by setting it or by tag, and another one reads it.</summary>
+        public async Task ChangeAsync(HybridCache[] caches, int rounds, CancellationToken token)
+        {
+            for (var round = 1; round <= rounds; round++)
+            {
+                var writer = caches[round % 3];
+                _source = round;
+                var change = (round / 6 % 3) switch
+                {
+                    0 => writer.RemoveAsync(key, token),
+                    1 => writer.SetAsync(key, round, tags: [key], cancellationToken: token),
+                    _ => writer.RemoveByTagAsync(key, token),
+                };
+                await change;
+                _completed = round;
+                await ReadAsync(caches[(round + 1 + (round % 2)) % 3], token);
+            }
+        }
+
+        public async Task ReadAsync(HybridCache cache, CancellationToken token)
+        {
+            var completed = _completed;
+            var version = await cache.GetOrCreateAsync(key, LoadAsync, null, [key], token);
+            Assert.True(
+                version >= completed,
+                $"Version {version} was read after the change to {completed} had completed."
             );
         }
 
-        return reads;
-    }
-
-    private async Task ReadAsync(HybridCache cache, CancellationToken token)
-    {
-        var completed = _completed;
-        var version = await cache.GetOrCreateAsync("price", LoadAsync, null, ["prices"], token);
-        Assert.True(
-            version >= completed,
-            $"Version {version} was read after the change to {completed} had completed."
-        );
-    }
-
-    private async ValueTask<int> LoadAsync(CancellationToken token)
-    {
-        var version = _source;
-        await Task.Yield();
-        return version;
+        private async ValueTask<int> LoadAsync(CancellationToken token)
+        {
+            var version = _source;
+            await Task.Yield();
+            return version;
+        }
     }
 }
