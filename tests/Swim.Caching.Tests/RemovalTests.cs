@@ -106,6 +106,13 @@ public sealed class RemovalTests
 
         foreach (var (from, to, tag) in new[] { (first, second, "a"), (second, first, "b") })
         {
+            // A cache sends events only when it has heard of the other instance, and nothing else shows that.
+            await Deadline.UntilAsync(
+                () =>
+                    from.Cache.RemoveAsync("probe", CancellationToken.None).IsCompleted
+                    && to.Meters.Sum("swim.cache.removals.applied") > 0,
+                () => "a first removal arrives"
+            );
             await Task.WhenAll(to.GetAsync($"{tag}1", "old"), to.GetAsync($"{tag}2", "old"));
             await from.Cache.RemoveAsync($"{tag}1", Deadline.Token);
             await to.LoadsAsync($"{tag}1", "new");
