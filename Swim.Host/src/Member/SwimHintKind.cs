@@ -42,7 +42,7 @@ public enum SwimHintKind
     /// <summary>The file of seeds is missing, or has a line that cannot be read.</summary>
     BadSeeds,
 
-    /// <summary>A job runs nowhere, as too few members may run it.</summary>
+    /// <summary>A job runs nowhere, because too few members may run it or can be reached.</summary>
     JobWaits,
 
     /// <summary>No member owns keys.</summary>
@@ -65,4 +65,10 @@ public enum SwimHintKind
 
     /// <summary>The provider of keys does not answer, so no key can be changed.</summary>
     KeysHang,
+
+    /// <summary>The last run of a job has failed at this member.</summary>
+    JobFails,
+
+    /// <summary>A run of a job at this member has outlasted the next time of its schedule, or its time limit.</summary>
+    JobOverdue,
 }

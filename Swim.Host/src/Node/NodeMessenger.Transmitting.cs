@@ -32,7 +32,7 @@ internal sealed partial class NodeMessenger
             isCall ? "call"
             : kind == RecordKind.Sent ? "send"
             : "publish";
-        using var span = MessageTelemetry.StartSending(operation, name, isCall);
+        using var span = IsReserved(name) ? null : MessageTelemetry.StartSending(operation, name, isCall);
         long? began = Telemetry.MeasuresTime ? Clock.GetTimestamp() : null;
         Exception? failure = null;
 

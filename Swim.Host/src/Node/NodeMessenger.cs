@@ -141,8 +141,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     public ISwimSubscription Subscribe(string name)
     {
         MessageBounds.RequireMessageName(name, nameof(name));
-        Activate();
-        return new NodeSubscription(this, name);
+        return SubscribeReserved(name);
     }
 
     public void AddPublication(string topic)
@@ -160,9 +159,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     public void AddCapability(string name)
     {
         MessageBounds.RequireMessageName(name, nameof(name));
-        Activate();
-        using var turn = Driver.Enter();
-        turn.Messenger.AddCapability(name);
+        AddReservedCapability(name);
     }
 
     public IReadOnlyList<NodeIdentity> GetReceivers(string name)

@@ -185,6 +185,9 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <inheritdoc cref="Diagnosis.MayBeCutOff"/>
     internal bool MayBeCutOff => _parts.Diagnosis.MayBeCutOff;
 
+    /// <summary>What this member knows about its seeds.</summary>
+    internal JoinHints Seeds => _parts.Diagnosis.Joining;
+
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
 
     private HostedMember Member => _parts.Member;

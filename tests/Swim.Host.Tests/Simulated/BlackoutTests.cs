@@ -1,12 +1,12 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>A job with the default options stays at one member while the whole network is down.</summary>
+/// <summary>A job without a lease stays at one member while the whole network is down.</summary>
 public sealed class BlackoutTests
 {
     private readonly VirtualCluster _cluster = new();
     private readonly VirtualJob _job;
 
-    public BlackoutTests() => _job = new VirtualJob(_cluster, new());
+    public BlackoutTests() => _job = new VirtualJob(_cluster, new() { RunOnEachSide = true });
 
     [Theory]
     [InlineData(3, 20)]
@@ -36,7 +36,7 @@ public sealed class BlackoutTests
     [Fact]
     public void The_oldest_member_keeps_its_schedule_in_a_blackout()
     {
-        var job = new VirtualJob(_cluster, new() { Name = "report", Schedule = "5s" }) { RunSeconds = 1 };
+        var job = new VirtualJob(_cluster, new() { Name = "report", Schedule = "5s", RunOnEachSide = true }) { RunSeconds = 1 };
         var all = _cluster.Form(5, prepare: one => one.Job = job);
         Array.ForEach(all, one => one.HasRoute = false);
         _cluster.Run(60);

@@ -1,10 +1,10 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>A job runs at the oldest member once the members have settled; one with a schedule once each time that it is due.</summary>
+/// <summary>Without a lease a job runs at the oldest member once the members have settled; one with a schedule once each time that it is due.</summary>
 public sealed class JobTests
 {
     private readonly VirtualCluster _cluster = new();
-    private readonly ClusterJobOptions _options = new();
+    private readonly ClusterJobOptions _options = new() { RunOnEachSide = true };
     private readonly VirtualJob _job;
 
     public JobTests() => _job = new VirtualJob(_cluster, _options);

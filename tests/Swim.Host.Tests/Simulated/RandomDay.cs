@@ -16,7 +16,7 @@ internal sealed class RandomDay
     public RandomDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
-        _job = new VirtualJob(_cluster, new ClusterJobOptions());
+        _job = new VirtualJob(_cluster, new ClusterJobOptions { RunOnEachSide = true });
         var key = _cluster.DrawKey();
         var options = Defaults with
         {

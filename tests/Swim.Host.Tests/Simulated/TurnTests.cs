@@ -14,6 +14,7 @@ public sealed class TurnTests
             _cluster,
             new()
             {
+                RunOnEachSide = true,
                 SettleTime = TimeSpan.FromSeconds(settle),
                 Filter = new() { Tags = new Dictionary<string, string> { ["jobs"] = "yes" } },
             }

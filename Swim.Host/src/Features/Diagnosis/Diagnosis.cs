@@ -39,7 +39,7 @@ internal sealed class Diagnosis : Feature
 
     /// <summary>Whether this member hears no other, although others may be running. Any thread may read it.</summary>
     public bool MayBeCutOff =>
-        Joining is { IsUnanswered: true, AreSeedsVacant: false }
+        Joining.HasSilentSeeds
         || Hints.Read().Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
 
     public override void Noticed(Finding finding)
@@ -52,6 +52,9 @@ internal sealed class Diagnosis : Feature
                 break;
             case Finding.NoSeedRuns:
                 Joining.AreSeedsVacant = true;
+                break;
+            case Finding.OnlySeed:
+                Joining.IsOnlySeed = true;
                 break;
             case Finding.Problem problem:
                 Hints.Set(problem.Kind, problem.Subject, problem.Text);

@@ -36,6 +36,19 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     /// <summary>Whether the machines of all seeds have said that no member runs there. Any thread may read it.</summary>
     public bool AreSeedsVacant { get; set; }
 
+    /// <summary>Whether the seeds have turned out to be this member itself. Any thread may read it.</summary>
+    public bool IsOnlySeed { get; set; }
+
+    /// <summary>Whether this member has never reached a seed, although one may be running.</summary>
+    public bool HasSilentSeeds => IsUnanswered && !AreSeedsVacant && !IsOnlySeed;
+
+    /// <summary>Why the address of this member can reach none of its seeds; null if it may. Any thread may read it.</summary>
+    public string? Misconfiguration
+    {
+        get => IsOnlySeed ? null : field;
+        private set;
+    }
+
     /// <summary>This member starts.</summary>
     /// <param name="hasSeeds">Whether it has seeds; null if only a lookup or a provider can tell.</param>
     public void Begin(bool? hasSeeds)
@@ -62,6 +75,8 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
         {
             Begin(hasSeeds: seeds.Count + unresolved.Count > 0);
         }
+
+        Misconfiguration = _hasJoined ? null : WhyOutOfReach();
 
         if (_rounds - _refusedAt >= PatientRounds && WhyUnanswered(unresolved) is var (kind, text))
         {
@@ -107,6 +122,7 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     public void End()
     {
         _hasJoined = true;
+        Misconfiguration = null;
         Begin(hasSeeds: null);
         _seeds = [];
         _seenFrom = default;
@@ -136,7 +152,6 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     {
         var names = string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
         var hasWaited = _rounds >= PatientRounds;
-        var areElsewhere = !_seeds.Any(seed => IPAddress.IsLoopback(seed.EndPoint.Address));
 
         return _seeds switch
         {
@@ -144,14 +159,7 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
                 $"No seed can be asked, as these names cannot be resolved: {string.Join(", ", unresolved.Take(5))}. Correct Seeds, or the name server."
             ),
             [] => null,
-            _ when !_seeds.Any(CanSendTo) => NoAnswer(
-                local.AddressFamily == AddressFamily.InterNetwork
-                    ? $"The seeds have IPv6 addresses ({names}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
-                    : $"The seeds have IPv4 addresses ({names}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds."
-            ),
-            _ when IPAddress.IsLoopback(local.Address) && areElsewhere && _rounds > 1 => NoAnswer(
-                $"No seed answers ({names}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one."
-            ),
+            _ when WhyOutOfReach() is { } text => NoAnswer(text),
             _ when !hasWaited => null,
             _ when _seenFrom.Port != 0 => (SwimHintKind.WrongAddress, Trouble.WrongAddress(Unheard).Text),
             _ => NoAnswer(
@@ -160,6 +168,23 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
         };
 
         static (SwimHintKind, string) NoAnswer(string text) => (SwimHintKind.NoAnswer, text);
+    }
+
+    private string? WhyOutOfReach()
+    {
+        var names = string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
+        var areElsewhere = !_seeds.Any(seed => IPAddress.IsLoopback(seed.EndPoint.Address));
+
+        return _seeds switch
+        {
+            [] => null,
+            _ when !_seeds.Any(CanSendTo) => local.AddressFamily == AddressFamily.InterNetwork
+                ? $"The seeds have IPv6 addresses ({names}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
+                : $"The seeds have IPv4 addresses ({names}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds.",
+            _ when IPAddress.IsLoopback(local.Address) && areElsewhere && _rounds > 1 =>
+                $"No seed answers ({names}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one.",
+            _ => null,
+        };
     }
 
     private string Unheard =>

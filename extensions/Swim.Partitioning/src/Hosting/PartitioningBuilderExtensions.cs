@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -62,8 +63,7 @@ public static class PartitioningBuilderExtensions
     }
 
     /// <summary>
-    /// Runs a job at the oldest member. On the sides of a partition each side runs one: see <see cref="IClusterJob"/> for what
-    /// to do about that.
+    /// Runs a job at one member, and at another when that one goes. See <see cref="IClusterJob"/> for the guarantee.
     /// </summary>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
@@ -78,7 +78,8 @@ public static class PartitioningBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ClusterJobOptions();
         configure?.Invoke(options);
-        options.Name ??= typeof(TJob).Name;
+        var job = options.Name is { } name ? JobIdentity.Named(name) : JobIdentity.OfClass(typeof(TJob));
+        options.Name = job.Name;
         var own = options.Checked();
 
         if (own.Schedule is not null)
@@ -102,18 +103,97 @@ public static class PartitioningBuilderExtensions
         }
 
         builder.Services.TryAddScoped<TJob>();
+        builder.Services.TryAddScoped(_ =>
+            JobRun.Current ?? throw new InvalidOperationException("JobRun exists only in the scope of a job's run.")
+        );
+        AddRunner<TJob>(builder, job, own, provider => stop => RunAsync<TJob>(provider, stop));
+        return builder;
+    }
+
+    /// <summary>
+    /// Makes one instance the leader. Inject <see cref="IClusterLeader"/>, which is the leader that was added first, or that of a name by
+    /// <c>[FromKeyedServices("name")]</c>.
+    /// </summary>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="name">The instances that add this name have one leader. It has from 1 to 76 characters.</param>
+    /// <param name="configure">Sets the options of its lease, as for a job without a schedule; null for the defaults.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    public static ISwimBuilder AddClusterLeader(
+        this ISwimBuilder builder,
+        string name,
+        Action<ClusterJobOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        Bounds.Require(name is { Length: >= 1 and <= 76 }, nameof(name), "must have from 1 to 76 characters");
+        Bounds.Require(
+            !builder.Services.Any(service => service.ServiceType == typeof(ClusterLeader) && name.Equals(service.ServiceKey)),
+            nameof(name),
+            $"is '{name}' for two leaders. Add each once"
+        );
+        var options = new ClusterJobOptions();
+        configure?.Invoke(options);
+        Bounds.Require(options.Schedule is null, nameof(options.Schedule), "must not be set for a leader");
+        var own = options.Checked();
+
+        builder.Services.AddKeyedSingleton(name, (provider, _) => new ClusterLeader(own.SettleTime / 2, ClockOf(provider)));
+        builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
+        builder.Services.TryAddSingleton<IClusterLeader>(Leader);
+        AddRunner<IClusterLeader>(builder, JobIdentity.OfLeader(name), own, provider => Leader(provider).RunAsync);
+        return builder;
+
+        ClusterLeader Leader(IServiceProvider provider) => provider.GetRequiredKeyedService<ClusterLeader>(name);
+    }
+
+    /// <summary>
+    /// Adds a health check for the jobs of this service. It is degraded at every instance while the last run of a job has failed, a run has
+    /// outlasted its next time, or a job cannot run anywhere.
+    /// </summary>
+    /// <param name="checks">The health checks.</param>
+    /// <param name="cluster">The name that was given to <c>AddSwim</c>; empty for none.</param>
+    /// <param name="name">The name of the check; null for <c>swim-jobs</c>, followed by the name of the cluster.</param>
+    /// <param name="tags">The tags of the check.</param>
+    /// <returns>The health checks.</returns>
+    public static IHealthChecksBuilder AddSwimJobs(
+        this IHealthChecksBuilder checks,
+        string cluster = "",
+        string? name = null,
+        IEnumerable<string>? tags = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(checks);
+        ArgumentNullException.ThrowIfNull(cluster);
+
+        return checks.Add(
+            new HealthCheckRegistration(
+                name ?? (cluster.Length == 0 ? "swim-jobs" : $"swim-jobs-{cluster}"),
+                services => new JobsHealthCheck(services.GetRequiredKeyedService<ISwimCluster>(cluster), ClockOf(services)),
+                HealthStatus.Degraded,
+                tags
+            )
+        );
+    }
+
+    private static TimeProvider ClockOf(IServiceProvider services) =>
+        services.GetService<TimeProvider>() ?? TimeProvider.System;
+
+    private static void AddRunner<TCategory>(
+        ISwimBuilder builder,
+        JobIdentity job,
+        ClusterJobOptions options,
+        Func<IServiceProvider, Func<CancellationToken, Task>> work
+    ) =>
         builder.Services.AddSingleton<IHostedService>(provider => new ClusterJobService(
             provider.GetRequiredKeyedService<ISwimCluster>(builder.Name),
             new JobRunner(
-                own.Name!,
-                stop => RunAsync<TJob>(provider, stop),
-                own,
-                provider.GetService<TimeProvider>() ?? TimeProvider.System,
-                new QueuedLog(provider.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance)
+                job,
+                work(provider),
+                options,
+                ClockOf(provider),
+                new QueuedLog(provider.GetService<ILogger<TCategory>>() ?? NullLogger<TCategory>.Instance)
             )
         ));
-        return builder;
-    }
 
     /// <summary>Refuses the value of an option that another job with a schedule has.</summary>
     private static void Claim(ISwimBuilder builder, string option, string? value)

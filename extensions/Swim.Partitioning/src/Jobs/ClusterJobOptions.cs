@@ -46,6 +46,7 @@ public sealed class ClusterJobOptions
 
     /// <summary>
     /// The name in the log, and under which all members know the last run, of 1 to 76 characters; null for that of the job's class.
+    /// Without a name, classes in different namespaces or assemblies are different jobs, so set one before you move the class.
     /// </summary>
     public string? Name { get; set; }
 
@@ -59,16 +60,46 @@ public sealed class ClusterJobOptions
     public MemberFilter Filter { get; set; } = MemberFilter.All;
 
     /// <summary>
-    /// How long a member must have been the oldest of these before it begins; more than zero, and at most one day. It has to
-    /// be longer than the others take to learn of a member, and than the job takes to end.
+    /// How long the oldest of these waits before the job begins in a new cluster, and the first wait after a failed run; more than zero, and at
+    /// most one day. It has to be longer than the others take to learn of a member, and than the job takes to end.
     /// </summary>
     public TimeSpan SettleTime { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The job runs only where so many of these members are seen, this one included; at least 1. More than half of all that the
-    /// cluster has makes at most one side of a partition run it.
+    /// The job runs only where so many of these members are seen, this one included; at least 1. A partition does not need it, because the
+    /// lease follows the majority by itself.
     /// </summary>
     public int MinimumMembers { get; set; } = 1;
+
+    /// <summary>
+    /// How long the member that runs the job goes on without an answer from a majority of the job's members, from 4 seconds to a day. A
+    /// shorter outage cancels nothing. After the loss of that member's machine, another takes over when a quarter more has passed.
+    /// </summary>
+    public TimeSpan LeaseTime { get; set; } = TimeSpan.FromSeconds(16);
+
+    /// <summary>
+    /// How long members that reach no majority wait before they run the job anyway, because the others may be gone for good. It is from zero
+    /// to a day, or <see cref="Timeout.InfiniteTimeSpan"/>. In a longer partition the job runs on each side.
+    /// </summary>
+    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>
+    /// Whether the job takes no lease, and runs at the oldest member that each member sees, after <see cref="SettleTime"/>. Each side of a
+    /// partition then runs it.
+    /// </summary>
+    public bool RunOnEachSide { get; set; }
+
+    /// <summary>A run that takes longer is cancelled, and counts as failed; null for no limit. It is more than zero, and at most 30 days.</summary>
+    public TimeSpan? TimeLimit { get; set; }
+
+    /// <summary>After so many runs in a row have failed at one member, another takes the job over; at least 1.</summary>
+    public int HandOverAfterFailures { get; set; } = 3;
+
+    /// <summary>
+    /// Takes a lock of your own before each run, such as one in your database; null for none. The function returns null if the lock is held
+    /// elsewhere. The run then fails, and so does one that is cancelled because its lock is lost.
+    /// </summary>
+    public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 
     /// <summary>Makes a copy of its own, which the caller cannot change, and checks it.</summary>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
@@ -77,6 +108,23 @@ public sealed class ClusterJobOptions
         Require(Filter is not null, nameof(Filter), "must be set");
         RequireDuration(SettleTime, nameof(SettleTime));
         Require(MinimumMembers >= 1, nameof(MinimumMembers), "must be at least 1");
+        Require(
+            LeaseTime >= TimeSpan.FromSeconds(4) && LeaseTime <= TimeSpan.FromDays(1),
+            nameof(LeaseTime),
+            $"must be from 4 seconds to a day, but is {LeaseTime}"
+        );
+        Require(
+            MaxPartitionTime == Timeout.InfiniteTimeSpan
+                || (MaxPartitionTime >= TimeSpan.Zero && MaxPartitionTime <= TimeSpan.FromDays(1)),
+            nameof(MaxPartitionTime),
+            $"must be from zero to a day, or Timeout.InfiniteTimeSpan, but is {MaxPartitionTime}"
+        );
+        Require(
+            TimeLimit is null || (TimeLimit > TimeSpan.Zero && TimeLimit <= TimeSpan.FromDays(30)),
+            nameof(TimeLimit),
+            $"must be more than zero and at most 30 days, but is {TimeLimit}"
+        );
+        Require(HandOverAfterFailures >= 1, nameof(HandOverAfterFailures), "must be at least 1");
         Require(TimeZone is not null, nameof(TimeZone), "must be set");
         Require(
             Schedule is null || Name is { Length: >= 1 and <= MaxNameLength },

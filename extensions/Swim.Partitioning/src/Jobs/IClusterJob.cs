@@ -1,19 +1,16 @@
 namespace Swim.Partitioning;
 
-/// <summary>
-/// Work that one member of a cluster does: <c>AddClusterJob</c> runs it at the oldest member, and at the next one when that
-/// goes.
-/// </summary>
+/// <summary>Work that one member of a cluster does. <c>AddClusterJob</c> runs it at the member that holds its lease.</summary>
 /// <remarks>
-/// On the sides of a partition each side runs one, and for a moment two may run when the oldest member changes. So each effect
-/// of the job must be harmless when it happens twice, or must be guarded by a store that both sides share. For a cluster of
-/// known size <see cref="ClusterJobOptions.MinimumMembers"/> lets only the larger side run it.
+/// No two members run it at once, in any fault that is shorter than <see cref="ClusterJobOptions.MaxPartitionTime"/>, provided that it ends
+/// soon when it is cancelled. A run that is cut short is repeated. Inject <see cref="JobRun"/> to make that harmless.
 /// </remarks>
 public interface IClusterJob
 {
     /// <summary>Does the work.</summary>
     /// <param name="cancellationToken">
-    /// Cancelled when another member is to do it, or this one stops. End soon then: the next member does not wait for it.
+    /// Cancelled when this member stops, loses the lease, or reaches <see cref="ClusterJobOptions.TimeLimit"/>. End within a few seconds then,
+    /// because a member that cannot reach this one does not wait longer.
     /// </param>
     /// <returns>
     /// A task that ends with the work. A job that returns has done it, and runs again when it is due, or without a schedule when

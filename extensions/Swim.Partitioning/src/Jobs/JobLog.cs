@@ -5,11 +5,11 @@ namespace Swim.Partitioning;
 /// <summary>The log messages of jobs. Their ids are stable.</summary>
 internal static partial class JobLog
 {
-    [LoggerMessage(1, LogLevel.Information, "The job {Job} begins at this member, the oldest of {Count}")]
+    [LoggerMessage(1, LogLevel.Information, "The job {Job} begins at this member, one of {Count}")]
     public static partial void Begins(ILogger logger, string job, int count);
 
-    [LoggerMessage(2, LogLevel.Information, "The job {Job} is done")]
-    public static partial void Done(ILogger logger, string job);
+    [LoggerMessage(2, LogLevel.Information, "The job {Job} is done after {Seconds:0.###} s")]
+    public static partial void Done(ILogger logger, string job, double seconds);
 
     [LoggerMessage(3, LogLevel.Information, "The job {Job} was cancelled: {Reason}")]
     public static partial void Cancelled(ILogger logger, string job, string reason);
@@ -26,7 +26,7 @@ internal static partial class JobLog
     [LoggerMessage(
         7,
         LogLevel.Information,
-        "The job {Job} runs at this member at {Time:yyyy-MM-dd HH:mm:ss zzz}"
+        "The job {Job} is next due at this member at {Time:yyyy-MM-dd HH:mm:ss zzz}"
     )]
     public static partial void Due(ILogger logger, string job, DateTimeOffset time);
 
@@ -58,4 +58,37 @@ internal static partial class JobLog
         "The job {Job} still runs {Seconds} s after it was cancelled, so it may run at two members. Pass its CancellationToken on, or raise SettleTime"
     )]
     public static partial void DoesNotEnd(ILogger logger, string job, double seconds);
+
+    [LoggerMessage(
+        12,
+        LogLevel.Information,
+        "The job {Job} begins attempt {Attempt} for {Time:yyyy-MM-dd HH:mm:ss zzz}"
+    )]
+    public static partial void RunBegins(ILogger logger, string job, int attempt, DateTimeOffset time);
+
+    [LoggerMessage(13, LogLevel.Information, "The job {Job} begins a run that was asked for")]
+    public static partial void RequestedRunBegins(ILogger logger, string job);
+
+    [LoggerMessage(14, LogLevel.Error, "The run of the job {Job} that was asked for has failed")]
+    public static partial void RequestedRunFailed(ILogger logger, Exception exception, string job);
+
+    [LoggerMessage(15, LogLevel.Warning, "The job {Job} is overdue: {Reason}")]
+    public static partial void Overdue(ILogger logger, string job, string reason);
+
+    [LoggerMessage(
+        16,
+        LogLevel.Warning,
+        "The job {Job} has failed {Count} times in a row at this member, and another takes it over"
+    )]
+    public static partial void HandsOver(ILogger logger, string job, int count);
+
+    [LoggerMessage(
+        17,
+        LogLevel.Warning,
+        "The job {Job} continues with the {Count} members that this one reaches, after MaxPartitionTime. If the others still run, it runs twice"
+    )]
+    public static partial void ContinuesAlone(ILogger logger, string job, int count);
+
+    [LoggerMessage(18, LogLevel.Warning, "The job {Job} may not do what was meant. {Reason}")]
+    public static partial void Doubtful(ILogger logger, string job, string reason);
 }

@@ -6,34 +6,56 @@ namespace Swim.Partitioning;
 
 /// <summary>Drives the <see cref="JobTurns"/> of a job with a real member and real time.</summary>
 internal sealed class JobRunner(
-    string name,
+    JobIdentity identity,
     Func<CancellationToken, Task> job,
     ClusterJobOptions options,
     TimeProvider clock,
     ILogger logger
 ) : IJobEffects
 {
-    private readonly LastRunFile? _file = options.LastRunFile is { } path ? new(name, path, logger) : null;
+    private readonly LastRunFile? _file = options.LastRunFile is { } path ? new(identity.Name, path, logger) : null;
 
     // Holds a token while a step may be needed.
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
+
+    // The questions of members that want a run. Each step answers them, because only it may use the turns.
+    private readonly Channel<(bool Runs, TaskCompletionSource<RunNowReply> Reply)> _questions =
+        Channel.CreateUnbounded<(bool, TaskCompletionSource<RunNowReply>)>();
+
     private ISwimCluster _cluster = null!;
-    private (Task Work, CancellationTokenSource Cancellation)? _run;
+    private MemberJobs _jobs = null!;
+    private JobTurns _turns = null!;
+    private JobMetrics? _metrics;
+    private LeaseRunner? _lease;
+    private volatile Running? _run;
+    private long _startedAt;
     private Task _sharing = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
+
+    public JobIdentity Job => identity;
+
+    /// <summary>The name of the job in the keys of its states.</summary>
+    public string KeyName => _turns.KeyName;
+
+    public JobSchedule? Schedule => options.Schedule;
+
+    public TimeZoneInfo TimeZone => options.TimeZone;
+
+    /// <summary>
+    /// A voter waits a quarter longer than the lease lasts, for the drift of clocks and the end of the run. A settle time above the default
+    /// says that the run needs longer.
+    /// </summary>
+    public static LeaseSettings LeaseSettingsOf(JobIdentity job, ClusterJobOptions options)
+    {
+        var isSlowToEnd = options.SettleTime > new ClusterJobOptions().SettleTime && options.SettleTime > options.LeaseTime / 4;
+        var promiseTime = options.LeaseTime + (isSlowToEnd ? options.SettleTime : options.LeaseTime / 4);
+        return new(job.LeaseName, options.Filter, options.LeaseTime, promiseTime, options.SettleTime, options.MaxPartitionTime);
+    }
 
     /// <summary>Ends, after the job did, when it is cancelled or the member ends.</summary>
     public async Task RunAsync(ISwimCluster cluster, CancellationToken stop)
     {
         _cluster = cluster;
-        var turns = new JobTurns(name, options, _file?.Load(), this, logger);
-        var startedAt = clock.GetTimestamp();
-        using var alarm = clock.CreateTimer(
-            _ => Wake(),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
 
         // A step may wait for the disk, or for the member.
         using var stopping = stop.Register(Cancel);
@@ -42,74 +64,68 @@ internal sealed class JobRunner(
         // Not before the first event, as the member of a service starts last.
         if (await _changed.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
         {
+            using var alarm = clock.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            Start();
+
             try
             {
-                await foreach (
-                    var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false)
-                )
+                await foreach (var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false))
                 {
                     if (stop.IsCancellationRequested)
                     {
                         break;
                     }
 
-                    await StepAsync(awaitsRun: false).ConfigureAwait(false);
+                    await StepAsync(alarm, awaitsRun: false, stop).ConfigureAwait(false);
                 }
             }
             finally
             {
-                turns.Stop();
-                await StepAsync(awaitsRun: true).ConfigureAwait(false);
+                await EndAsync(alarm, stop).ConfigureAwait(false);
             }
         }
 
         await following.ConfigureAwait(false);
-
-        async Task StepAsync(bool awaitsRun)
-        {
-            if (
-                _run is { Work: var work }
-                && (awaitsRun || (work.IsCompleted && !stop.IsCancellationRequested))
-            )
-            {
-                turns.Ended(await FaultOfAsync(work).ConfigureAwait(false), clock.GetUtcNow());
-
-                // What the job left running ends with it.
-                Cancel();
-                _run = null;
-            }
-
-            var wait = turns.Step(
-                cluster.IsJoining,
-                cluster.Snapshot,
-                cluster.Hints,
-                clock.GetElapsedTime(startedAt),
-                clock.GetUtcNow()
-            );
-            alarm.RingAfter(wait);
-            await _sharing.ConfigureAwait(false);
-        }
     }
 
-    public void Begin()
+    /// <summary>Asks whether this member could run the job now, or has it run the job.</summary>
+    public Task<RunNowReply> AskAsync(bool runs)
+    {
+        var reply = new TaskCompletionSource<RunNowReply>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        if (!_questions.Writer.TryWrite((runs, reply)))
+        {
+            reply.SetResult(new RunNowReply("this member stops", null));
+        }
+
+        Wake();
+        return reply.Task;
+    }
+
+    public void Begin(JobRun run)
     {
         // Code of the job that blocks before its first await must not hold up the end of its turn.
         var cancellation = new CancellationTokenSource();
-        var work = Task.Run(() => job(cancellation.Token));
-        _run = (work, cancellation);
+        var work = Task.Run(() => RunOnceAsync(run, cancellation.Token));
+        _run = new Running(work, cancellation, run.HolderNumber);
         _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
         cancellation.Token.Register(() => _ = ExpectEndAsync(work));
     }
 
-    public void Cancel() => _ = _run?.Cancellation?.CancelAsync();
+    public void Cancel() => _ = _run?.Cancellation.CancelAsync();
 
-    public void Hint(string? text) => _cluster.SetHint(SwimHintKind.JobWaits, name, text);
+    public void Count(JobRunRecord run) => _metrics!.Ended(run);
+
+    public void Hint(SwimHintKind kind, string? text) => _cluster.SetHint(kind, identity.Name, text);
 
     // The mark of a file must not replace a later one that has not arrived yet.
-    public void Share(RunMark mark, bool isOwn) =>
-        _sharing = isOwn || _joining.IsCompleted ? ShareAsync(mark, isOwn) : Task.CompletedTask;
+    public void Share(string key, RunMark mark, bool isOwn) =>
+        _sharing = isOwn || _joining.IsCompleted ? ShareAsync(key, mark, isOwn) : Task.CompletedTask;
 
-    public void Save(RunMark mark) => _file?.Save(mark);
+    public void Publish(string key, byte[] state) =>
+        _sharing = Task.WhenAll(_sharing, FaultOfAsync(_cluster.SetStateAsync(key, state)));
+
+    public void Save(RunMark mark, ScheduleMark? schedule) => _file?.Save(mark, schedule?.ToString());
 
     private static async Task<Exception?> FaultOfAsync(Task work)
     {
@@ -124,7 +140,132 @@ internal sealed class JobRunner(
         }
     }
 
-    /// <summary>After the settle time the next member begins.</summary>
+    private void Start()
+    {
+        var saved = (_file?.Load(), ScheduleMark.Parse(_file?.Schedule));
+        _startedAt = clock.GetTimestamp();
+        _metrics = new JobMetrics((_cluster as ITraitsRequester)?.NodeOptions, identity.Name);
+        _jobs = MemberJobs.Of(_cluster);
+
+        try
+        {
+            _jobs.Add(this, options.RunOnEachSide ? null : LeaseSettingsOf(identity, options), clock, Use);
+        }
+        catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
+        {
+            JobLog.Doubtful(logger, identity.Name, $"It has no lease, so each side of a partition runs it. {exception.Message}");
+            _jobs.Add(this, settings: null, clock, Use);
+        }
+
+        void Use(LeaseRunner? lease)
+        {
+            _lease = lease;
+            lease?.StatusChanged += LeaseChanged;
+            lease?.Lease.WentOnAlone += WentOnAlone;
+            _turns = new JobTurns(identity, options, saved, lease?.Lease, this, logger);
+        }
+    }
+
+    /// <summary>Waits for the run, tells the others of it, and hands the lease over.</summary>
+    private async Task EndAsync(ITimer alarm, CancellationToken stop)
+    {
+        _questions.Writer.Complete();
+        _turns.Stop();
+        await StepAsync(alarm, awaitsRun: true, stop).ConfigureAwait(false);
+
+        if (_lease is { } lease)
+        {
+            await lease.WaitForReleaseAsync().ConfigureAwait(false);
+            lease.StatusChanged -= LeaseChanged;
+            lease.Lease.WentOnAlone -= WentOnAlone;
+        }
+
+        _jobs.Remove(this);
+        _metrics!.Stop();
+    }
+
+    private async Task StepAsync(ITimer alarm, bool awaitsRun, CancellationToken stop)
+    {
+        if (_run is { Work: var work } run && (awaitsRun || (work.IsCompleted && !stop.IsCancellationRequested)))
+        {
+            var fault = await FaultOfAsync(work).ConfigureAwait(false);
+
+            if (run.HasLostLease)
+            {
+                _turns.LoseTurn();
+            }
+
+            _turns.Ended(fault, clock.GetElapsedTime(_startedAt), clock.GetUtcNow());
+
+            // What the job left running ends with it.
+            Cancel();
+            _run = null;
+        }
+
+        var wait = _turns.Step(View());
+
+        if (AnswerQuestions())
+        {
+            wait = _turns.Step(View());
+        }
+
+        _metrics!.HasTurn = _turns.HasTurn;
+        alarm.RingAfter(wait);
+        await _sharing.ConfigureAwait(false);
+    }
+
+    private JobView View() =>
+        new(
+            _cluster.IsJoining,
+            _cluster.Snapshot,
+            _cluster.Hints,
+            _jobs.Misconfiguration,
+            clock.GetElapsedTime(_startedAt),
+            clock.GetUtcNow()
+        );
+
+    private bool AnswerQuestions()
+    {
+        var wasAsked = false;
+
+        while (_questions.Reader.TryRead(out var question))
+        {
+            wasAsked = true;
+
+            if (question.Runs)
+            {
+                _turns.RunNow(question.Reply.SetResult);
+            }
+            else
+            {
+                question.Reply.SetResult(new RunNowReply(_turns.WhyNotRunNow(), null));
+            }
+        }
+
+        return wasAsked;
+    }
+
+    /// <summary>The run is cancelled here and not in the next step, which may be waiting for a disk.</summary>
+    private void LeaseChanged(LeaseStatus status)
+    {
+        if (_run is { Work.IsCompleted: false } run && status.Number != run.Number)
+        {
+            run.HasLostLease = true;
+            _ = run.Cancellation.CancelAsync();
+        }
+
+        Wake();
+    }
+
+    private void WentOnAlone(int members) => JobLog.ContinuesAlone(logger, identity.Name, members);
+
+    private Task RunOnceAsync(JobRun run, CancellationToken stop)
+    {
+        JobRun.Current = run;
+        return options.AcquireLock is { } acquire ? JobLock.RunAsync(acquire, run, job, stop) : job(stop);
+    }
+
+    /// <summary>A member that cannot reach this one begins about then.</summary>
     private async Task ExpectEndAsync(Task work)
     {
         await work.WaitAsync(options.SettleTime, clock)
@@ -132,7 +273,7 @@ internal sealed class JobRunner(
 
         if (!work.IsCompleted)
         {
-            JobLog.DoesNotEnd(logger, name, options.SettleTime.TotalSeconds);
+            JobLog.DoesNotEnd(logger, identity.Name, options.SettleTime.TotalSeconds);
         }
     }
 
@@ -167,13 +308,18 @@ internal sealed class JobRunner(
     }
 
     /// <summary>If it fails, each later step tries again.</summary>
-    private async Task ShareAsync(RunMark mark, bool isOwn)
+    private async Task ShareAsync(string key, RunMark mark, bool isOwn)
     {
-        var sharing = _cluster.SetStateAsync(RunMark.KeyOf(name), mark.ToString());
+        var sharing = _cluster.SetStateAsync(key, mark.ToString());
 
         if (await FaultOfAsync(sharing).ConfigureAwait(false) is { } fault && isOwn)
         {
-            JobLog.NotShared(logger, name, fault.Message);
+            JobLog.NotShared(logger, identity.Name, fault.Message);
         }
+    }
+
+    private sealed record Running(Task Work, CancellationTokenSource Cancellation, long Number)
+    {
+        public bool HasLostLease { get; set; }
     }
 }

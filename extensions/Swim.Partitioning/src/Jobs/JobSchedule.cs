@@ -13,9 +13,16 @@ public sealed class JobSchedule
     private readonly CronExpression? _cron;
     private readonly TimeSpan _period;
 
-    private JobSchedule(CronExpression cron) => _cron = cron;
+    private JobSchedule(CronExpression cron, string? doubt)
+    {
+        _cron = cron;
+        Doubt = doubt;
+    }
 
     private JobSchedule(TimeSpan period) => _period = period;
+
+    /// <summary>Why it may not mean what its author thinks; null if nothing suggests that.</summary>
+    internal string? Doubt { get; }
 
     /// <inheritdoc cref="Parse"/>
     [return: NotNullIfNotNull(nameof(text))]
@@ -69,7 +76,7 @@ public sealed class JobSchedule
 
             return cron.GetNextOccurrence(DateTime.UnixEpoch) is null
                 ? throw new FormatException($"{advice} There is no such day.")
-                : new JobSchedule(cron);
+                : new JobSchedule(cron, DoubtOfWeekday(fields));
         }
         catch (Exception exception) when (exception is CronFormatException or MissingSeedException)
         {
@@ -95,6 +102,43 @@ public sealed class JobSchedule
 
     /// <summary>The cron expression, or the period.</summary>
     public override string ToString() => _cron?.ToString() ?? $"every {_period}";
+
+    /// <summary>The last time at which the job is due, of those from a first one up to now.</summary>
+    internal DateTimeOffset LatestFrom(DateTimeOffset first, DateTimeOffset now, TimeZoneInfo zone)
+    {
+        // A schedule can only be followed forward, and years of seconds are too many. So this halves the range in which the time lies.
+        var latest = first;
+
+        for (var end = now; NextAfter(latest, zone) <= now; )
+        {
+            var middle = latest + ((end - latest) / 2);
+
+            if (NextAfter(middle, zone) is var next && next <= now)
+            {
+                latest = next;
+            }
+            else
+            {
+                end = middle;
+            }
+        }
+
+        return latest;
+    }
+
+    /// <summary>Quartz counts weekdays from Sunday as 1, and cron from Monday. Only Quartz needs a question mark, which gives it away.</summary>
+    private static string? DoubtOfWeekday(string[] fields)
+    {
+        if (fields is not [.., "?", _, [>= '1' and <= '7' and var digit, ..] weekday])
+        {
+            return null;
+        }
+
+        var here = (DayOfWeek)((digit - '0') % 7);
+        var inQuartz = (DayOfWeek)(digit - '1');
+        var name = $"{inQuartz}"[..3].ToUpperInvariant();
+        return $"In its weekday '{weekday}', {digit} is {here}. In Quartz it is {inQuartz}. Write days by their names, such as {name}";
+    }
 
     /// <summary>Without it the binder of .NET passes over a schedule, and the job runs at once.</summary>
     private sealed class FromText : TypeConverter

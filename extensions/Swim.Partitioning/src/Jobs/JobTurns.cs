@@ -7,33 +7,56 @@ namespace Swim.Partitioning;
 internal interface IJobEffects
 {
     /// <summary>Begins a run, whose end comes back in <see cref="JobTurns.Ended"/>.</summary>
-    void Begin();
+    void Begin(JobRun run);
 
     void Cancel();
 
-    /// <summary>Says why the job runs nowhere; null if that is over.</summary>
-    void Hint(string? text);
+    /// <summary>A run has ended.</summary>
+    void Count(JobRunRecord run);
+
+    /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
+    void Hint(SwimHintKind kind, string? text);
 
     /// <summary>Tells all members of a run, of this member or of another.</summary>
-    void Share(RunMark mark, bool isOwn);
+    void Share(string key, RunMark mark, bool isOwn);
+
+    /// <summary>Sets a state that is only for information.</summary>
+    void Publish(string key, byte[] state);
 
     /// <summary>Keeps a run for the next process.</summary>
-    void Save(RunMark mark);
+    void Save(RunMark mark, ScheduleMark? schedule);
 }
 
-/// <summary>Decides when a job runs at this member. The members and the time are arguments: it has no task, file or clock.</summary>
-internal sealed class JobTurns(
-    string name,
-    ClusterJobOptions options,
-    RunMark? saved,
-    IJobEffects effects,
-    ILogger logger
-)
+/// <summary>What a job knows of its member at one moment.</summary>
+/// <param name="IsJoining">Whether the member still waits for its seeds.</param>
+/// <param name="Snapshot">What the member knows.</param>
+/// <param name="Hints">The problems that the member notices.</param>
+/// <param name="Misconfiguration">Why its address can reach none of its seeds; null if it may.</param>
+/// <param name="Elapsed">The time by a clock that never jumps.</param>
+/// <param name="Now">The time of day.</param>
+internal readonly record struct JobView(
+    bool IsJoining,
+    SwimSnapshot<NodeIdentity> Snapshot,
+    IReadOnlyList<SwimHint> Hints,
+    string? Misconfiguration,
+    TimeSpan Elapsed,
+    DateTimeOffset Now
+);
+
+/// <summary>
+/// Decides when a job runs at this member. The members and the time are arguments: it has no task, file or clock. This file decides whose
+/// turn it is: that of the holder of the lease, or without a lease that of the oldest member.
+/// </summary>
+internal sealed partial class JobTurns
 {
-    private readonly MemberChoice _choice = new(options.Filter);
-    private readonly ScheduledRuns? _schedule = options.Schedule is null
-        ? null
-        : new(name, options, saved, effects, logger);
+    private readonly JobIdentity _job;
+    private readonly ClusterJobOptions _options;
+    private readonly Lease? _lease;
+    private readonly IJobEffects _effects;
+    private readonly ILogger _logger;
+    private readonly MemberChoice _choice;
+    private readonly RunHistory _history;
+    private readonly ScheduledRuns? _schedule;
     private readonly BlackoutGuard _blackout = new();
     private int _candidates;
 
@@ -43,12 +66,53 @@ internal sealed class JobTurns(
     // Null while it is not the turn of this member. Younger members that come and go do not move it.
     private TimeSpan? _settledAt;
     private DateTimeOffset? _expectedBy;
+
+    // Until then a member without a lease may still be ending its run (R22.7).
+    private TimeSpan _othersEndAt;
+    private bool _isOldestWithoutLease;
+
+    // The number of this member's turn; null while it has none.
+    private long? _number;
     private Phase _phase;
 
     // Why the job does not run here, as it was said last.
     private string? _reason;
-    private bool _lacksMembers;
+    private bool _isStuck;
     private bool _isStopping;
+    private bool _hasNamesake;
+
+    /// <param name="job">The job.</param>
+    /// <param name="options">Its options.</param>
+    /// <param name="saved">What its last-run file has.</param>
+    /// <param name="lease">Its lease; null if the oldest member runs it.</param>
+    /// <param name="effects">The world.</param>
+    /// <param name="logger">The log.</param>
+    public JobTurns(
+        JobIdentity job,
+        ClusterJobOptions options,
+        (RunMark? Run, ScheduleMark? Schedule) saved,
+        Lease? lease,
+        IJobEffects effects,
+        ILogger logger
+    )
+    {
+        _job = job;
+        _options = options;
+        _lease = lease;
+        _effects = effects;
+        _logger = logger;
+        _choice = new MemberChoice(options.Filter);
+        _history = new RunHistory(effects);
+        _schedule = options.Schedule is null
+            ? null
+            : new ScheduledRuns(job.Name, options, saved.Run, saved.Schedule, _history, effects, logger);
+        lease?.AddJob();
+
+        if (options.Schedule?.Doubt is { } doubt)
+        {
+            JobLog.Doubtful(logger, job.Name, doubt);
+        }
+    }
 
     private enum Phase
     {
@@ -59,114 +123,109 @@ internal sealed class JobTurns(
         Done,
     }
 
-    // Waits are this short, as the clock may be set, the process paused, or a later run become known.
-    private TimeSpan Glance => TimeSpan.FromSeconds(Math.Clamp(options.SettleTime.TotalSeconds / 2, 0.5, 30));
+    /// <summary>Whether it is the turn of this member.</summary>
+    public bool HasTurn => _number is not null;
 
-    /// <summary>To be called after each event of the member, after the end of a run, and when the wait that it returns is over.</summary>
-    /// <param name="isJoining">Whether the member still waits for its seeds.</param>
-    /// <param name="snapshot">What the member knows.</param>
-    /// <param name="hints">The problems that the member notices.</param>
-    /// <param name="elapsed">The time by a clock that never jumps.</param>
-    /// <param name="now">The time of day.</param>
-    public TimeSpan? Step(
-        bool isJoining,
-        SwimSnapshot<NodeIdentity> snapshot,
-        IReadOnlyList<SwimHint> hints,
-        TimeSpan elapsed,
-        DateTimeOffset now
-    )
+    /// <summary>The name of the job in the keys of its states.</summary>
+    public string KeyName => _hasNamesake ? _job.OwnKeyName : JobIdentity.KeyNameOf(_job.Name);
+
+    // Waits are this short, as the clock may be set, the process paused, or a later run become known.
+    private TimeSpan Glance => TimeSpan.FromSeconds(Math.Clamp(_options.SettleTime.TotalSeconds / 2, 0.5, 30));
+
+    /// <summary>
+    /// To be called after each event of the member, each change of the lease, the end of a run, and when the wait that it returns is over.
+    /// </summary>
+    public TimeSpan? Step(JobView view)
     {
+        var (_, snapshot, hints, _, elapsed, now) = view;
         var areOthersGone = hints.Any(hint => hint.Kind == SwimHintKind.OthersGone);
 
-        if (_blackout.Update(HasLostOlderBySilence(snapshot), areOthersGone, elapsed))
+        if (_lease is null && _blackout.Update(HasLostOlderBySilence(snapshot), areOthersGone, elapsed))
         {
             // After a blackout the members come back one by one, and the oldest may be the last.
             _settledAt = null;
         }
 
-        var isOurTurn = !_isStopping && Follow(isJoining, snapshot, elapsed);
+        var number = _isStopping ? null : Follow(view);
 
-        if (!isOurTurn)
+        if (number != _number)
         {
             LoseTurn();
+            _number = number;
         }
-        else if (now > _expectedBy && _phase is Phase.Waiting or Phase.InTurn)
+        else if (_lease is null && now > _expectedBy && _phase is Phase.Waiting or Phase.InTurn)
         {
             // While this process was paused another member may have taken over, and it takes a sync to learn that.
             (_phase, _settledAt) = (Phase.Waiting, null);
         }
 
         // After a run was cancelled, as the disk may be slow.
-        _schedule?.Remember(snapshot, now);
-        var wait = isOurTurn ? (_yieldsAt - elapsed) ?? TakeTurn(elapsed, now) : null;
-        wait = _schedule is null || wait < Glance ? wait : Glance;
+        _history.Read(snapshot, KeyName);
+        _schedule?.Remember(snapshot, KeyName, _lease?.Progress?.Mark, now);
+        var wait = HasTurn ? (_yieldsAt - elapsed) ?? TakeTurn(view) : null;
+        RefuseRequestsIfIdle();
+
+        // No event tells that a member can reach its seeds after all.
+        wait = (_schedule is null && view.Misconfiguration is null) || wait < Glance ? wait : Glance;
         _expectedBy = now + wait + Glance;
-        return wait;
-    }
-
-    /// <summary>The run returned, or threw this.</summary>
-    public void Ended(Exception? fault, DateTimeOffset now)
-    {
-        var wasCancelled = _phase == Phase.Cancelled;
-        (_phase, _settledAt) = (Phase.Waiting, null);
-
-        if (wasCancelled && (fault is OperationCanceledException || (fault is null && _schedule is null)))
-        {
-            JobLog.Cancelled(
-                logger,
-                name,
-                _schedule is null ? _reason! : "the member that takes it over runs it again"
-            );
-        }
-        else if (_schedule is not null && (fault is null || !wasCancelled))
-        {
-            _schedule.Ended(fault, now);
-            _phase = wasCancelled ? Phase.Waiting : Phase.InTurn;
-        }
-        else if (fault is not null)
-        {
-            JobLog.Failed(logger, fault, name);
-        }
-        else
-        {
-            JobLog.Done(logger, name);
-            _phase = Phase.Done;
-        }
+        return new[] { wait, WatchRun(view), _history.Write(KeyName, elapsed, _isStopping) }.Min();
     }
 
     /// <summary>No run begins any more. One more step, after the last run has ended, tells the others of it.</summary>
     public void Stop()
     {
-        (_isStopping, _reason) = (true, "this member stops");
-        effects.Hint(null);
-        LoseTurn();
+        if (!_isStopping)
+        {
+            (_isStopping, _reason) = (true, "this member stops");
+            Array.ForEach(OwnHints, kind => _effects.Hint(kind, null));
+            LoseTurn();
+            _lease?.RemoveJob();
+        }
     }
 
-    private void LoseTurn()
+    /// <summary>Cancels the run, if there is one. The next step finds out whether it is this member's turn again.</summary>
+    public void LoseTurn()
     {
         if (_phase == Phase.Running)
         {
-            effects.Cancel();
+            _effects.Cancel();
         }
 
+        WithdrawAnnouncement();
         _phase = _phase is Phase.Running or Phase.Cancelled ? Phase.Cancelled : Phase.Waiting;
         _settledAt = null;
+        _number = null;
+        _ownFailures = 0;
         _schedule?.ForgetFailures();
+        _effects.Hint(SwimHintKind.JobFails, null);
     }
 
     /// <summary>Begins a run if it is time. Otherwise returns how long until it may be.</summary>
-    private TimeSpan? TakeTurn(TimeSpan elapsed, DateTimeOffset now)
+    private TimeSpan? TakeTurn(JobView view)
     {
-        if (_phase is not (Phase.Waiting or Phase.InTurn))
+        if (_phase is Phase.Running or Phase.Cancelled)
         {
             return null;
         }
 
-        _settledAt ??= elapsed + options.SettleTime;
+        // A lease is proof enough that no other member runs the job, so only a failed run is followed by a wait.
+        var settles = _lease is null || _ownFailures > 0;
+        _settledAt ??= settles ? view.Elapsed + _options.SettleTime : _othersEndAt;
 
-        if (_phase == Phase.Waiting && elapsed < _settledAt)
+        if (_requests.Count > 0 && _announced is null && !_blackout.Blocks && view.Elapsed >= _othersEndAt)
         {
-            return _settledAt - elapsed;
+            BeginRequestedRun(view);
+            return null;
+        }
+
+        if (_phase == Phase.Done)
+        {
+            return null;
+        }
+
+        if (_phase == Phase.Waiting && view.Elapsed < _settledAt)
+        {
+            return _settledAt - view.Elapsed;
         }
 
         // No event tells that the hints have changed.
@@ -175,68 +234,108 @@ internal sealed class JobTurns(
             return Glance;
         }
 
-        if (_schedule is null)
-        {
-            JobLog.Begins(logger, name, _candidates);
-        }
-        else if (_schedule.WaitOrBegin(now) is { } wait)
-        {
-            _phase = Phase.InTurn;
-            return wait;
-        }
-
-        _phase = Phase.Running;
-        effects.Begin();
-        return null;
+        return BeginIfDue(view);
     }
 
-    /// <summary>Whether it is the turn of this member. Says why the job does not run here, once for each reason.</summary>
-    private bool Follow(bool isJoining, SwimSnapshot<NodeIdentity> snapshot, TimeSpan elapsed)
+    /// <summary>The number of this member's turn, or null if it has none. Says why the job does not run here, once for each reason.</summary>
+    private long? Follow(JobView view)
     {
+        var snapshot = view.Snapshot;
         var candidates = Array.ConvertAll(_choice.From(snapshot), member => member.Identity);
         _candidates = candidates.Length;
-        var oldest = Oldest(candidates, snapshot);
-
-        // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
-        var isChallenged =
-            _phase == Phase.Running && oldest != snapshot.Identity && candidates.Contains(snapshot.Identity);
-        _yieldsAt = isChallenged
-            ? _yieldsAt ?? elapsed + TimeSpan.FromSeconds(Math.Min(options.SettleTime.TotalSeconds / 4, 2))
-            : null;
-        oldest = elapsed < _yieldsAt ? snapshot.Identity : oldest;
+        NoteNamesakes(candidates, snapshot);
+        var oldest = OldestThatCounts(candidates, view);
+        var lease = _lease?.Status;
 
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
-        var lacksMembers = isMember && !isJoining && candidates.Length < options.MinimumMembers;
+        var lacksMembers = isMember && !view.IsJoining && candidates.Length < _options.MinimumMembers;
+        var isOurs = oldest == snapshot.Identity;
         var reason = candidates.Length switch
         {
             _ when !isMember => "this member has left the cluster, or was declared down",
-            _ when isJoining => "no seed has answered this member yet (AloneAfter)",
+            _ when view.Misconfiguration is { } why => $"it may be running at the seeds. {why.TrimEnd('.')}",
+            _ when view.IsJoining => "no seed has answered this member yet (AloneAfter)",
             0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
             var count when lacksMembers =>
-                $"it needs {options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
+                $"it needs {_options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
             _ when _blackout.Blocks && _phase == Phase.Waiting =>
                 $"all other members fell silent at once, and an older one may still run it. It begins here within {BlackoutGuard.Wait.TotalSeconds} s, unless they come back",
-            _ when oldest == snapshot.Identity =>
-                $"it begins here once this member has been the oldest for {options.SettleTime.TotalSeconds} s (SettleTime)",
-            _ => $"it is the turn of the oldest member, {oldest.EndPoint}",
+            _ when !isOurs => $"it is the turn of the oldest member, {oldest.EndPoint}",
+            _ => lease?.Reason
+                ?? $"it begins here once this member has been the oldest for {_options.SettleTime.TotalSeconds} s (SettleTime)",
         };
 
-        if (reason != _reason)
-        {
-            effects.Hint(lacksMembers ? $"The job {name} waits: {reason}." : null);
+        var mayRun = isOurs && isMember && !lacksMembers && !view.IsJoining && view.Misconfiguration is null;
+        var isStuck = lacksMembers || view.Misconfiguration is not null || (mayRun && lease?.IsStuck == true);
+        Explain(reason, isStuck, isLogged: !mayRun || lease?.Number is null);
 
-            if (!lacksMembers)
+        return !mayRun ? null
+            : lease is null ? _number ?? view.Now.ToUnixTimeMilliseconds()
+            : lease.Number;
+    }
+
+    /// <summary>The oldest member, unless it leaves the job to the holder of the lease. Then this member counts as the oldest.</summary>
+    private NodeIdentity OldestThatCounts(NodeIdentity[] candidates, JobView view)
+    {
+        var snapshot = view.Snapshot;
+        var self = snapshot.Identity;
+        var oldest = Oldest(
+            Array.FindAll(candidates, member => member == self || _job.MayRunAt(snapshot.GetMetadata(member))),
+            snapshot
+        );
+
+        if (_lease is not null && candidates.Contains(self) && !_job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest)))
+        {
+            oldest = self;
+        }
+
+        // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
+        var isChallenged = _phase == Phase.Running && oldest != self && candidates.Contains(self);
+        _yieldsAt = isChallenged
+            ? _yieldsAt ?? view.Elapsed + TimeSpan.FromSeconds(Math.Min(_options.SettleTime.TotalSeconds / 4, 2))
+            : null;
+        oldest = view.Elapsed < _yieldsAt ? self : oldest;
+
+        if (_isOldestWithoutLease && _lease is not null)
+        {
+            _othersEndAt = view.Elapsed + _options.SettleTime;
+        }
+
+        _isOldestWithoutLease = oldest != self && candidates.Contains(self);
+        return oldest;
+    }
+
+    private void Explain(string reason, bool isStuck, bool isLogged)
+    {
+        if (reason != _reason || isStuck != _isStuck)
+        {
+            _effects.Hint(SwimHintKind.JobWaits, isStuck ? $"The job {_job.Name} waits: {reason}." : null);
+
+            if (!isStuck && isLogged)
             {
-                JobLog.Waits(logger, name, reason);
+                JobLog.Waits(_logger, _job.Name, reason);
             }
-            else if (!_lacksMembers)
+            else if (isStuck && !_isStuck)
             {
-                JobLog.LacksMembers(logger, name, reason);
+                JobLog.LacksMembers(_logger, _job.Name, reason);
             }
         }
 
-        (_reason, _lacksMembers) = (reason, lacksMembers);
-        return oldest == snapshot.Identity && !lacksMembers && !isJoining;
+        (_reason, _isStuck) = (reason, isStuck);
+    }
+
+    /// <summary>Two services may each have a class of one name. Each job then keeps its own states, or it would take the other's runs for its own.</summary>
+    private void NoteNamesakes(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (!_hasNamesake && _options.Name is not null && candidates.Any(one => _job.HasNamesakeAt(snapshot.GetMetadata(one))))
+        {
+            _hasNamesake = true;
+            JobLog.Doubtful(
+                _logger,
+                _job.Name,
+                "Another member has a different class of this name, so both run. Give each job its own Name, or the same if they are one job"
+            );
+        }
     }
 
     /// <summary>Whether this member is alone, and the job would belong to a member whose end no other has confirmed.</summary>
@@ -248,7 +347,7 @@ internal sealed class JobTurns(
         }
 
         var lost = snapshot.UnconfirmedDowns.Where(other =>
-            options.Filter.Matches(snapshot.GetMetadata(other))
+            _options.Filter.Matches(snapshot.GetMetadata(other))
         );
         return Oldest([.. lost, snapshot.Identity], snapshot) != snapshot.Identity;
     }

@@ -12,6 +12,9 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
     // Its path may be a slip, and the file one of keys.
     private bool _isOfOtherKind;
 
+    /// <summary>The schedule in the second line, which earlier releases neither write nor read.</summary>
+    public string? Schedule { get; private set; }
+
     public RunMark? Load()
     {
         if (File.Exists(path))
@@ -22,11 +25,11 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
         return _saved;
     }
 
-    public void Save(RunMark mark)
+    public void Save(RunMark mark, string? schedule = null)
     {
-        if (mark != _saved && !_isOfOtherKind)
+        if ((mark != _saved || schedule != Schedule) && !_isOfOtherKind)
         {
-            Try(() => Write(mark));
+            Try(() => Write(mark, schedule));
         }
     }
 
@@ -34,14 +37,14 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
     {
         try
         {
-            if (
-                Array.Find(TextFile.ReadLines(path, "runs", maxBytes: 4096), line => line.Length > 0) is
-                { } text
-            )
+            var lines = Array.FindAll(TextFile.ReadLines(path, "runs", maxBytes: 4096), line => line.Length > 0);
+
+            if (lines is [var text, ..])
             {
                 _saved =
                     RunMark.Parse(text)
                     ?? throw new FormatException("It has no time of a run. Delete it, or name another file.");
+                Schedule = lines.ElementAtOrDefault(1);
             }
         }
         catch (FormatException)
@@ -51,10 +54,10 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
         }
     }
 
-    private void Write(RunMark mark)
+    private void Write(RunMark mark, string? schedule)
     {
-        TextFile.Replace(path, [$"{mark}"]);
-        (_saved, _hasFailed) = (mark, false);
+        TextFile.Replace(path, schedule is null ? [$"{mark}"] : [$"{mark}", schedule]);
+        (_saved, Schedule, _hasFailed) = (mark, schedule, false);
     }
 
     private void Try(Action use)

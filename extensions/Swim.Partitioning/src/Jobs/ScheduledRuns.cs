@@ -11,6 +11,8 @@ internal sealed class ScheduledRuns(
     string name,
     ClusterJobOptions options,
     RunMark? saved,
+    ScheduleMark? savedSchedule,
+    RunHistory history,
     IJobEffects effects,
     ILogger logger
 )
@@ -20,77 +22,110 @@ internal sealed class ScheduledRuns(
     private static readonly TimeSpan UsualSkew = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxSkew = TimeSpan.FromHours(1);
 
+    // A run that begins later than this after its time makes up for it.
+    private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(5);
+
     private RunMark? _known;
+    private RunMark? _reported;
     private RunMark? _shared;
 
     // The run of this member that ended since the last step.
     private RunMark? _ended;
     private DateTimeOffset? _startedAt;
-    private DateTimeOffset _runBeganAt;
     private DateTimeOffset _loggedDue;
     private DateTimeOffset _retryAt;
-    private TimeSpan _retryWait = options.SettleTime;
+    private string _keyName = "";
+
+    /// <summary>The last run that is known to have succeeded.</summary>
+    public RunMark? Known => _ended ?? _known;
 
     /// <summary>What every member does in each step, whether it is its turn or not.</summary>
-    public void Remember(SwimSnapshot<NodeIdentity> snapshot, DateTimeOffset now)
+    /// <param name="snapshot">What the member knows.</param>
+    /// <param name="keyName">The name of the job in the key of its state.</param>
+    /// <param name="reported">The last run as the lease has it, which arrives sooner than the state.</param>
+    /// <param name="now">The time of day.</param>
+    public void Remember(SwimSnapshot<NodeIdentity> snapshot, string keyName, string? reported, DateTimeOffset now)
     {
-        snapshot.TryGetState(RunMark.KeyOf(name), out var state);
+        snapshot.TryGetState(RunMark.KeyOf(keyName), out var state);
+        _keyName = keyName;
         _shared = RunMark.Parse(Encoding.UTF8.GetString(state.Span));
+        _reported = RunMark.Parse(reported);
         _startedAt ??= now;
         Merge(_ended, now);
         _ended = null;
     }
 
-    /// <summary>How long until the job is due; null if a run begins now.</summary>
-    public TimeSpan? WaitOrBegin(DateTimeOffset now)
+    /// <summary>Returns the run that is due now, or else how long until one is.</summary>
+    /// <param name="self">This member.</param>
+    /// <param name="latest">The latest run at any member.</param>
+    /// <param name="isInDoubt">Whether that run may have succeeded at a member that is silent.</param>
+    /// <param name="now">The time of day.</param>
+    public (LatestRun? Run, TimeSpan Wait) Plan(NodeIdentity self, LatestRun? latest, bool isInDoubt, DateTimeOffset now)
     {
+        var since = ScheduleSince(now);
+
         if (_known is null)
         {
             Merge(new RunMark(Min(_startedAt ?? now, now), HasRun: false), now);
         }
 
+        DateTimeOffset?[] done = [_known!.Time, since, isInDoubt ? latest!.PlannedAt : null];
+        var next = NextAfter(done.Where(time => time is { } at && IsPlausible(at, now)).Max() ?? _known.Time);
+
         // A retry may have been planned by a clock that was ahead.
         _retryAt = Min(_retryAt, NextAfter(now));
-        var next = NextAfter(_known!.Time);
         var due = next > _retryAt ? next : _retryAt;
 
-        if (due <= now)
+        if (due > now)
         {
-            _runBeganAt = now;
-            return null;
+            if (due != _loggedDue)
+            {
+                JobLog.Due(logger, name, _loggedDue = due);
+            }
+
+            return (null, due - now);
         }
 
-        if (due != _loggedDue)
-        {
-            JobLog.Due(logger, name, _loggedDue = due);
-        }
-
-        return due - now;
+        var scheduledAt = options.Schedule!.LatestFrom(next, now, options.TimeZone);
+        var earlier = latest?.ScheduledAt == scheduledAt ? latest : null;
+        var isCatchUp = earlier?.IsCatchUp ?? (next < scheduledAt || now - scheduledAt > UsualDelay);
+        return (new LatestRun(self, scheduledAt, now, (earlier?.Attempt ?? 0) + 1, isCatchUp, IsOpen: true), default);
     }
 
-    public void Ended(Exception? fault, DateTimeOffset now)
+    /// <summary>All times that went by before this run are done with it.</summary>
+    public void Succeeded(LatestRun run)
     {
-        if (fault is null)
-        {
-            // All times that went by before this run are done with it.
-            _ended = new RunMark(_runBeganAt, HasRun: true);
-            JobLog.Done(logger, name);
-            ForgetFailures();
-            return;
-        }
+        _ended = new RunMark(run.PlannedAt, HasRun: true);
+        ForgetFailures();
+    }
 
-        _loggedDue = _retryAt = Min(now + _retryWait, NextAfter(now));
-        _retryWait = Min(_retryWait * 2, MaxRetryWait);
+    /// <param name="fault">What the run has thrown.</param>
+    /// <param name="failures">The runs in a row that have failed, also at other members.</param>
+    /// <param name="now">The time of day.</param>
+    public void Failed(Exception fault, int failures, DateTimeOffset now)
+    {
+        var doubled = options.SettleTime * Math.Pow(2, Math.Min(failures - 1, 20));
+        var wait = failures == 1 ? options.SettleTime : Min(doubled, MaxRetryWait);
+        _loggedDue = _retryAt = Min(now + wait, NextAfter(now));
         JobLog.RunFailed(logger, fault, name, _retryAt);
     }
 
-    public void ForgetFailures() =>
-        (_retryWait, _retryAt, _loggedDue) = (options.SettleTime, default, default);
+    public void ForgetFailures() => (_retryAt, _loggedDue) = (default, default);
+
+    /// <summary>If the schedule has replaced another, it applies from the start of this process.</summary>
+    private DateTimeOffset? ScheduleSince(DateTimeOffset now)
+    {
+        var text = $"{options.Schedule} {options.TimeZone.Id}";
+        var known = history.Schedule ?? savedSchedule;
+        var own = known?.Text == text ? known : new ScheduleMark(text, known is null ? null : Min(_startedAt ?? now, now));
+        history.Set(own);
+        return own.Since;
+    }
 
     /// <summary>Brings the cluster and the file up to the latest mark that either has, or this one.</summary>
     private void Merge(RunMark? own, DateTimeOffset now)
     {
-        _known = new[] { _shared, _known, saved, own }
+        _known = new[] { _shared, _known, _reported, saved, own }
             .Where(mark => mark is not null && IsPlausible(mark.Time, now))
             .MaxBy(mark => (mark!.HasRun, mark.Time));
 
@@ -99,15 +134,19 @@ internal sealed class ScheduledRuns(
             return;
         }
 
-        effects.Save(saved = _known);
+        effects.Save(saved = _known, history.Schedule ?? savedSchedule);
+
+        // One that the lease has just brought is shared by its own member.
+        var isOnItsWay = _known == _reported && now - _known.Time < UsualSkew && !(_shared?.Time > _known.Time);
 
         // A mark that is too far ahead is replaced by a run only: it may be our clock that is wrong.
         if (
             _known != _shared
+            && (own is not null || !isOnItsWay)
             && (own is not null || _shared is not { HasRun: true } || _known.Time > _shared.Time)
         )
         {
-            effects.Share(_known, isOwn: own is not null);
+            effects.Share(RunMark.KeyOf(_keyName), _known, isOwn: own is not null);
         }
     }
 

@@ -26,6 +26,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     public IReadOnlyList<SwimKey>? KeyFile { get; set; }
     public string[]? MembersLines { get; set; }
     public RunMark? LastRunFile { get; set; }
+    public ScheduleMark? ScheduleInFile { get; set; }
     public bool IsDiskFull { get; set; }
     public double DiskSeconds { get; set; } = 0.01;
 

@@ -46,7 +46,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
             Publish,
-            () => Job?.StepAfter(TimeSpan.Zero),
+            () => Job?.MembersChanged(),
             action => Messages.Post(action)
         );
         Parts = new AssembledMember(options, world, Create);
@@ -135,7 +135,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         Events.Add(occurred);
         Told?.Invoke(occurred);
         _follower.Take(new WatchedEvent(occurred, snapshot));
-        Job?.StepAfter(TimeSpan.Zero);
+        Job?.MembersChanged();
     }
 
     public override void Delivered(SharedItem<NodeIdentity> item) => Items.Add(item);

@@ -1,0 +1,35 @@
+namespace Swim.Host;
+
+/// <content>The names that begin with <c>swim:</c>, which only this library's packages use. Their calls are periodic, so they have no spans.</content>
+internal sealed partial class NodeMessenger
+{
+    /// <summary>The messenger of a member; null if it is none of this library's.</summary>
+    public static NodeMessenger? Of(ISwimCluster cluster) =>
+        (cluster as SwimService)?.Messenger ?? (NodeMessenger?)(cluster as SwimNode)?.Messenger;
+
+    /// <inheritdoc cref="Subscribe"/>
+    public ISwimSubscription SubscribeReserved(string name)
+    {
+        Activate();
+        return new NodeSubscription(this, name);
+    }
+
+    /// <inheritdoc cref="AddCapability"/>
+    public void AddReservedCapability(string name)
+    {
+        Activate();
+        using var turn = Driver.Enter();
+        turn.Messenger.AddCapability(name);
+    }
+
+    /// <inheritdoc cref="CallAsync"/>
+    public ValueTask<ReadOnlyMemory<byte>> CallReservedAsync(
+        NodeIdentity target,
+        string name,
+        ReadOnlyMemory<byte> payload,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => TransmitAsync(RecordKind.Call, target, name, payload, timeout, cancellationToken);
+
+    private static bool IsReserved(string name) => name.StartsWith("swim:", StringComparison.Ordinal);
+}

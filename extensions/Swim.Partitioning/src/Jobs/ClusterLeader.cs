@@ -1,0 +1,71 @@
+namespace Swim.Partitioning;
+
+/// <summary>A job without a schedule, whose run is the leadership.</summary>
+/// <param name="maxEndTime">How long the end of a leadership waits for its users.</param>
+/// <param name="clock">The time.</param>
+internal sealed class ClusterLeader(TimeSpan maxEndTime, TimeProvider clock) : IClusterLeader
+{
+    private readonly Lock _lock = new();
+    private TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Term? _term;
+
+    public bool IsLeader => _term is { Ended.IsCancellationRequested: false };
+
+    public async Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Task began;
+
+            lock (_lock)
+            {
+                if (_term is { Ended.IsCancellationRequested: false } term)
+                {
+                    term.Users++;
+                    return new Leadership(term.Number, () => Leave(term), term.Ended);
+                }
+
+                began = _began.Task;
+            }
+
+            await began.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Leads until the token is cancelled, and then waits for the work of the leader.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var term = new Term(JobRun.Current!.HolderNumber, stop);
+
+        lock (_lock)
+        {
+            _term = term;
+            _began.SetResult();
+            _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
+        await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Leave(term);
+        await term.Unused.Task.WaitAsync(maxEndTime, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void Leave(Term term)
+    {
+        lock (_lock)
+        {
+            if (--term.Users == 0)
+            {
+                term.Unused.SetResult();
+            }
+        }
+    }
+
+    private sealed record Term(long Number, CancellationToken Ended)
+    {
+        /// <summary>The leaderships that have not been disposed, and the run itself.</summary>
+        public int Users { get; set; } = 1;
+
+        public TaskCompletionSource Unused { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

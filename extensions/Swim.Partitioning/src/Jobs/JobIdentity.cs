@@ -1,0 +1,64 @@
+using System.IO.Hashing;
+using System.Text;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Tells a job from others, and names its lease and its states. Hashes keep those names short.</summary>
+/// <param name="Name">The name in the log, in states and for <see cref="ClusterJob.RunNowAsync"/>.</param>
+/// <param name="Family">The hash that jobs with this name have in common.</param>
+/// <param name="Kind">The hash of its class if that gave it the name, and otherwise of nothing.</param>
+internal sealed record JobIdentity(string Name, string Family, string Kind)
+{
+    private const int MaxNameInKey = 76;
+
+    /// <summary>The name of the calls about its lease.</summary>
+    public string LeaseName => $"swim:lease/{Family}/{Kind}";
+
+    /// <summary>The capability of a member that has the job, and runs it without a lease.</summary>
+    public string TurnName => $"swim:turn/{Family}/{Kind}";
+
+    /// <summary>Whether members of earlier releases may have it. They know no leaders.</summary>
+    public bool MayRunWithoutLease { get; private init; } = true;
+
+    public static JobIdentity Named(string name) => new(name, HashOf(name), HashOf(""));
+
+    public static JobIdentity OfClass(Type job) =>
+        new(job.Name, HashOf(job.Name), HashOf($"{job.Namespace} {job.DeclaringType?.Name} {job.Assembly.GetName().Name}"));
+
+    /// <summary>
+    /// The name of a function may differ between two builds or two members, which must still run it only once. So all functions without a name
+    /// and with one filter share a lease.
+    /// </summary>
+    public static JobIdentity OfFunction(string method, MemberFilter filter)
+    {
+        var parts = filter.Names.Concat(filter.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
+        return new(method, HashOf("\0function"), HashOf(string.Join('\0', parts.Order(StringComparer.Ordinal))));
+    }
+
+    public static JobIdentity OfLeader(string name) =>
+        new(name, HashOf($"\0leader {name}"), HashOf("")) { MayRunWithoutLease = false };
+
+    /// <summary>The name, shortened if it does not fit into the key of a state.</summary>
+    public static string KeyNameOf(string name) =>
+        name.Length <= MaxNameInKey ? name : $"{name[..(MaxNameInKey - 17)]}~{HashOf(name)}";
+
+    /// <summary>The name under which it keeps its states beside a different job of the same name.</summary>
+    public string OwnKeyName => KeyNameOf($"{Name}~{Kind}");
+
+    /// <summary>Whether a member has a different job of the same name.</summary>
+    public bool HasNamesakeAt(MemberMetadata member) =>
+        member
+            .Offer.Subscriptions.Keys.Concat(member.Capabilities)
+            .Any(name => name.Contains(Family, StringComparison.Ordinal) && !name.EndsWith(Kind, StringComparison.Ordinal));
+
+    /// <summary>R22.7: whether a member may run this job when it is the oldest, without asking for the lease.</summary>
+    public bool RunsWithoutLeaseAt(MemberMetadata member) =>
+        member.Offer.SpeaksChannels ? member.Capabilities.Contains(TurnName) : MayRunWithoutLease;
+
+    /// <summary>Whether a member has this job, or is of a release that does not say which jobs it has.</summary>
+    public bool MayRunAt(MemberMetadata member) =>
+        member.Offer.Subscriptions.ContainsKey(LeaseName) || RunsWithoutLeaseAt(member);
+
+    private static string HashOf(string text) => $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
+}

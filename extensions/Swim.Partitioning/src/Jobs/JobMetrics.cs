@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The metrics of one job, in the meter <c>Swim</c>, until it stops. <c>docs/job-telemetry.md</c> describes them.</summary>
+internal sealed class JobMetrics
+{
+    // Collectors treat instruments of one name as one, so all jobs of a meter share them.
+    private static readonly ConditionalWeakTable<SwimMeter, Instruments> OfMeter = [];
+
+    private readonly Instruments _instruments;
+    private readonly KeyValuePair<string, object?>[] _tags;
+
+    public JobMetrics(SwimNodeOptions? member, string job)
+    {
+        _instruments = OfMeter.GetValue(SwimMeter.Of(member?.MeterFactory), meter => new Instruments(meter.Meter));
+        _tags = member?.NodeName is { } node ? [new("swim.job.name", job), new("swim.node.name", node)] : [new("swim.job.name", job)];
+        ImmutableInterlocked.Update(ref _instruments.Jobs, all => all.Add(this));
+    }
+
+    /// <summary>Whether it is the turn of this member.</summary>
+    public bool HasTurn { get; set; }
+
+    public void Ended(JobRunRecord run)
+    {
+        var tags = new TagList(_tags) { { "swim.job.outcome", AttributeValues.Of(run.Outcome) } };
+        _instruments.Runs.Add(1, tags);
+        _instruments.Duration.Record(run.Duration!.Value.TotalSeconds, tags);
+    }
+
+    public void Stop() => ImmutableInterlocked.Update(ref _instruments.Jobs, all => all.Remove(this));
+
+    private sealed class Instruments
+    {
+        public ImmutableList<JobMetrics> Jobs = [];
+
+        public Instruments(Meter meter)
+        {
+            Runs = meter.CreateCounter<long>("swim.job.runs", "{run}", "Runs that have ended here, by outcome.");
+            Duration = meter.CreateHistogram<double>(
+                "swim.job.run.duration",
+                "s",
+                "Time that runs took here.",
+                advice: new() { HistogramBucketBoundaries = [0.01, 0.1, 1, 5, 15, 60, 300, 900, 3600, 14400] }
+            );
+            meter.CreateObservableUpDownCounter(
+                "swim.job.holders",
+                () => Jobs.Select(job => new Measurement<int>(job.HasTurn ? 1 : 0, job._tags)),
+                "{member}",
+                "1 at the member whose turn the job is, and 0 at the others."
+            );
+        }
+
+        public Counter<long> Runs { get; }
+        public Histogram<double> Duration { get; }
+    }
+}

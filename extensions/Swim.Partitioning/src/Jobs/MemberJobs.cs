@@ -1,0 +1,155 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The jobs and leases of one member. It answers the members that ask for a run.</summary>
+internal sealed class MemberJobs
+{
+    /// <summary>The name of the calls that ask for a run.</summary>
+    public const string CallName = "swim:jobs";
+
+    private static readonly ConditionalWeakTable<ISwimCluster, MemberJobs> OfCluster = [];
+
+    private readonly Lock _lock = new();
+    private readonly List<JobRunner> _runners = [];
+    private readonly Dictionary<string, LeaseRunner> _leases = [];
+    private readonly SwimNode? _node;
+    private bool _answersCalls;
+
+    private MemberJobs(SwimNode? node) => _node = node;
+
+    /// <summary>The messenger of the member; null if it has no channels.</summary>
+    public NodeMessenger? Messenger =>
+        _node is ITraitsRequester { NodeOptions.Streams: true } ? NodeMessenger.Of(_node) : null;
+
+    /// <summary>Why the member's address can reach none of its seeds; null if it may.</summary>
+    public string? Misconfiguration => _node?.Seeds.Misconfiguration;
+
+    public JobRunner[] Runners
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _runners];
+            }
+        }
+    }
+
+    /// <summary>Those of a member that has started.</summary>
+    public static MemberJobs Of(ISwimCluster cluster)
+    {
+        var node = cluster as SwimNode ?? (cluster as SwimService)?.Running;
+        return OfCluster.GetValue(node ?? cluster, _ => new MemberJobs(node));
+    }
+
+    /// <summary>Adds a job, and returns its lease, or null if it runs without one.</summary>
+    /// <param name="runner">The job.</param>
+    /// <param name="settings">The settings of its lease; null if it wants none.</param>
+    /// <param name="clock">Its clock.</param>
+    /// <param name="use">Is called with the lease, and must make it used before another job can drop it.</param>
+    /// <exception cref="SwimMessageException">The member has too many names for another lease. <paramref name="use"/> has not been called.</exception>
+    public void Add(JobRunner runner, LeaseSettings? settings, TimeProvider clock, Action<LeaseRunner?> use)
+    {
+        lock (_lock)
+        {
+            DropUnusedLeases();
+            LeaseRunner? lease = null;
+
+            if (Messenger is { } messenger)
+            {
+                if (settings is not null && !_leases.TryGetValue(settings.Name, out lease))
+                {
+                    lease = _leases[settings.Name] = new LeaseRunner(_node!, settings, clock);
+                }
+
+                Announce(messenger, runner, hasLease: lease is not null);
+            }
+
+            use(lease);
+            _runners.Add(runner);
+        }
+    }
+
+    public void Remove(JobRunner runner)
+    {
+        lock (_lock)
+        {
+            _runners.Remove(runner);
+            DropUnusedLeases();
+        }
+    }
+
+    /// <summary>Answers a request of this member or of another. It returns null if this member does not have the job.</summary>
+    public async Task<RunNowReply?> AnswerAsync(RunNowRequest request, CancellationToken stop) =>
+        Array.Find(Runners, one => one.Job.Name == request.Name && (request.Kind ?? one.Job.Kind) == one.Job.Kind) is { } runner
+            ? await runner.AskAsync(request.Runs).WaitAsync(stop).ConfigureAwait(false)
+            : null;
+
+    private void Announce(NodeMessenger messenger, JobRunner runner, bool hasLease)
+    {
+        try
+        {
+            if (!hasLease)
+            {
+                messenger.AddReservedCapability(runner.Job.TurnName);
+            }
+
+            if (!_answersCalls)
+            {
+                _ = AnswerCallsAsync(messenger.SubscribeReserved(CallName));
+                _answersCalls = true;
+                _ = _node!.Completion.ContinueWith(_ => DropLeases(), TaskScheduler.Default);
+            }
+        }
+        catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
+        {
+            // The job still runs. A member with so many names has been warned about its leases.
+        }
+    }
+
+    private void DropLeases()
+    {
+        lock (_lock)
+        {
+            _leases.Values.ToList().ForEach(lease => lease.Dispose());
+            _leases.Clear();
+        }
+    }
+
+    private void DropUnusedLeases()
+    {
+        foreach (var (name, lease) in _leases)
+        {
+            if (lease.Lease.IsUnused)
+            {
+                lease.Dispose();
+                _leases.Remove(name);
+            }
+        }
+    }
+
+    private async Task AnswerCallsAsync(ISwimSubscription subscription)
+    {
+        await foreach (var call in subscription.ConfigureAwait(false))
+        {
+            _ = ReplyAsync(call);
+        }
+    }
+
+    private async Task ReplyAsync(SwimMessage call)
+    {
+        try
+        {
+            var request = call.Kind == SwimMessageKind.Call ? LeaseJson.Read(call.Payload.Span, JobJson.Default.RunNowRequest) : null;
+            var reply = request is null ? null : await AnswerAsync(request, call.CallAborted).ConfigureAwait(false);
+            call.Reply(reply is null ? [] : JsonSerializer.SerializeToUtf8Bytes(reply, JobJson.Default.RunNowReply));
+        }
+        catch (OperationCanceledException)
+        {
+            // The caller no longer waits. The run goes on.
+        }
+    }
+}

@@ -1,0 +1,135 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Swim.Partitioning;
+
+/// <summary>A schedule, and since when it applies. Times before that were not missed.</summary>
+/// <param name="Text">The schedule with its time zone.</param>
+/// <param name="Since">When it replaced another; null if none is known.</param>
+internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
+{
+    /// <summary>Reads the line of a last-run file: <c>schedule TIME TEXT</c>, with a dash for no time.</summary>
+    public static ScheduleMark? Parse(string? line) =>
+        line?.Trim().Split(' ', 3) is ["schedule", var since, var text]
+            ? new ScheduleMark(text, RunMark.Parse($"since {since}")?.Time)
+            : null;
+
+    public override string ToString() => $"schedule {(Since is { } time ? $"{time.UtcDateTime:O}" : "-")} {Text}";
+}
+
+/// <summary>What all members know of a job, as the state <c>run/NAME</c>.</summary>
+/// <param name="Schedule">The schedule of the member that has written it.</param>
+/// <param name="Runs">The recent runs, the latest last.</param>
+internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)
+{
+    public static string KeyOf(string job) => $"run/{job}";
+
+    /// <summary>Returns null for a state that is missing or unreadable.</summary>
+    public static JobState? Read(ReadOnlySpan<byte> bytes) =>
+        LeaseJson.Read(bytes, JobJson.Default.JobState) is { } state && !state.Runs.Contains(null) ? state : null;
+}
+
+/// <summary>The recent runs of a job. Each member adds its own to those of the state, so a write that replaces another loses nothing for long.</summary>
+internal sealed class RunHistory(IJobEffects effects)
+{
+    private const int MaxRuns = 10;
+
+    // The state reaches all members of the cluster, so a job that runs every second does not write it for each run.
+    private static readonly TimeSpan WritePause = TimeSpan.FromSeconds(2);
+
+    private ReadOnlyMemory<byte> _seen;
+    private List<JobRunRecord> _runs = [];
+    private TimeSpan _writeAt;
+    private bool _hasNews;
+
+    /// <summary>The schedule in the state, or the one that this member has set.</summary>
+    public ScheduleMark? Schedule { get; private set; }
+
+    public void Read(SwimSnapshot<NodeIdentity> snapshot, string keyName)
+    {
+        snapshot.TryGetState(JobState.KeyOf(keyName), out var bytes);
+
+        if (bytes.Span.SequenceEqual(_seen.Span))
+        {
+            return;
+        }
+
+        _seen = bytes;
+        var state = JobState.Read(bytes.Span);
+        Schedule = _hasNews ? Schedule : state?.Schedule ?? Schedule;
+        Merge(state?.Runs ?? []);
+
+        // The write of a successor may have replaced the one with the end of this member's last run.
+        _hasNews |= _runs.Exists(run => run.Member == snapshot.Identity && state?.Runs.Contains(run) != true);
+    }
+
+    public void Set(ScheduleMark schedule)
+    {
+        _hasNews |= schedule != Schedule;
+        Schedule = schedule;
+    }
+
+    /// <summary>Adds a run of this member that has begun or ended.</summary>
+    public void Add(JobRunRecord own)
+    {
+        Merge([own]);
+        _hasNews = true;
+    }
+
+    /// <summary>Writes the state if it has changed. Returns how long until it may, if it must wait.</summary>
+    public TimeSpan? Write(string keyName, TimeSpan elapsed, bool isLast)
+    {
+        if (_hasNews && (isLast || elapsed >= _writeAt))
+        {
+            _hasNews = false;
+            _writeAt = elapsed + WritePause;
+            var state = new JobState(Schedule, [.. _runs]);
+            effects.Publish(JobState.KeyOf(keyName), JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState));
+        }
+
+        return _hasNews ? _writeAt - elapsed : null;
+    }
+
+    private void Merge(JobRunRecord[] runs)
+    {
+        _runs =
+        [
+            .. _runs
+                .Concat(runs)
+                .GroupBy(run => (run.Member, run.StartedAt))
+                .Select(same => same.MaxBy(run => run.Duration is not null)!)
+                .OrderBy(run => (run.Run.HolderNumber, run.StartedAt))
+                .TakeLast(MaxRuns),
+        ];
+
+        // A run that another has followed is no longer waited for.
+        for (var index = 0; index < _runs.Count - 1; index++)
+        {
+            var run = _runs[index];
+            _runs[index] = run.Outcome == JobOutcome.Running ? run with { Outcome = JobOutcome.Unknown } : run;
+        }
+    }
+}
+
+/// <summary>Asks a member about a job.</summary>
+/// <param name="Name">The name of the job.</param>
+/// <param name="Kind">If the caller has the job too, its <see cref="JobIdentity.Kind"/>.</param>
+/// <param name="Runs">Whether the member is to run it, and not only to say whether it could.</param>
+internal sealed record RunNowRequest(string Name, string? Kind, bool Runs);
+
+/// <summary>The answer to a <see cref="RunNowRequest"/>, from a member that has the job.</summary>
+/// <param name="Refusal">Why it cannot run the job; null if it can.</param>
+/// <param name="Run">The run, if it was asked for one.</param>
+internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    Converters = [typeof(IdentityConverter)]
+)]
+[JsonSerializable(typeof(JobState))]
+[JsonSerializable(typeof(RunNowRequest))]
+[JsonSerializable(typeof(RunNowReply))]
+internal sealed partial class JobJson : JsonSerializerContext;

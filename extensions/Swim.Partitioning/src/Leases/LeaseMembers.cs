@@ -1,0 +1,60 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The settings of a lease.</summary>
+/// <param name="Name">The name of its calls, which all members of the job subscribe to.</param>
+/// <param name="Filter">The members that may hold it.</param>
+/// <param name="LeaseTime">How long a quorum's grant lasts.</param>
+/// <param name="PromiseTime">How long a grant binds a voter.</param>
+/// <param name="SettleTime">How long a member waits before it makes the first electorate.</param>
+/// <param name="MaxPartitionTime">How long a minority waits before it goes on alone.</param>
+internal sealed record LeaseSettings(
+    string Name,
+    MemberFilter Filter,
+    TimeSpan LeaseTime,
+    TimeSpan PromiseTime,
+    TimeSpan SettleTime,
+    TimeSpan MaxPartitionTime
+);
+
+/// <summary>What membership says about the members of a job. It is computed when the members change, and not for each renewal.</summary>
+internal sealed class LeaseMembers
+{
+    public LeaseMembers(SwimSnapshot<NodeIdentity> snapshot, LeaseSettings settings)
+    {
+        Snapshot = snapshot;
+        Active =
+        [
+            .. from member in new MemberChoice(settings.Filter).From(snapshot)
+            let metadata = snapshot.GetMetadata(member.Identity)
+            where member.Identity == snapshot.Identity || metadata.Offer.Subscriptions.ContainsKey(settings.Name)
+            orderby Math.Max(member.Identity.Generation, metadata.Traits?.RankedAs ?? 0), member.Identity.Generation
+            select member.Identity,
+        ];
+    }
+
+    public SwimSnapshot<NodeIdentity> Snapshot { get; }
+
+    public NodeIdentity Self => Snapshot.Identity;
+
+    /// <summary>The active members that have the job and match its filter, the oldest first.</summary>
+    public List<NodeIdentity> Active { get; }
+
+    public bool IsActive(NodeIdentity member) => RecordOf(member) is { IsActive: true };
+
+    public bool HasLeft(NodeIdentity member) =>
+        member == Self ? Snapshot.HasLeft : RecordOf(member) is { HasLeft: true };
+
+    /// <summary>Whether a newer identity has its address, so that its process has ended or has begun anew.</summary>
+    public bool IsReplaced(NodeIdentity member) =>
+        member.HasSameAddress(Self)
+            ? member != Self
+            : Snapshot.TryGetMember(member, out var record) && record.Identity.Generation > member.Generation;
+
+    public string NameOf(NodeIdentity member) =>
+        Snapshot.GetMetadata(member).Name is { } name ? $"{name} ({member.EndPoint})" : $"{member.EndPoint}";
+
+    private MemberRecord<NodeIdentity>? RecordOf(NodeIdentity member) =>
+        Snapshot.TryGetMember(member, out var record) && record.Identity == member ? record : null;
+}
