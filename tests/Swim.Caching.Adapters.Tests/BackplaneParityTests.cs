@@ -184,8 +184,6 @@ public sealed class BackplaneParityTests : IAsyncDisposable
         var first = cache.GetOrSetAsync("a1", _ => pause.HoldAsync("first"), token: Deadline.Token).AsTask();
         await pause.ReachedAsync();
 
-        var second = cache.GetAsync("a1", "second");
-        var third = Task.Run(() => cache.GetOrSet("a1", _ => "third", token: Deadline.Token));
         var impatient = cache.Quiet();
         impatient.SkipMemoryCacheWrite = true;
         impatient.MemoryLockTimeout = TimeSpan.FromMilliseconds(1);
@@ -193,6 +191,9 @@ public sealed class BackplaneParityTests : IAsyncDisposable
             "own",
             await cache.GetOrSetAsync("a1", _ => Task.FromResult("own"), impatient, Deadline.Token)
         );
+
+        var second = cache.GetAsync("a1", "second");
+        var third = Task.Run(() => cache.GetOrSet("a1", _ => "third", token: Deadline.Token));
         pause.End();
 
         Assert.Equal(

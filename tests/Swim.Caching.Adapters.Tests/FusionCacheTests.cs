@@ -190,13 +190,25 @@ public sealed class FusionCacheTests : IAsyncDisposable
         update.End();
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Tier", "Long")]
-    public async Task A_value_that_was_removed_while_TryGet_read_it_from_the_second_level_expires_soon()
+    public async Task A_value_that_was_removed_while_TryGet_read_it_from_the_second_level_expires_soon(
+        bool hasExpiredEntry
+    )
     {
         var shared = new SharedLevel();
         var writer = await StartAsync(options => options.MaxStaleTime = TimeSpan.FromSeconds(6), shared);
         var reader = await StartAsync(options => options.MaxStaleTime = TimeSpan.FromSeconds(6), shared);
+
+        if (hasExpiredEntry)
+        {
+            var local = reader.Quiet().SetFailSafe(true).SetSkipDistributedCache(true, true);
+            await reader.SetAsync("a1", "older", local, Deadline.Token);
+            await reader.ExpireAsync("a1", local, Deadline.Token);
+        }
+
         await writer.GetAsync("a1", "old");
         var pause = shared.PauseNextRead();
         var read = reader.PeekAsync("a1");
@@ -207,6 +219,10 @@ public sealed class FusionCacheTests : IAsyncDisposable
         pause.End();
 
         Assert.Equal("old", await read);
+        Assert.True(
+            hasExpiredEntry || await reader.PeekAsync("a1") is null,
+            "After a miss it is not stored at all."
+        );
         await Instances.UntilAsync(async () => await reader.PeekAsync("a1") is null, "the old value is gone");
     }
 

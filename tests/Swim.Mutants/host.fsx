@@ -46,6 +46,8 @@ let libraries: string list =
         "Swim.ServiceDiscovery"
         "Swim.AspNetCore"
         "Swim.Caching"
+        "Swim.Caching.FusionCache"
+        "Swim.Caching.OutputCache"
     ]
 
 /// A mistake with the number of its switch, the library whose suite must catch it, and the classes or methods to run.

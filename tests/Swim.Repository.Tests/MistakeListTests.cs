@@ -18,6 +18,8 @@ public sealed class MistakeListTests
         "Swim.ServiceDiscovery",
         "Swim.AspNetCore",
         "Swim.Caching",
+        "Swim.Caching.FusionCache",
+        "Swim.Caching.OutputCache",
     ];
 
     /// <summary>Files that have logic and need no mistake, with the reason.</summary>
@@ -77,7 +79,10 @@ public sealed class MistakeListTests
     [Fact]
     public void The_tests_of_each_mistake_exist()
     {
-        var suites = Libraries.ToDictionary(library => library, TestsOf);
+        var suites = Mistakes
+            .Select(mistake => mistake.Library)
+            .Distinct()
+            .ToDictionary(library => library, TestsOf);
 
         Offenders.AssertNone(
             from mistake in Mistakes
@@ -122,7 +127,7 @@ public sealed class MistakeListTests
     private static List<Mistake> ReadMistakes()
     {
         const string Entry =
-            @"^(?:(?<package>\w+)/)?(?<tests>\S+) (?<file>\S+): (?<name>.+)\n    in (?<before>.*)«(?<part>.+)»(?<after>.*)\n    by ";
+            @"^(?:(?<package>[\w.]+)/)?(?<tests>\S+) (?<file>\S+): (?<name>.+)\n    in (?<before>.*)«(?<part>.+)»(?<after>.*)\n    by ";
 
         return
         [

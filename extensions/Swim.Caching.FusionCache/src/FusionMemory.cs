@@ -21,6 +21,9 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
     // The entries that FusionCache is replacing with the value of the second level. They have the old value until then.
     private readonly ConcurrentDictionary<string, Task> _updates = new();
+
+    // TryGet reads the second level without a lock, so only its miss here tells when it began.
+    private readonly AsyncLocal<Miss?> _lastMiss = new();
     private readonly RecentTime _recent = new(backplane);
 
     /// <summary>The cache can get and lose its second level at any time.</summary>
@@ -39,7 +42,17 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
             Drop(name);
         }
 
-        return _guarded.Inner.TryGetValue(key, out value);
+        if (_guarded.Inner.TryGetValue(key, out value))
+        {
+            return true;
+        }
+
+        if (HasSecondLevel() && !IsTag(name))
+        {
+            _lastMiss.Value = new Miss(name, backplane.Removals.Now);
+        }
+
+        return false;
     }
 
     public ICacheEntry CreateEntry(object key)
@@ -111,7 +124,13 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
                 && !(hasSecondLevel && backplane.Removals.WasCopyRemovedSince(load.Began, key));
         }
 
-        // TryGet reads the second level without a lock, so it is not known when it began. Soon after a removal it may bring the old value.
+        if (_lastMiss.Value is { } miss && miss.Key == key)
+        {
+            _lastMiss.Value = null;
+            return !backplane.Removals.WasCopyRemovedSince(miss.Time, key);
+        }
+
+        // A TryGet that found an expired entry looks like a Set here. Soon after a removal it may bring the old value.
         if (hasSecondLevel && backplane.Removals.WasCopyRemovedSince(_recent.Start(), key))
         {
             var limit = TimeProvider.System.GetUtcNow() + _recent.Length;
@@ -120,6 +139,8 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
         return true;
     }
+
+    private sealed record Miss(string Key, long Time);
 
     /// <summary>Samples the <see cref="RemovalClock"/>, to tell which removals were made in the last half of MaxStaleTime.</summary>
     private sealed class RecentTime(Backplane backplane)

@@ -15,7 +15,6 @@ internal sealed class RenderPolicy(Backplane backplane) : IOutputCachePolicy
 
     public ValueTask CacheRequestAsync(OutputCacheContext context, CancellationToken cancellation)
     {
-        backplane.ClearIfExpired();
         context.HttpContext.Features.Set(new Render(backplane.Removals.Now));
         return ValueTask.CompletedTask;
     }
