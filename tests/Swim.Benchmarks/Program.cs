@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using BenchmarkDotNet.Running;
 using Swim.Benchmarks;
+using Swim.Benchmarks.Caches;
 using Swim.Benchmarks.Messages;
 using Swim.Host;
 
@@ -77,12 +78,14 @@ switch (args.FirstOrDefault())
         );
     case "messages":
         return await MessagesMode.RunAsync(args[1..]);
+    case "caches":
+        return await CachesMode.RunAsync(args[1..]);
     case "full":
         BenchmarkRunner.Run<FullMode>(null, args[1..]);
         return 0;
     default:
         await Console.Error.WriteLineAsync(
-            $"Type one of these; works are {string.Join(", ", Catalog.Works.Keys)}:\n{Usage}\n{MessagesOptions.Usage}"
+            $"Type one of these; works are {string.Join(", ", Catalog.Works.Keys)}:\n{Usage}\n{MessagesOptions.Usage}\n{CachesOptions.Usage}"
         );
         return 2;
 }

@@ -62,6 +62,3 @@ internal sealed record Vitals(
     long Suspicions,
     double[] ProbesMs
 );
-
-/// <summary>The benchmark cannot continue, for a reason that its message tells the user.</summary>
-internal sealed class BenchmarkException(string message) : Exception(message);

@@ -1,26 +1,18 @@
-using System.Text.Json;
-
 namespace Swim.Benchmarks.Messages;
 
-/// <summary>The process of one member. It ends when its input closes, so it does not outlive a benchmark that is killed.</summary>
+/// <summary>The process of one member.</summary>
 internal sealed class MemberProgram(Setup setup, ICarrier carrier, Receiver receiver, VitalsReader vitals)
 {
-    public const string Option = "--as-member";
-
     private Sender? _sender;
     private Task<Tally>? _sending;
 
     public static async Task RunAsync()
     {
-        if (Console.ReadLine() is not { } firstLine)
+        if (CommandLoop.ReadSetup<Setup>() is not { } setup)
         {
             return;
         }
 
-        // Ctrl+C ends the benchmark, which closes the input, so that this process can clean up.
-        Console.CancelKeyPress += (_, press) => press.Cancel = true;
-
-        var setup = JsonSerializer.Deserialize<Setup>(firstLine)!;
         var receiver = new Receiver();
         using var vitals = new VitalsReader();
         await using var carrier =
@@ -28,36 +20,7 @@ internal sealed class MemberProgram(Setup setup, ICarrier carrier, Receiver rece
                 ? await RedisCarrier.StartAsync(setup, receiver)
                 : new SwimCarrier(setup, receiver);
         var program = new MemberProgram(setup, carrier, receiver, vitals);
-        Console.WriteLine(JsonSerializer.Serialize(carrier.Address));
-
-        // Reading blocks, so it must not take a thread from the pool that is being measured.
-        await Task.Factory.StartNew(
-            program.ReadCommands,
-            default,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
-    }
-
-    private void ReadCommands()
-    {
-        while (Console.ReadLine() is { } line)
-        {
-            _ = AnswerAsync(JsonSerializer.Deserialize<Command>(line)!);
-        }
-    }
-
-    /// <summary>A failure is answered with its text, which is no JSON.</summary>
-    private async Task AnswerAsync(Command command)
-    {
-        try
-        {
-            Console.WriteLine(JsonSerializer.Serialize(await CarryOutAsync(command)));
-        }
-        catch (Exception exception)
-        {
-            Console.WriteLine($"{exception.GetType().Name}: {exception.Message.ReplaceLineEndings(" ")}");
-        }
+        await CommandLoop.RunAsync<Command>(carrier.Address, program.CarryOutAsync);
     }
 
     private async Task<object> CarryOutAsync(Command command)

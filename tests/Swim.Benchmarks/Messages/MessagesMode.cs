@@ -10,7 +10,7 @@ internal static class MessagesMode
     {
         try
         {
-            if (arguments is [MemberProgram.Option])
+            if (arguments is [ProcessGroup.Option])
             {
                 await MemberProgram.RunAsync();
                 return 0;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 using Swim.Host;
 
 namespace Swim.Benchmarks.Messages;
@@ -16,24 +15,22 @@ internal sealed class ProcessCluster(Variant variant, int members) : IDisposable
     private const int MaxWarmUpRounds = 30;
     private const int QuietCompilingMs = 30;
 
-    private readonly List<Process> _processes = [];
+    private readonly ProcessGroup _processes = new("messages", $"{variant}");
 
     public Variant Variant => variant;
     public int Members => members;
 
-    private IEnumerable<Process> Receivers => _processes.Skip(1);
+    private IEnumerable<int> Receivers => Enumerable.Range(1, members - 1);
 
     public async Task StartAsync()
     {
         await Console.Error.WriteLineAsync($"starting {members} members of {variant}");
         var key = variant.IsEncrypted ? SwimKey.Create().Reveal() : null;
-        var first = await StartMemberAsync(new Setup(variant, 0, members, null, key));
+        var first = await _processes.StartAsync(new Setup(variant, 0, members, null, key));
         await Task.WhenAll(
-            Enumerable
-                .Range(1, members - 1)
-                .Select(index => StartMemberAsync(new Setup(variant, index, members, first, key)))
+            Receivers.Select(index => _processes.StartAsync(new Setup(variant, index, members, first, key)))
         );
-        await AskAsync<bool>(_processes[0], new Command.GetReady());
+        await AskAsync<bool>(0, new Command.GetReady());
     }
 
     /// <summary>
@@ -66,12 +63,12 @@ internal sealed class ProcessCluster(Variant variant, int members) : IDisposable
     public async Task BeginAsync(Load load)
     {
         await AskAllAsync<bool>(Receivers, new Command.Begin(load));
-        await AskAsync<bool>(_processes[0], new Command.Begin(load));
+        await AskAsync<bool>(0, new Command.Begin(load));
     }
 
     public async Task<Outcome> FinishAsync(Load load)
     {
-        var sender = await AskAsync<Tally>(_processes[0], new Command.Finish(0));
+        var sender = await AskAsync<Tally>(0, new Command.Finish(0));
         var published = load.Work == Load.Publish ? sender.Count : 0;
         Tally[] all = [sender, .. await AskAllAsync<Tally>(Receivers, new Command.Finish(published))];
         var time = Stopwatch.GetElapsedTime(sender.BeganAt, all.Max(tally => tally.EndedAt));
@@ -83,59 +80,17 @@ internal sealed class ProcessCluster(Variant variant, int members) : IDisposable
     }
 
     /// <summary>The first is that of the sender.</summary>
-    public Task<Vitals[]> ReadVitalsAsync() => AskAllAsync<Vitals>(_processes, new Command.ReadVitals());
+    public Task<Vitals[]> ReadVitalsAsync() =>
+        AskAllAsync<Vitals>(Enumerable.Range(0, members), new Command.ReadVitals());
 
-    public void Dispose()
-    {
-        _processes.ForEach(process => process.StandardInput.BaseStream.Close());
-
-        foreach (var process in _processes)
-        {
-            if (!process.WaitForExit(TimeSpan.FromSeconds(10)))
-            {
-                process.Kill(entireProcessTree: true);
-            }
-
-            process.Dispose();
-        }
-    }
+    public void Dispose() => _processes.Dispose();
 
     private async Task<double> ReadCompilingTimeAsync() =>
         (await ReadVitalsAsync()).Sum(vitals => vitals.CompilingMs);
 
-    private Task<string> StartMemberAsync(Setup setup)
-    {
-        string[] arguments = [typeof(MemberProgram).Assembly.Location, "messages", MemberProgram.Option];
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        var process = Process.Start(start)!;
-        _processes.Add(process);
-        return ExchangeAsync<string>(process, JsonSerializer.Serialize(setup));
-    }
+    private Task<T[]> AskAllAsync<T>(IEnumerable<int> asked, Command command) =>
+        Task.WhenAll(asked.Select(member => AskAsync<T>(member, command)));
 
-    private Task<T[]> AskAllAsync<T>(IEnumerable<Process> processes, Command command) =>
-        Task.WhenAll(processes.Select(process => AskAsync<T>(process, command)));
-
-    private Task<T> AskAsync<T>(Process process, Command command) =>
-        ExchangeAsync<T>(process, JsonSerializer.Serialize(command));
-
-    private async Task<T> ExchangeAsync<T>(Process process, string line)
-    {
-        string? answer = null;
-
-        try
-        {
-            await process.StandardInput.WriteLineAsync(line);
-            answer = await process.StandardOutput.ReadLineAsync();
-            return JsonSerializer.Deserialize<T>(answer ?? "")!;
-        }
-        catch (Exception exception) when (exception is JsonException or IOException)
-        {
-            var member = _processes.IndexOf(process);
-            throw new BenchmarkException($"Member {member} of {variant} failed. {answer ?? "It has ended."}");
-        }
-    }
+    private Task<T> AskAsync<T>(int member, Command command) =>
+        _processes.AskAsync<Command, T>(member, command);
 }

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Swim.Benchmarks.Messages;
+namespace Swim.Benchmarks;
 
 /// <summary>Prints rows as they come: each as a line of JSON, or as a table whose columns are the same fields.</summary>
 internal sealed class Report(bool isJson)

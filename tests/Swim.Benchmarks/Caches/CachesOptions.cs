@@ -1,0 +1,36 @@
+using System.Globalization;
+
+namespace Swim.Benchmarks.Caches;
+
+/// <summary>The command line of <see cref="CachesMode"/>.</summary>
+internal sealed record CachesOptions
+{
+    public const string Usage = """
+        caches [--system swim|fusion] [--instances N] [--json]
+                                                          caches beside FusionCache with Redis, in separate processes: from a
+                                                          removal to a miss, and a local hit; four minutes; not on Windows
+        """;
+
+    public CacheVariant[] Variants { get; private init; } = [CacheVariant.Swim, CacheVariant.Fusion];
+    public int[] Instances { get; private init; } = [3, 8];
+    public bool IsJson { get; private init; }
+
+    /// <exception cref="FormatException">An option is unknown, or its value is wrong.</exception>
+    public static CachesOptions Parse(string[] arguments) =>
+        arguments switch
+        {
+            [] => new CachesOptions(),
+            ["--json", .. var rest] => Parse(rest) with { IsJson = true },
+            ["--system", "swim", .. var rest] => Parse(rest) with { Variants = [CacheVariant.Swim] },
+            ["--system", "fusion", .. var rest] => Parse(rest) with { Variants = [CacheVariant.Fusion] },
+            ["--system", ..] => throw new FormatException("--system needs swim or fusion."),
+            ["--instances", var word, .. var rest]
+                when int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+                    && count is >= 2 and <= 32 => Parse(rest) with
+            {
+                Instances = [count],
+            },
+            ["--instances", ..] => throw new FormatException("--instances needs a number from 2 to 32."),
+            _ => throw new FormatException($"{arguments[0]} is not an option of caches."),
+        };
+}
