@@ -290,7 +290,9 @@ public sealed class SecondLevelTests
         };
         await using var first = await Instance.StartAsync(null, setup);
         await using var second = await Instance.StartAsync(first, setup);
-        await second.GetAsync("a1", "old");
+
+        // The value is set, because a repair would take a loaded one out of that level for a few seconds.
+        await second.Cache.SetAsync("a1", "old", cancellationToken: Deadline.Token);
         Assert.Equal("old", await second.GetAsync("a1", "new"));
 
         await first.Cache.ChangeAsync("key");
