@@ -1,0 +1,160 @@
+-------------------------- MODULE LeaseElectorate --------------------------
+(* How an electorate is founded and changed (R22.3, R22.5).  A request and *)
+(* its replies are one step, which reaches any set of members.  `Tell` is  *)
+(* every other message, however late.  A member is bound by its promise    *)
+(* just while the lease rests on it, which Lease justifies.                *)
+EXTENDS LeaseQuorum
+
+CONSTANTS
+    Size,           \* the members are 1 to Size
+    FirstVoters,    \* with 1 as their holder and tiebreaker; or none
+    Claims,
+    Changes,
+    Mortal,         \* the members that may leave or crash
+    RemovesSilent,  \* whether a voter may be silent for so long that it is removed
+    FounderReaches  \* "all" members that run, "most" members, or "any"
+
+VARIABLES
+    gone,
+    known,          \* each member's electorate
+    lease,
+    hasRival,       \* whether a second member has won the lease
+    claims,
+    changes
+
+vars == <<gone, known, lease, hasRival, claims, changes>>
+
+Members == 1..Size
+Running == Members \ gone
+NoSide == Side({}, 0)
+
+(* A version is the number of the holder that made it, and a count of that holder's steps. *)
+Founded(n, side) == [number |-> n, step |-> 0, new |-> side, old |-> NoSide]
+NoElectorate == Founded(0, NoSide)
+IsNewer(one, other) == one.number > other.number \/ (one.number = other.number /\ one.step > other.step)
+IsJoint(electorate) == electorate.old # NoSide
+
+(* `isGranted` says that a quorum has granted a renewal with the holder's present version. *)
+NoLease == [holder |-> 0, grants |-> {}, isGranted |-> FALSE]
+
+Init ==
+    /\ gone = {}
+    /\ known = [m \in Members |-> IF m \in FirstVoters THEN Founded(1, Side(FirstVoters, 1)) ELSE NoElectorate]
+    /\ lease = IF FirstVoters = {} THEN NoLease ELSE [holder |-> 1, grants |-> FirstVoters, isGranted |-> TRUE]
+    /\ hasRival = FALSE
+    /\ claims = 0
+    /\ changes = 0
+
+Told(listeners, news) == [v \in Members |-> IF v \in listeners /\ IsNewer(news, known[v]) THEN news ELSE known[v]]
+
+Tell(from, to) ==
+    /\ to \in Running /\ IsNewer(known[from], known[to])
+    /\ known' = Told({to}, known[from])
+    /\ lease' = IF lease.holder = to THEN NoLease ELSE lease
+    /\ UNCHANGED <<gone, hasRival, claims, changes>>
+
+Accept(voters, sent) == \A v \in voters : ~IsNewer(known[v], sent)
+
+RenewalHolds(carried, absent, renewers) ==
+    IsQuorum(carried.new, absent, renewers) /\ IsQuorum(carried.old, absent, renewers)
+
+Renew(granters) ==
+    /\ lease.holder \in granters
+    /\ Accept(granters, known[lease.holder])
+    /\ \E heard \in SUBSET gone : RenewalHolds(known[lease.holder], heard, granters)
+    /\ known' = Told(granters, known[lease.holder])
+    /\ lease' = [lease EXCEPT !.grants = granters, !.isGranted = TRUE]
+    /\ UNCHANGED <<gone, hasRival, claims, changes>>
+
+Lapse == lease # NoLease /\ lease' = NoLease /\ UNCHANGED <<gone, known, hasRival, claims, changes>>
+
+Go(m) ==
+    /\ m \in Running
+    /\ gone' = gone \cup {m}
+    /\ lease' = IF lease.holder = m THEN NoLease ELSE lease
+    /\ UNCHANGED <<known, hasRival, claims, changes>>
+
+-----------------------------------------------------------------------------
+(* Changes (R22.3) *)
+held == known[lease.holder]
+
+TakeStep(newSide, oldSide) ==
+    /\ known' = [known EXCEPT ![lease.holder] = [@ EXCEPT !.step = @ + 1, !.new = newSide, !.old = oldSide]]
+    /\ lease' = [lease EXCEPT !.isGranted = FALSE]
+    /\ UNCHANGED <<gone, hasRival, claims>>
+
+BeginChange(voters) ==
+    /\ changes < Changes /\ lease.isGranted /\ ~IsJoint(held)
+    /\ lease.holder \in voters /\ Side(voters, lease.holder) # held.new
+    /\ (voters \ held.new.voters) \subseteq lease.grants
+    /\ (held.new.voters \ voters) \subseteq (IF RemovesSilent THEN gone \cup (Members \ lease.grants) ELSE gone)
+    /\ TakeStep(Side(voters, lease.holder), held.new)
+    /\ changes' = changes + 1
+
+(* A voter that missed the change would be a quorum of the old electorate once the others are gone. *)
+EndChange ==
+    /\ lease.isGranted /\ IsJoint(held)
+    /\ \A v \in (held.old.voters \cap held.new.voters) \ gone : known[v] = held
+    /\ TakeStep(held.new, NoSide)
+    /\ UNCHANGED changes
+
+-----------------------------------------------------------------------------
+(* Claims, and new electorates (R22.5) *)
+AreFree(asked) == asked \cap lease.grants = {}
+
+Take(winner, backers) ==
+    /\ claims < Claims
+    /\ claims' = claims + 1
+    /\ hasRival' = (hasRival \/ lease # NoLease)
+    /\ lease' = [holder |-> winner, grants |-> backers, isGranted |-> FALSE]
+    /\ UNCHANGED <<gone, changes>>
+
+(* An old voter that missed the change does not know that a new voter could be its rival. *)
+ClaimHolds(claimant, found, missing, backing) ==
+    /\ claimant \in found.new.voters
+    /\ WinsClaim(found.new, missing, gone \ lease.grants, backing)
+    /\ WinsClaim(found.old, missing, gone \ lease.grants, backing)
+    /\ claimant \in found.old.voters \/ (found.old.voters \ missing) \subseteq backing
+
+Claim(m, granters) ==
+    /\ m \in granters /\ AreFree(granters)
+    /\ Accept(granters, known[m])
+    /\ \E heard \in SUBSET gone : ClaimHolds(m, known[m], heard, granters)
+    /\ known' = [Told(granters, known[m]) EXCEPT ![m] = [@ EXCEPT !.number = claims + 2, !.step = 0]]
+    /\ Take(m, granters)
+
+IsVoid(remembered) == remembered.new.voters \subseteq gone
+
+MayBeAllThatAnswer(reached) ==
+    CASE FounderReaches = "all" -> reached = Running
+      [] FounderReaches = "most" -> 2 * Cardinality(reached) > Size
+      [] OTHER -> TRUE
+
+(* The founder could be a quorum of its own electorate, so all that answer must grant. *)
+Found(m, answering) ==
+    /\ m \in answering /\ MayBeAllThatAnswer(answering)
+    /\ \A v \in answering : AreFree({v}) /\ (IsVoid(known[v]) \/ \E w \in answering : IsNewer(known[w], known[v]))
+    /\ known' = Told(answering, Founded(claims + 2, Side(answering, m)))
+    /\ Take(m, answering)
+
+Next ==
+    \/ \E from \in Members, to \in Members : Tell(from, to)
+    \/ \E granters \in SUBSET Running : Renew(granters)
+    \/ \E voters \in SUBSET Members : BeginChange(voters)
+    \/ EndChange \/ Lapse
+    \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters) \/ Found(m, granters)
+    \/ \E m \in Mortal : Go(m)
+
+Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+NoRivalWins == ~hasRival
+
+(* When the running members reach each other again, one of them can win the lease and *)
+(* keep it, or found an electorate, without waiting for MaxPartitionTime.             *)
+SurvivorsCanHold ==
+    \A m \in Running :
+        (lease = NoLease /\ Accept(Running, known[m]) /\ ~IsVoid(known[m])) =>
+            /\ \E next \in Running : ClaimHolds(next, known[m], gone, Running)
+            /\ RenewalHolds(known[m], gone, Running)
+=============================================================================

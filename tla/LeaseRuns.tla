@@ -1,0 +1,116 @@
+----------------------------- MODULE LeaseRuns -----------------------------
+(* One scheduled time of a job (R22.6).  The lease has one holder at a     *)
+(* time and growing numbers, as Lease shows, and may end at any moment.    *)
+(* A cancelled run may go on for any time, and may still succeed.          *)
+EXTENDS LeaseQuorum
+
+CONSTANTS
+    Size,           \* the voters are 1 to Size; 1 is the tiebreaker
+    Claims,
+    Attempts,
+    Mortal,         \* the members that may leave or crash
+    EndsUnheard     \* whether a member may end between its runs before the others have its progress
+
+VARIABLES
+    gone,
+    progress,
+    run,            \* a member's own run
+    holder,
+    number,
+    attempts,
+    successes
+
+vars == <<gone, progress, run, holder, number, attempts, successes>>
+
+Voters == 1..Size
+Running == Voters \ gone
+NotBegun == [number |-> 0, attempt |-> 0, member |-> 0, outcome |-> "none"]
+NoRun == [stage |-> "none", entry |-> NotBegun]
+
+(* Two holders can give their runs the same attempt, so the holder's number comes first. *)
+Rank(entry) ==
+    IF entry.outcome = "succeeded" THEN 1000
+    ELSE 100 * entry.number + 10 * entry.attempt + (IF entry.outcome = "cancelled" THEN 1 ELSE 0)
+
+Later(one, other) == IF Rank(other) > Rank(one) THEN other ELSE one
+
+Init ==
+    /\ gone = {}
+    /\ progress = [m \in Voters |-> NotBegun]
+    /\ run = [m \in Voters |-> NoRun]
+    /\ holder = 0 /\ number = 0 /\ attempts = 0 /\ successes = 0
+
+Latest(among) ==
+    progress[CHOOSE best \in among : \A v \in among : Rank(progress[v]) <= Rank(progress[best])]
+
+(* A request takes the sender's progress to a quorum, and the replies bring theirs back. *)
+AskQuorum(asker, asked) ==
+    /\ asker \in asked /\ IsQuorum(Side(Voters, 1), gone, asked)
+    /\ progress' = [v \in Voters |->
+        IF v = asker THEN Later(progress[v], Latest(asked))
+        ELSE IF v \in asked THEN Later(progress[v], progress[asker])
+        ELSE progress[v]]
+
+Tell(from, to) ==
+    /\ progress' = [progress EXCEPT ![to] = Later(@, progress[from])]
+    /\ UNCHANGED <<gone, run, holder, number, attempts, successes>>
+
+Claim(m, granters) ==
+    /\ holder = 0 /\ number < Claims /\ run[m] = NoRun
+    /\ AskQuorum(m, granters)
+    /\ holder' = m /\ number' = number + 1
+    /\ UNCHANGED <<gone, run, attempts, successes>>
+
+Lapse == holder # 0 /\ holder' = 0 /\ UNCHANGED <<gone, progress, run, number, attempts, successes>>
+
+IsDue(last) == last.outcome \in {"none", "cancelled"} \/ (last.outcome = "begun" /\ last.member \in gone)
+
+Announce(m) ==
+    /\ holder = m /\ attempts < Attempts /\ run[m] = NoRun /\ IsDue(progress[m])
+    /\ LET next == [number |-> number, attempt |-> progress[m].attempt + 1, member |-> m, outcome |-> "begun"]
+       IN  /\ progress' = [progress EXCEPT ![m] = next]
+           /\ run' = [run EXCEPT ![m] = [stage |-> "announced", entry |-> next]]
+    /\ attempts' = attempts + 1
+    /\ UNCHANGED <<gone, holder, number, successes>>
+
+Begin(m, granters) ==
+    /\ holder = m /\ run[m].stage = "announced"
+    /\ AskQuorum(m, granters)
+    /\ progress'[m] = run[m].entry
+    /\ run' = [run EXCEPT ![m].stage = "working"]
+    /\ UNCHANGED <<gone, holder, number, attempts, successes>>
+
+End(member, result) ==
+    /\ progress' = [progress EXCEPT ![member] = Later(@, [run[member].entry EXCEPT !.outcome = result])]
+    /\ run' = [run EXCEPT ![member] = NoRun]
+    /\ successes' = IF result = "succeeded" THEN successes + 1 ELSE successes
+    /\ UNCHANGED <<gone, holder, number, attempts>>
+
+Succeed(m) == run[m].stage = "working" /\ End(m, "succeeded")
+
+(* A run that fails is like one that is cancelled, and so is one that was announced and never begun. *)
+Cancel(m) == run[m] # NoRun /\ End(m, "cancelled")
+
+Go(m) ==
+    /\ m \in Running
+    /\ EndsUnheard \/ run[m].stage = "working" \/ \A v \in Running : Rank(progress[v]) >= Rank(progress[m])
+    /\ gone' = gone \cup {m}
+    /\ run' = [run EXCEPT ![m] = NoRun]
+    /\ holder' = IF holder = m THEN 0 ELSE holder
+    /\ UNCHANGED <<progress, number, attempts, successes>>
+
+Next ==
+    \/ \E from \in Running, to \in Running : Tell(from, to)
+    \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters) \/ Begin(m, granters)
+    \/ \E m \in Running : Announce(m) \/ Succeed(m) \/ Cancel(m)
+    \/ \E m \in Mortal : Go(m)
+    \/ Lapse
+
+Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+NoRunSucceedsTwice == successes <= 1
+
+(* While the work is not done and nobody is at it, a holder that hears all members repeats the run. *)
+NoRunIsLost == (Running # {} /\ successes = 0 /\ \A m \in Running : run[m] = NoRun) => IsDue(Latest(Running))
+=============================================================================
