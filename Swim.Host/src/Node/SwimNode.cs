@@ -185,8 +185,11 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <inheritdoc cref="Diagnosis.MayBeCutOff"/>
     internal bool MayBeCutOff => _parts.Diagnosis.MayBeCutOff;
 
-    /// <summary>What this member knows about its seeds.</summary>
-    internal JoinHints Seeds => _parts.Diagnosis.Joining;
+    /// <inheritdoc cref="Diagnosis.MayBeUnheard"/>
+    internal bool MayBeUnheard => _parts.Diagnosis.MayBeUnheard;
+
+    /// <inheritdoc cref="JoinHints.Misconfiguration"/>
+    internal string? Misconfiguration => _parts.Diagnosis.Joining.Misconfiguration;
 
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
 

@@ -42,6 +42,16 @@ internal sealed class Diagnosis : Feature
         Joining.HasSilentSeeds
         || Hints.Read().Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
 
+    /// <summary>
+    /// Whether other members may be running that do not hear this one: it is cut off, or it knows of others and none has answered a probe. It
+    /// is false if the options say not to wait for others. Any thread may read it.
+    /// </summary>
+    public bool MayBeUnheard =>
+        _member.Options.AloneAfter > TimeSpan.Zero
+        && (MayBeCutOff || (KnowsOfOthers && _member.Telemetry.RecentProbes().All(probe => probe.RoundTrip is null)));
+
+    private bool KnowsOfOthers => _member.Snapshot is var now && (now.Members.Count > 0 || now.UnconfirmedDowns.Any());
+
     public override void Noticed(Finding finding)
     {
         switch (finding)

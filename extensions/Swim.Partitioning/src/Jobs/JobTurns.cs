@@ -69,7 +69,7 @@ internal sealed partial class JobTurns
 
     // Until then a member without a lease may still be ending its run (R22.7).
     private TimeSpan _othersEndAt;
-    private bool _isOldestWithoutLease;
+    private NodeIdentity? _oldestWithoutLease;
 
     // The number of this member's turn; null while it has none.
     private long? _number;
@@ -296,12 +296,13 @@ internal sealed partial class JobTurns
             : null;
         oldest = view.Elapsed < _yieldsAt ? self : oldest;
 
-        if (_isOldestWithoutLease && _lease is not null)
+        // One whose offer has only arrived late has not run the job.
+        if (_lease is not null && _oldestWithoutLease is { } former && _job.RunsWithoutLeaseAt(snapshot.GetMetadata(former)))
         {
             _othersEndAt = view.Elapsed + _options.SettleTime;
         }
 
-        _isOldestWithoutLease = oldest != self && candidates.Contains(self);
+        _oldestWithoutLease = oldest != self && candidates.Contains(self) ? oldest : null;
         return oldest;
     }
 

@@ -39,9 +39,7 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
 
     public bool HasJoined => !_node.IsJoining;
 
-    // A user who has turned off the wait for seeds wants no other in its place.
-    public bool HasSilentSeeds =>
-        _node.Seeds.HasSilentSeeds && ((ITraitsRequester)_node).NodeOptions.AloneAfter > TimeSpan.Zero;
+    public bool MayBeUnheard => _node.MayBeUnheard;
 
     public void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?, bool> ended) =>
         _ = CallAsync(to, request, timeout, ended);

@@ -25,7 +25,7 @@ internal sealed class MemberJobs
         _node is ITraitsRequester { NodeOptions.Streams: true } ? NodeMessenger.Of(_node) : null;
 
     /// <summary>Why the member's address can reach none of its seeds; null if it may.</summary>
-    public string? Misconfiguration => _node?.Seeds.Misconfiguration;
+    public string? Misconfiguration => _node?.Misconfiguration;
 
     public JobRunner[] Runners
     {

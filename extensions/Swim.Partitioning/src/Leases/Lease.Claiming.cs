@@ -264,7 +264,7 @@ internal sealed partial class Lease
         var hasQuorum = 2 * granting > voters.Members.Length;
         return isSettled
             && hasQuorum
-            && !effects.HasSilentSeeds
+            && !effects.MayBeUnheard
             && Members.Active.Take(Voters.Max).All(poll.HasGranted);
     }
 
@@ -293,6 +293,7 @@ internal sealed partial class Lease
     {
         var voters = NeedsFirstElectorate ? [.. _seen] : _electorate!.Members().Where(one => !IsGone(one)).ToList();
         var silent = voters.FindAll(member => poll.Replies.GetValueOrDefault(member) is null);
+        var isStuck = _now - _freeSince >= 3 * PollPeriod;
         var then =
             settings.MaxPartitionTime == Timeout.InfiniteTimeSpan
                 ? "It waits until they do"
@@ -303,9 +304,9 @@ internal sealed partial class Lease
             return new(null, "another member holds its lease");
         }
 
-        if (NeedsFirstElectorate && effects.HasSilentSeeds)
+        if (NeedsFirstElectorate && effects.MayBeUnheard)
         {
-            return new(null, $"it may be running behind the seeds, which do not answer. {then}", IsStuck: true);
+            return new(null, $"it may be running at the seeds or other members, which do not answer. {then}", isStuck);
         }
 
         if (silent.Count == 0)
@@ -315,7 +316,6 @@ internal sealed partial class Lease
 
         var names = string.Join(", ", silent.Take(3).Select(Members.NameOf));
         var others = silent.Count > 3 ? $" and {silent.Count - 3} more" : "";
-        var isStuck = _now - _freeSince >= 3 * PollPeriod;
         return new(null, $"it may be running at {names}{others}, which this member cannot reach over TCP. {then}", isStuck);
     }
 

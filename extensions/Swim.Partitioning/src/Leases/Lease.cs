@@ -6,8 +6,8 @@ internal interface ILeaseEffects
     /// <summary>Whether the member has joined, or acts alone.</summary>
     bool HasJoined { get; }
 
-    /// <summary>Whether the member has reached none of its seeds, although they may be running.</summary>
-    bool HasSilentSeeds { get; }
+    /// <summary>Whether other members may be running that do not hear this one, such as its seeds.</summary>
+    bool MayBeUnheard { get; }
 
     /// <summary>Calls another member. The callback gets its reply or null, and whether its process is known to have ended.</summary>
     void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?, bool> ended);

@@ -132,7 +132,7 @@ public sealed class LeaseTests
         _cluster.Run(110);
 
         Assert.Single(_job.History);
-        Assert.Contains("behind the seeds", all[2].Hint(SwimHintKind.JobWaits)!.Text);
+        Assert.Contains("at the seeds", all[2].Hint(SwimHintKind.JobWaits)!.Text);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
 
     public bool HasJoined => !_process.Parts.Arrival.IsJoining;
 
-    public bool HasSilentSeeds => _process.Parts.Diagnosis.Joining.HasSilentSeeds;
+    public bool MayBeUnheard => _process.Parts.Diagnosis.MayBeUnheard;
 
     public override long GetTimestamp() => (long)(_process.Now.Ticks * _speed);
 
