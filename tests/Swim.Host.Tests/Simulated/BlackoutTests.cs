@@ -36,7 +36,18 @@ public sealed class BlackoutTests
     [Fact]
     public void The_oldest_member_keeps_its_schedule_in_a_blackout()
     {
-        var job = new VirtualJob(_cluster, new() { Name = "report", Schedule = "5s", RunOnEachSide = true }) { RunSeconds = 1 };
+        var job = new VirtualJob(
+            _cluster,
+            new()
+            {
+                Name = "report",
+                Schedule = "5s",
+                RunOnEachSide = true,
+            }
+        )
+        {
+            RunSeconds = 1,
+        };
         var all = _cluster.Form(5, prepare: one => one.Job = job);
         Array.ForEach(all, one => one.HasRoute = false);
         _cluster.Run(60);

@@ -23,7 +23,10 @@ public sealed class RunEndTests
         var mayReturn = new TaskCompletionSource();
         var cancelled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var options = new ClusterJobOptions { SettleTime = TimeSpan.FromMilliseconds(1) };
-        var running = new JobRunner(JobIdentity.Named("report"), RunAsync, options, clock, _log).RunAsync(node, stop.Token);
+        var running = new JobRunner(JobIdentity.Named("report"), RunAsync, options, clock, _log).RunAsync(
+            node,
+            stop.Token
+        );
         await Deadline.UntilAsync(HasBegun, () => "the job begins");
 
         // The clock stands still from here on, so no timer can make the runner look.

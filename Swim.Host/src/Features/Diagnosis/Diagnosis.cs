@@ -48,9 +48,13 @@ internal sealed class Diagnosis : Feature
     /// </summary>
     public bool MayBeUnheard =>
         _member.Options.AloneAfter > TimeSpan.Zero
-        && (MayBeCutOff || (KnowsOfOthers && _member.Telemetry.RecentProbes().All(probe => probe.RoundTrip is null)));
+        && (
+            MayBeCutOff
+            || (KnowsOfOthers && _member.Telemetry.RecentProbes().All(probe => probe.RoundTrip is null))
+        );
 
-    private bool KnowsOfOthers => _member.Snapshot is var now && (now.Members.Count > 0 || now.UnconfirmedDowns.Any());
+    private bool KnowsOfOthers =>
+        _member.Snapshot is var now && (now.Members.Count > 0 || now.UnconfirmedDowns.Any());
 
     public override void Noticed(Finding finding)
     {

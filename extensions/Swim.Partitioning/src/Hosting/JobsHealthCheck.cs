@@ -9,7 +9,10 @@ internal sealed class JobsHealthCheck(ISwimCluster cluster, TimeProvider clock) 
     // The state with the end of a run may take this long to arrive.
     private static readonly TimeSpan StateDelay = TimeSpan.FromSeconds(10);
 
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    public Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context,
+        CancellationToken cancellationToken = default
+    )
     {
         var runners = cluster is SwimService { Running: null } ? [] : MemberJobs.Of(cluster).Runners;
         var data = new Dictionary<string, object>();
@@ -18,19 +21,30 @@ internal sealed class JobsHealthCheck(ISwimCluster cluster, TimeProvider clock) 
         foreach (var runner in runners)
         {
             var runs = ClusterJob.RecentRunsOf(cluster, runner.Job.Name);
-            data[runner.Job.Name] = runs is [.., var last] ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}" : "no run yet";
+            data[runner.Job.Name] = runs is [.., var last]
+                ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}"
+                : "no run yet";
             troubles.AddRange(TroublesOf(runner, runs));
         }
 
         if (runners.Length > 0)
         {
-            troubles.AddRange(cluster.Hints.Where(hint => hint.Kind == SwimHintKind.JobWaits).Select(hint => hint.Text));
+            troubles.AddRange(
+                cluster.Hints.Where(hint => hint.Kind == SwimHintKind.JobWaits).Select(hint => hint.Text)
+            );
         }
 
         return Task.FromResult(
             troubles.Count > 0
-                ? new HealthCheckResult(context.Registration.FailureStatus, string.Join(' ', troubles), data: data)
-                : HealthCheckResult.Healthy($"{runners.Length} {(runners.Length == 1 ? "job" : "jobs")}", data)
+                ? new HealthCheckResult(
+                    context.Registration.FailureStatus,
+                    string.Join(' ', troubles),
+                    data: data
+                )
+                : HealthCheckResult.Healthy(
+                    $"{runners.Length} {(runners.Length == 1 ? "job" : "jobs")}",
+                    data
+                )
         );
     }
 
@@ -44,14 +58,19 @@ internal sealed class JobsHealthCheck(ISwimCluster cluster, TimeProvider clock) 
 
         // A job without a schedule may run without end, so it has recovered when it has run for a while.
         var hasRecovered = runner.Schedule is null && now - running?.StartedAt > StateDelay;
-        var ended = runs.LastOrDefault(run => run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed or JobOutcome.TimedOut);
+        var ended = runs.LastOrDefault(run =>
+            run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed or JobOutcome.TimedOut
+        );
 
         if (ended is { Error: { } error } && !hasRecovered)
         {
             yield return $"The last run of the job {name} has failed at {NameOf(ended)}. {error}";
         }
 
-        if (running is not null && runner.Schedule?.NextAfter(running.StartedAt, runner.TimeZone) + StateDelay < now)
+        if (
+            running is not null
+            && runner.Schedule?.NextAfter(running.StartedAt, runner.TimeZone) + StateDelay < now
+        )
         {
             yield return $"The job {name} has been running at {NameOf(running)} since {running.StartedAt:u}, beyond its next time.";
         }

@@ -104,7 +104,8 @@ public static class PartitioningBuilderExtensions
 
         builder.Services.TryAddScoped<TJob>();
         builder.Services.TryAddScoped(_ =>
-            JobRun.Current ?? throw new InvalidOperationException("JobRun exists only in the scope of a job's run.")
+            JobRun.Current
+            ?? throw new InvalidOperationException("JobRun exists only in the scope of a job's run.")
         );
         AddRunner<TJob>(builder, job, own, provider => stop => RunAsync<TJob>(provider, stop));
         return builder;
@@ -128,7 +129,9 @@ public static class PartitioningBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         Bounds.Require(name is { Length: >= 1 and <= 76 }, nameof(name), "must have from 1 to 76 characters");
         Bounds.Require(
-            !builder.Services.Any(service => service.ServiceType == typeof(ClusterLeader) && name.Equals(service.ServiceKey)),
+            !builder.Services.Any(service =>
+                service.ServiceType == typeof(ClusterLeader) && name.Equals(service.ServiceKey)
+            ),
             nameof(name),
             $"is '{name}' for two leaders. Add each once"
         );
@@ -137,13 +140,22 @@ public static class PartitioningBuilderExtensions
         Bounds.Require(options.Schedule is null, nameof(options.Schedule), "must not be set for a leader");
         var own = options.Checked();
 
-        builder.Services.AddKeyedSingleton(name, (provider, _) => new ClusterLeader(own.SettleTime / 2, ClockOf(provider)));
+        builder.Services.AddKeyedSingleton(
+            name,
+            (provider, _) => new ClusterLeader(own.SettleTime / 2, ClockOf(provider))
+        );
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);
-        AddRunner<IClusterLeader>(builder, JobIdentity.OfLeader(name), own, provider => Leader(provider).RunAsync);
+        AddRunner<IClusterLeader>(
+            builder,
+            JobIdentity.OfLeader(name),
+            own,
+            provider => Leader(provider).RunAsync
+        );
         return builder;
 
-        ClusterLeader Leader(IServiceProvider provider) => provider.GetRequiredKeyedService<ClusterLeader>(name);
+        ClusterLeader Leader(IServiceProvider provider) =>
+            provider.GetRequiredKeyedService<ClusterLeader>(name);
     }
 
     /// <summary>
@@ -168,7 +180,10 @@ public static class PartitioningBuilderExtensions
         return checks.Add(
             new HealthCheckRegistration(
                 name ?? (cluster.Length == 0 ? "swim-jobs" : $"swim-jobs-{cluster}"),
-                services => new JobsHealthCheck(services.GetRequiredKeyedService<ISwimCluster>(cluster), ClockOf(services)),
+                services => new JobsHealthCheck(
+                    services.GetRequiredKeyedService<ISwimCluster>(cluster),
+                    ClockOf(services)
+                ),
                 HealthStatus.Degraded,
                 tags
             )

@@ -29,7 +29,9 @@ public static class ClusterJob
         ArgumentNullException.ThrowIfNull(job);
         var own = (options ?? new ClusterJobOptions()).Checked();
         var runner = new JobRunner(
-            own.Name is { } name ? JobIdentity.Named(name) : JobIdentity.OfFunction(job.Method.Name, own.Filter),
+            own.Name is { } name
+                ? JobIdentity.Named(name)
+                : JobIdentity.OfFunction(job.Method.Name, own.Filter),
             job,
             own,
             TimeProvider.System,
@@ -42,7 +44,9 @@ public static class ClusterJob
     /// <param name="cluster">The member that runs here.</param>
     /// <param name="name">The <see cref="ClusterJobOptions.Name"/> of the job.</param>
     public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name) =>
-        RunMark.Parse(cluster.GetStateText(RunMark.KeyOf(KeyNameOf(cluster, name)))) is { HasRun: true } mark ? mark.Time : null;
+        RunMark.Parse(cluster.GetStateText(RunMark.KeyOf(KeyNameOf(cluster, name)))) is { HasRun: true } mark
+            ? mark.Time
+            : null;
 
     /// <summary>The last ten runs of a job, at any member, the latest last. They reach all members within a few seconds.</summary>
     /// <param name="cluster">The member that runs here, which need not have the job.</param>
@@ -56,12 +60,20 @@ public static class ClusterJob
 
         return Array.ConvertAll(
             JobState.Read(state.Span)?.Runs ?? [],
-            run => run.Outcome == JobOutcome.Running && !IsActive(run.Member) ? run with { Outcome = JobOutcome.Unknown } : run
+            run =>
+                run.Outcome == JobOutcome.Running && !IsActive(run.Member)
+                    ? run with
+                    {
+                        Outcome = JobOutcome.Unknown,
+                    }
+                    : run
         );
 
         bool IsActive(NodeIdentity member) =>
             member == snapshot.Identity
-            || (snapshot.TryGetMember(member, out var record) && record.Identity == member && record.IsActive);
+            || (
+                snapshot.TryGetMember(member, out var record) && record.Identity == member && record.IsActive
+            );
     }
 
     /// <summary>
@@ -75,7 +87,11 @@ public static class ClusterJob
     /// <exception cref="ArgumentException">No member has a job of that name.</exception>
     /// <exception cref="InvalidOperationException">No member could run it within 30 seconds. The message says why.</exception>
     /// <exception cref="SwimMessageException">The member that runs it was lost, so the outcome is not known.</exception>
-    public static Task<JobRunRecord> RunNowAsync(ISwimCluster cluster, string name, CancellationToken cancellationToken = default)
+    public static Task<JobRunRecord> RunNowAsync(
+        ISwimCluster cluster,
+        string name,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -83,5 +99,6 @@ public static class ClusterJob
     }
 
     private static string KeyNameOf(ISwimCluster cluster, string name) =>
-        Array.Find(MemberJobs.Of(cluster).Runners, runner => runner.Job.Name == name)?.KeyName ?? JobIdentity.KeyNameOf(name);
+        Array.Find(MemberJobs.Of(cluster).Runners, runner => runner.Job.Name == name)?.KeyName
+        ?? JobIdentity.KeyNameOf(name);
 }

@@ -47,7 +47,9 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, TimeProvider clock) : I
 
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Leave(term);
-        await term.Unused.Task.WaitAsync(maxEndTime, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await term
+            .Unused.Task.WaitAsync(maxEndTime, clock, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void Leave(Term term)

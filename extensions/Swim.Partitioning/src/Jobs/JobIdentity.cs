@@ -24,7 +24,11 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public static JobIdentity Named(string name) => new(name, HashOf(name), HashOf(""));
 
     public static JobIdentity OfClass(Type job) =>
-        new(job.Name, HashOf(job.Name), HashOf($"{job.Namespace} {job.DeclaringType?.Name} {job.Assembly.GetName().Name}"));
+        new(
+            job.Name,
+            HashOf(job.Name),
+            HashOf($"{job.Namespace} {job.DeclaringType?.Name} {job.Assembly.GetName().Name}")
+        );
 
     /// <summary>
     /// The name of a function may differ between two builds or two members, which must still run it only once. So all functions without a name
@@ -33,7 +37,11 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public static JobIdentity OfFunction(string method, MemberFilter filter)
     {
         var parts = filter.Names.Concat(filter.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
-        return new(method, HashOf("\0function"), HashOf(string.Join('\0', parts.Order(StringComparer.Ordinal))));
+        return new(
+            method,
+            HashOf("\0function"),
+            HashOf(string.Join('\0', parts.Order(StringComparer.Ordinal)))
+        );
     }
 
     public static JobIdentity OfLeader(string name) =>
@@ -50,7 +58,10 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public bool HasNamesakeAt(MemberMetadata member) =>
         member
             .Offer.Subscriptions.Keys.Concat(member.Capabilities)
-            .Any(name => name.Contains(Family, StringComparison.Ordinal) && !name.EndsWith(Kind, StringComparison.Ordinal));
+            .Any(name =>
+                name.Contains(Family, StringComparison.Ordinal)
+                && !name.EndsWith(Kind, StringComparison.Ordinal)
+            );
 
     /// <summary>R22.7: whether a member may run this job when it is the oldest, without asking for the lease.</summary>
     public bool RunsWithoutLeaseAt(MemberMetadata member) =>

@@ -25,9 +25,13 @@ public sealed record JobLock(IAsyncDisposable Handle, CancellationToken Lost = d
             either.Token.ThrowIfCancellationRequested();
             await job(either.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException exception) when (held.Lost.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException exception)
+            when (held.Lost.IsCancellationRequested && !stop.IsCancellationRequested)
         {
-            throw new InvalidOperationException("The job has lost its own lock, and was cancelled.", exception);
+            throw new InvalidOperationException(
+                "The job has lost its own lock, and was cancelled.",
+                exception
+            );
         }
     }
 }

@@ -17,8 +17,13 @@ internal sealed class JobMetrics
 
     public JobMetrics(SwimNodeOptions? member, string job)
     {
-        _instruments = OfMeter.GetValue(SwimMeter.Of(member?.MeterFactory), meter => new Instruments(meter.Meter));
-        _tags = member?.NodeName is { } node ? [new("swim.job.name", job), new("swim.node.name", node)] : [new("swim.job.name", job)];
+        _instruments = OfMeter.GetValue(
+            SwimMeter.Of(member?.MeterFactory),
+            meter => new Instruments(meter.Meter)
+        );
+        _tags = member?.NodeName is { } node
+            ? [new("swim.job.name", job), new("swim.node.name", node)]
+            : [new("swim.job.name", job)];
         ImmutableInterlocked.Update(ref _instruments.Jobs, all => all.Add(this));
     }
 
@@ -40,7 +45,11 @@ internal sealed class JobMetrics
 
         public Instruments(Meter meter)
         {
-            Runs = meter.CreateCounter<long>("swim.job.runs", "{run}", "Runs that have ended here, by outcome.");
+            Runs = meter.CreateCounter<long>(
+                "swim.job.runs",
+                "{run}",
+                "Runs that have ended here, by outcome."
+            );
             Duration = meter.CreateHistogram<double>(
                 "swim.job.run.duration",
                 "s",

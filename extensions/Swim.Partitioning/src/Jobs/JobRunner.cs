@@ -13,7 +13,9 @@ internal sealed class JobRunner(
     ILogger logger
 ) : IJobEffects
 {
-    private readonly LastRunFile? _file = options.LastRunFile is { } path ? new(identity.Name, path, logger) : null;
+    private readonly LastRunFile? _file = options.LastRunFile is { } path
+        ? new(identity.Name, path, logger)
+        : null;
 
     // Holds a token while a step may be needed.
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
@@ -47,9 +49,18 @@ internal sealed class JobRunner(
     /// </summary>
     public static LeaseSettings LeaseSettingsOf(JobIdentity job, ClusterJobOptions options)
     {
-        var isSlowToEnd = options.SettleTime > new ClusterJobOptions().SettleTime && options.SettleTime > options.LeaseTime / 4;
+        var isSlowToEnd =
+            options.SettleTime > new ClusterJobOptions().SettleTime
+            && options.SettleTime > options.LeaseTime / 4;
         var promiseTime = options.LeaseTime + (isSlowToEnd ? options.SettleTime : options.LeaseTime / 4);
-        return new(job.LeaseName, options.Filter, options.LeaseTime, promiseTime, options.SettleTime, options.MaxPartitionTime);
+        return new(
+            job.LeaseName,
+            options.Filter,
+            options.LeaseTime,
+            promiseTime,
+            options.SettleTime,
+            options.MaxPartitionTime
+        );
     }
 
     /// <summary>Ends, after the job did, when it is cancelled or the member ends.</summary>
@@ -64,12 +75,19 @@ internal sealed class JobRunner(
         // Not before the first event, as the member of a service starts last.
         if (await _changed.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
         {
-            using var alarm = clock.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            using var alarm = clock.CreateTimer(
+                _ => Wake(),
+                null,
+                Timeout.InfiniteTimeSpan,
+                Timeout.InfiniteTimeSpan
+            );
             Start();
 
             try
             {
-                await foreach (var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false))
+                await foreach (
+                    var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false)
+                )
                 {
                     if (stop.IsCancellationRequested)
                     {
@@ -153,7 +171,11 @@ internal sealed class JobRunner(
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {
-            JobLog.Doubtful(logger, identity.Name, $"It has no lease, so each side of a partition runs it. {exception.Message}");
+            JobLog.Doubtful(
+                logger,
+                identity.Name,
+                $"It has no lease, so each side of a partition runs it. {exception.Message}"
+            );
             _jobs.Add(this, settings: null, clock, Use);
         }
 
@@ -186,7 +208,10 @@ internal sealed class JobRunner(
 
     private async Task StepAsync(ITimer alarm, bool awaitsRun, CancellationToken stop)
     {
-        if (_run is { Work: var work } run && (awaitsRun || (work.IsCompleted && !stop.IsCancellationRequested)))
+        if (
+            _run is { Work: var work } run
+            && (awaitsRun || (work.IsCompleted && !stop.IsCancellationRequested))
+        )
         {
             var fault = await FaultOfAsync(work).ConfigureAwait(false);
 

@@ -70,12 +70,20 @@ internal sealed partial class JobTurns
         };
         var failure = outcome switch
         {
-            JobOutcome.TimedOut => new TimeoutException($"The run took longer than its TimeLimit, {_options.TimeLimit}.", fault),
+            JobOutcome.TimedOut => new TimeoutException(
+                $"The run took longer than its TimeLimit, {_options.TimeLimit}.",
+                fault
+            ),
             JobOutcome.Failed => fault,
             _ => null,
         };
 
-        var record = run.Record with { Duration = elapsed - run.BeganAt, Outcome = outcome, Error = TextOf(failure) };
+        var record = run.Record with
+        {
+            Duration = elapsed - run.BeganAt,
+            Outcome = outcome,
+            Error = TextOf(failure),
+        };
         _run = null;
         _wasOverdue = run.IsOverdue;
         _history.Add(record);
@@ -92,9 +100,18 @@ internal sealed partial class JobTurns
             : $"{failure.GetType().Name}: {failure.Message[..Math.Min(failure.Message.Length, MaxErrorLength)]}";
 
     /// <summary>Logs the end of a run, and decides what follows it.</summary>
-    private void Conclude(ActiveRun run, JobRunRecord record, Exception? failure, bool wasCancelled, DateTimeOffset now)
+    private void Conclude(
+        ActiveRun run,
+        JobRunRecord record,
+        Exception? failure,
+        bool wasCancelled,
+        DateTimeOffset now
+    )
     {
-        var failures = failure is not null ? Failures + 1 : record.Outcome == JobOutcome.Succeeded ? 0 : Failures;
+        var failures =
+            failure is not null ? Failures + 1
+            : record.Outcome == JobOutcome.Succeeded ? 0
+            : Failures;
         _phase = wasCancelled ? Phase.Waiting : run.PhaseAfter;
 
         if (record.Outcome == JobOutcome.Cancelled)
@@ -128,7 +145,13 @@ internal sealed partial class JobTurns
         }
     }
 
-    private void Fail(JobRunRecord record, Exception failure, int failures, bool wasCancelled, DateTimeOffset now)
+    private void Fail(
+        JobRunRecord record,
+        Exception failure,
+        int failures,
+        bool wasCancelled,
+        DateTimeOffset now
+    )
     {
         if (_schedule is null || wasCancelled)
         {
@@ -146,7 +169,10 @@ internal sealed partial class JobTurns
         }
 
         _ownFailures++;
-        _effects.Hint(SwimHintKind.JobFails, $"The last run of the job {_job.Name} has failed here. {record.Error}");
+        _effects.Hint(
+            SwimHintKind.JobFails,
+            $"The last run of the job {_job.Name} has failed here. {record.Error}"
+        );
 
         if (_ownFailures >= _options.HandOverAfterFailures && _lease?.TryHandOver() == true)
         {
@@ -173,7 +199,10 @@ internal sealed partial class JobTurns
     {
         if (_schedule is null)
         {
-            if (TryBegin(view, new JobRun { Name = _job.Name, Attempt = _ownFailures + 1 }, Phase.Done) is not null)
+            if (
+                TryBegin(view, new JobRun { Name = _job.Name, Attempt = _ownFailures + 1 }, Phase.Done)
+                is not null
+            )
             {
                 JobLog.Begins(_logger, _job.Name, _candidates);
                 _effects.Begin(_run!.Record.Run);
@@ -188,7 +217,8 @@ internal sealed partial class JobTurns
         {
             var self = view.Snapshot.Identity;
             var latest = _lease?.Progress?.Run ?? _ownLatest;
-            var isInDoubt = latest is { IsOpen: true } && latest.Member != self && !_lease!.IsWrittenOff(latest.Member);
+            var isInDoubt =
+                latest is { IsOpen: true } && latest.Member != self && !_lease!.IsWrittenOff(latest.Member);
             var (due, wait) = _schedule.Plan(self, latest, isInDoubt, view.Now);
 
             if (due is null)
@@ -247,7 +277,10 @@ internal sealed partial class JobTurns
 
         var self = view.Snapshot.Identity;
         var record = new JobRunRecord(
-            occasion with { HolderNumber = _number!.Value },
+            occasion with
+            {
+                HolderNumber = _number!.Value,
+            },
             self,
             view.Snapshot.GetMetadata(self).Name,
             view.Now,
@@ -279,12 +312,16 @@ internal sealed partial class JobTurns
         }
 
         var untilLimit = run.IsTimedOut ? null : run.BeganAt + _options.TimeLimit - view.Elapsed;
-        var next = run.IsOverdue || run.Planned is null ? null : _options.Schedule?.NextAfter(view.Now - (view.Elapsed - run.BeganAt), _options.TimeZone);
+        var next =
+            run.IsOverdue || run.Planned is null
+                ? null
+                : _options.Schedule?.NextAfter(view.Now - (view.Elapsed - run.BeganAt), _options.TimeZone);
 
         // A run that has begun just before the next time may take a moment, as any other.
-        var untilNext = next is { } time && run.Planned is { } planned
-            ? Max(time - view.Now, run.BeganAt + ((time - planned.ScheduledAt) / 2) - view.Elapsed)
-            : (TimeSpan?)null;
+        var untilNext =
+            next is { } time && run.Planned is { } planned
+                ? Max(time - view.Now, run.BeganAt + ((time - planned.ScheduledAt) / 2) - view.Elapsed)
+                : (TimeSpan?)null;
 
         if (untilLimit <= TimeSpan.Zero)
         {
@@ -294,7 +331,10 @@ internal sealed partial class JobTurns
         }
         else if (untilNext <= TimeSpan.Zero)
         {
-            Warn(run, $"the run that began at {run.Record.StartedAt:u} has outlasted the next time of its schedule. If it hangs, set a TimeLimit");
+            Warn(
+                run,
+                $"the run that began at {run.Record.StartedAt:u} has outlasted the next time of its schedule. If it hangs, set a TimeLimit"
+            );
         }
 
         return new[] { untilLimit, untilNext }.Where(wait => wait > TimeSpan.Zero).Min();

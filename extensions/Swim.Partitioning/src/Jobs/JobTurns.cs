@@ -130,7 +130,8 @@ internal sealed partial class JobTurns
     public string KeyName => _hasNamesake ? _job.OwnKeyName : JobIdentity.KeyNameOf(_job.Name);
 
     // Waits are this short, as the clock may be set, the process paused, or a later run become known.
-    private TimeSpan Glance => TimeSpan.FromSeconds(Math.Clamp(_options.SettleTime.TotalSeconds / 2, 0.5, 30));
+    private TimeSpan Glance =>
+        TimeSpan.FromSeconds(Math.Clamp(_options.SettleTime.TotalSeconds / 2, 0.5, 30));
 
     /// <summary>
     /// To be called after each event of the member, each change of the lease, the end of a run, and when the wait that it returns is over.
@@ -280,11 +281,18 @@ internal sealed partial class JobTurns
         var snapshot = view.Snapshot;
         var self = snapshot.Identity;
         var oldest = Oldest(
-            Array.FindAll(candidates, member => member == self || _job.MayRunAt(snapshot.GetMetadata(member))),
+            Array.FindAll(
+                candidates,
+                member => member == self || _job.MayRunAt(snapshot.GetMetadata(member))
+            ),
             snapshot
         );
 
-        if (_lease is not null && candidates.Contains(self) && !_job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest)))
+        if (
+            _lease is not null
+            && candidates.Contains(self)
+            && !_job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
+        )
         {
             oldest = self;
         }
@@ -292,12 +300,17 @@ internal sealed partial class JobTurns
         // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
         var isChallenged = _phase == Phase.Running && oldest != self && candidates.Contains(self);
         _yieldsAt = isChallenged
-            ? _yieldsAt ?? view.Elapsed + TimeSpan.FromSeconds(Math.Min(_options.SettleTime.TotalSeconds / 4, 2))
+            ? _yieldsAt
+                ?? view.Elapsed + TimeSpan.FromSeconds(Math.Min(_options.SettleTime.TotalSeconds / 4, 2))
             : null;
         oldest = view.Elapsed < _yieldsAt ? self : oldest;
 
         // One whose offer has only arrived late has not run the job.
-        if (_lease is not null && _oldestWithoutLease is { } former && _job.RunsWithoutLeaseAt(snapshot.GetMetadata(former)))
+        if (
+            _lease is not null
+            && _oldestWithoutLease is { } former
+            && _job.RunsWithoutLeaseAt(snapshot.GetMetadata(former))
+        )
         {
             _othersEndAt = view.Elapsed + _options.SettleTime;
         }
@@ -328,7 +341,11 @@ internal sealed partial class JobTurns
     /// <summary>Two services may each have a class of one name. Each job then keeps its own states, or it would take the other's runs for its own.</summary>
     private void NoteNamesakes(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
     {
-        if (!_hasNamesake && _options.Name is not null && candidates.Any(one => _job.HasNamesakeAt(snapshot.GetMetadata(one))))
+        if (
+            !_hasNamesake
+            && _options.Name is not null
+            && candidates.Any(one => _job.HasNamesakeAt(snapshot.GetMetadata(one)))
+        )
         {
             _hasNamesake = true;
             JobLog.Doubtful(

@@ -37,7 +37,10 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
     {
         try
         {
-            var lines = Array.FindAll(TextFile.ReadLines(path, "runs", maxBytes: 4096), line => line.Length > 0);
+            var lines = Array.FindAll(
+                TextFile.ReadLines(path, "runs", maxBytes: 4096),
+                line => line.Length > 0
+            );
 
             if (lines is [var text, ..])
             {

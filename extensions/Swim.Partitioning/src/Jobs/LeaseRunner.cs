@@ -25,7 +25,12 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
         _messenger = NodeMessenger.Of(node)!;
         _subscription = _messenger.SubscribeReserved(settings.Name);
         Lease = new Lease(settings, clock, this);
-        _timer = clock.CreateTimer(_ => Lease.Step(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = clock.CreateTimer(
+            _ => Lease.Step(),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
         Lease.Follow(node.Snapshot);
         _ = RunAsync(AnswerAsync);
         _ = RunAsync(FollowAsync);
@@ -41,8 +46,12 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
 
     public bool MayBeUnheard => _node.MayBeUnheard;
 
-    public void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?, bool> ended) =>
-        _ = CallAsync(to, request, timeout, ended);
+    public void Send(
+        NodeIdentity to,
+        LeaseRequest request,
+        TimeSpan timeout,
+        Action<LeaseReply?, bool> ended
+    ) => _ = CallAsync(to, request, timeout, ended);
 
     public void StepAfter(TimeSpan wait) => _timer.RingAfter(wait);
 
@@ -69,16 +78,27 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
         _timer.Dispose();
     }
 
-    private async Task CallAsync(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?, bool> ended)
+    private async Task CallAsync(
+        NodeIdentity to,
+        LeaseRequest request,
+        TimeSpan timeout,
+        Action<LeaseReply?, bool> ended
+    )
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, LeaseJson.Default.LeaseRequest);
-        var call = _messenger.CallReservedAsync(to, Lease.Settings.Name, bytes, timeout, CancellationToken.None).AsTask();
+        var call = _messenger
+            .CallReservedAsync(to, Lease.Settings.Name, bytes, timeout, CancellationToken.None)
+            .AsTask();
 
         // It yields even if the call has failed at once, because the lease is in the middle of a step.
-        await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        await ((Task)call).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding
+        );
 
         ended(
-            call.IsCompletedSuccessfully ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply) : null,
+            call.IsCompletedSuccessfully
+                ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply)
+                : null,
             call.Exception?.InnerException is SwimMessageException { HasReceiverEnded: true }
         );
     }
@@ -101,7 +121,11 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
         {
             var request = LeaseJson.Read(call.Payload.Span, LeaseJson.Default.LeaseRequest);
 
-            if (call.Kind == SwimMessageKind.Call && request is not null && Lease.Answer(call.Sender, request) is { } reply)
+            if (
+                call.Kind == SwimMessageKind.Call
+                && request is not null
+                && Lease.Answer(call.Sender, request) is { } reply
+            )
             {
                 call.Reply(reply, LeaseJson.Default.LeaseReply);
             }

@@ -84,7 +84,11 @@ internal sealed class MemberJobs
 
     /// <summary>Answers a request of this member or of another. It returns null if this member does not have the job.</summary>
     public async Task<RunNowReply?> AnswerAsync(RunNowRequest request, CancellationToken stop) =>
-        Array.Find(Runners, one => one.Job.Name == request.Name && (request.Kind ?? one.Job.Kind) == one.Job.Kind) is { } runner
+        Array.Find(
+            Runners,
+            one => one.Job.Name == request.Name && (request.Kind ?? one.Job.Kind) == one.Job.Kind
+        )
+            is { } runner
             ? await runner.AskAsync(request.Runs).WaitAsync(stop).ConfigureAwait(false)
             : null;
 
@@ -143,9 +147,16 @@ internal sealed class MemberJobs
     {
         try
         {
-            var request = call.Kind == SwimMessageKind.Call ? LeaseJson.Read(call.Payload.Span, JobJson.Default.RunNowRequest) : null;
-            var reply = request is null ? null : await AnswerAsync(request, call.CallAborted).ConfigureAwait(false);
-            call.Reply(reply is null ? [] : JsonSerializer.SerializeToUtf8Bytes(reply, JobJson.Default.RunNowReply));
+            var request =
+                call.Kind == SwimMessageKind.Call
+                    ? LeaseJson.Read(call.Payload.Span, JobJson.Default.RunNowRequest)
+                    : null;
+            var reply = request is null
+                ? null
+                : await AnswerAsync(request, call.CallAborted).ConfigureAwait(false);
+            call.Reply(
+                reply is null ? [] : JsonSerializer.SerializeToUtf8Bytes(reply, JobJson.Default.RunNowReply)
+            );
         }
         catch (OperationCanceledException)
         {

@@ -14,7 +14,8 @@ internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
             ? new ScheduleMark(text, RunMark.Parse($"since {since}")?.Time)
             : null;
 
-    public override string ToString() => $"schedule {(Since is { } time ? $"{time.UtcDateTime:O}" : "-")} {Text}";
+    public override string ToString() =>
+        $"schedule {(Since is { } time ? $"{time.UtcDateTime:O}" : "-")} {Text}";
 }
 
 /// <summary>What all members know of a job, as the state <c>run/NAME</c>.</summary>
@@ -26,7 +27,9 @@ internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)
 
     /// <summary>Returns null for a state that is missing or unreadable.</summary>
     public static JobState? Read(ReadOnlySpan<byte> bytes) =>
-        LeaseJson.Read(bytes, JobJson.Default.JobState) is { } state && !state.Runs.Contains(null) ? state : null;
+        LeaseJson.Read(bytes, JobJson.Default.JobState) is { } state && !state.Runs.Contains(null)
+            ? state
+            : null;
 }
 
 /// <summary>The recent runs of a job. Each member adds its own to those of the state, so a write that replaces another loses nothing for long.</summary>
@@ -84,7 +87,10 @@ internal sealed class RunHistory(IJobEffects effects)
             _hasNews = false;
             _writeAt = elapsed + WritePause;
             var state = new JobState(Schedule, [.. _runs]);
-            effects.Publish(JobState.KeyOf(keyName), JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState));
+            effects.Publish(
+                JobState.KeyOf(keyName),
+                JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState)
+            );
         }
 
         return _hasNews ? _writeAt - elapsed : null;
@@ -106,7 +112,8 @@ internal sealed class RunHistory(IJobEffects effects)
         for (var index = 0; index < _runs.Count - 1; index++)
         {
             var run = _runs[index];
-            _runs[index] = run.Outcome == JobOutcome.Running ? run with { Outcome = JobOutcome.Unknown } : run;
+            _runs[index] =
+                run.Outcome == JobOutcome.Running ? run with { Outcome = JobOutcome.Unknown } : run;
         }
     }
 }

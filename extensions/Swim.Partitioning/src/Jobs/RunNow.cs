@@ -33,7 +33,11 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
 
             if (TimeProvider.System.GetElapsedTime(began) >= (reply is null ? MaxWaitForJob : MaxWaitForTurn))
             {
-                throw reply is null ? search.NoSuchJob() : new InvalidOperationException($"No member can run the job {name} now: {reply.Refusal}.");
+                throw reply is null
+                    ? search.NoSuchJob()
+                    : new InvalidOperationException(
+                        $"No member can run the job {name} now: {reply.Refusal}."
+                    );
             }
 
             await Task.Delay(pause, stop).ConfigureAwait(false);
@@ -55,15 +59,21 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
             select member.Identity,
         ];
 
-        var answers = await Task.WhenAll(members.Select(member => TryAskAsync(member, question, stop))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(members.Select(member => TryAskAsync(member, question, stop)))
+            .ConfigureAwait(false);
         var holder = Array.FindIndex(answers, answer => answer is { Refusal: null });
 
         return holder < 0
             ? answers.FirstOrDefault(answer => answer is not null)
-            : await AskAsync(members[holder], question with { Runs = true }, TimeSpan.FromDays(1), stop).ConfigureAwait(false);
+            : await AskAsync(members[holder], question with { Runs = true }, TimeSpan.FromDays(1), stop)
+                .ConfigureAwait(false);
     }
 
-    private async Task<RunNowReply?> TryAskAsync(NodeIdentity member, RunNowRequest question, CancellationToken stop)
+    private async Task<RunNowReply?> TryAskAsync(
+        NodeIdentity member,
+        RunNowRequest question,
+        CancellationToken stop
+    )
     {
         try
         {
@@ -75,7 +85,12 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
         }
     }
 
-    private async Task<RunNowReply?> AskAsync(NodeIdentity member, RunNowRequest request, TimeSpan timeout, CancellationToken stop)
+    private async Task<RunNowReply?> AskAsync(
+        NodeIdentity member,
+        RunNowRequest request,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
     {
         if (member == cluster.Identity)
         {
@@ -83,7 +98,8 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
         }
 
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, JobJson.Default.RunNowRequest);
-        var reply = await jobs.Messenger!.CallReservedAsync(member, MemberJobs.CallName, bytes, timeout, stop).ConfigureAwait(false);
+        var reply = await jobs.Messenger!.CallReservedAsync(member, MemberJobs.CallName, bytes, timeout, stop)
+            .ConfigureAwait(false);
         return LeaseJson.Read(reply.Span, JobJson.Default.RunNowReply);
     }
 

@@ -44,7 +44,12 @@ internal sealed class ScheduledRuns(
     /// <param name="keyName">The name of the job in the key of its state.</param>
     /// <param name="reported">The last run as the lease has it, which arrives sooner than the state.</param>
     /// <param name="now">The time of day.</param>
-    public void Remember(SwimSnapshot<NodeIdentity> snapshot, string keyName, string? reported, DateTimeOffset now)
+    public void Remember(
+        SwimSnapshot<NodeIdentity> snapshot,
+        string keyName,
+        string? reported,
+        DateTimeOffset now
+    )
     {
         snapshot.TryGetState(RunMark.KeyOf(keyName), out var state);
         _keyName = keyName;
@@ -60,7 +65,12 @@ internal sealed class ScheduledRuns(
     /// <param name="latest">The latest run at any member.</param>
     /// <param name="isInDoubt">Whether that run may have succeeded at a member that is silent.</param>
     /// <param name="now">The time of day.</param>
-    public (LatestRun? Run, TimeSpan Wait) Plan(NodeIdentity self, LatestRun? latest, bool isInDoubt, DateTimeOffset now)
+    public (LatestRun? Run, TimeSpan Wait) Plan(
+        NodeIdentity self,
+        LatestRun? latest,
+        bool isInDoubt,
+        DateTimeOffset now
+    )
     {
         var since = ScheduleSince(now);
 
@@ -89,7 +99,10 @@ internal sealed class ScheduledRuns(
         var scheduledAt = options.Schedule!.LatestFrom(next, now, options.TimeZone);
         var earlier = latest?.ScheduledAt == scheduledAt ? latest : null;
         var isCatchUp = earlier?.IsCatchUp ?? (next < scheduledAt || now - scheduledAt > UsualDelay);
-        return (new LatestRun(self, scheduledAt, now, (earlier?.Attempt ?? 0) + 1, isCatchUp, IsOpen: true), default);
+        return (
+            new LatestRun(self, scheduledAt, now, (earlier?.Attempt ?? 0) + 1, isCatchUp, IsOpen: true),
+            default
+        );
     }
 
     /// <summary>All times that went by before this run are done with it.</summary>
@@ -117,7 +130,10 @@ internal sealed class ScheduledRuns(
     {
         var text = $"{options.Schedule} {options.TimeZone.Id}";
         var known = history.Schedule ?? savedSchedule;
-        var own = known?.Text == text ? known : new ScheduleMark(text, known is null ? null : Min(_startedAt ?? now, now));
+        var own =
+            known?.Text == text
+                ? known
+                : new ScheduleMark(text, known is null ? null : Min(_startedAt ?? now, now));
         history.Set(own);
         return own.Since;
     }
@@ -137,7 +153,8 @@ internal sealed class ScheduledRuns(
         effects.Save(saved = _known, history.Schedule ?? savedSchedule);
 
         // One that the lease has just brought is shared by its own member.
-        var isOnItsWay = _known == _reported && now - _known.Time < UsualSkew && !(_shared?.Time > _known.Time);
+        var isOnItsWay =
+            _known == _reported && now - _known.Time < UsualSkew && !(_shared?.Time > _known.Time);
 
         // A mark that is too far ahead is replaced by a run only: it may be our clock that is wrong.
         if (

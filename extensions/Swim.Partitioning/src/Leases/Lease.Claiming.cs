@@ -60,7 +60,9 @@ internal sealed partial class Lease
         if (NeedsFirstElectorate)
         {
             _seen.UnionWith(Members.Active.Take(Voters.Max));
-            _seen.RemoveWhere(member => IsGone(member) || (Members.IsActive(member) && !Members.Active.Contains(member)));
+            _seen.RemoveWhere(member =>
+                IsGone(member) || (Members.IsActive(member) && !Members.Active.Contains(member))
+            );
         }
         else
         {
@@ -96,7 +98,10 @@ internal sealed partial class Lease
 
     private void PollIfDue()
     {
-        var rank = Members.Active.Where(member => !IsGone(member) && member != _heard?.Member).ToList().IndexOf(Self);
+        var rank = Members
+            .Active.Where(member => !IsGone(member) && member != _heard?.Member)
+            .ToList()
+            .IndexOf(Self);
 
         // In a large cluster the job is left to the oldest members, which bounds the calls.
         if (rank >= Voters.Max && !IsVoter)
@@ -163,7 +168,8 @@ internal sealed partial class Lease
 
         if (!isFree || !IsCandidate || running != default)
         {
-            _lastRefusal = running == default ? null : new(null, $"it is still running at {Members.NameOf(running)}");
+            _lastRefusal =
+                running == default ? null : new(null, $"it is still running at {Members.NameOf(running)}");
         }
         else if (HasQuorum(poll))
         {
@@ -195,7 +201,9 @@ internal sealed partial class Lease
 
         if (isWon && isInTime && claim.HasGranted(Self))
         {
-            var wasAlone = claim.NewVoters is not null && (!NeedsFirstElectorate || !claim.NewVoters.IsSameAs(FirstVoters()));
+            var wasAlone =
+                claim.NewVoters is not null
+                && (!NeedsFirstElectorate || !claim.NewVoters.IsSameAs(FirstVoters()));
             EndRound();
             _freeSince = null;
             _lastRefusal = null;
@@ -256,7 +264,9 @@ internal sealed partial class Lease
     /// <summary>R22.5: whether this member may make the first electorate.</summary>
     private bool MayBegin(Round poll)
     {
-        var isSettled = _isHurried ? _oldestSince is not null : _now - _oldestSince >= settings.SettleTime.Ticks;
+        var isSettled = _isHurried
+            ? _oldestSince is not null
+            : _now - _oldestSince >= settings.SettleTime.Ticks;
         var voters = FirstVoters();
 
         // Half is not enough, because a silent member may be older, and make itself the tiebreaker.
@@ -291,7 +301,9 @@ internal sealed partial class Lease
 
     private LeaseStatus? WhyRefused(Round poll)
     {
-        var voters = NeedsFirstElectorate ? [.. _seen] : _electorate!.Members().Where(one => !IsGone(one)).ToList();
+        var voters = NeedsFirstElectorate
+            ? [.. _seen]
+            : _electorate!.Members().Where(one => !IsGone(one)).ToList();
         var silent = voters.FindAll(member => poll.Replies.GetValueOrDefault(member) is null);
         var isStuck = _now - _freeSince >= 3 * PollPeriod;
         var then =
@@ -306,7 +318,11 @@ internal sealed partial class Lease
 
         if (NeedsFirstElectorate && effects.MayBeUnheard)
         {
-            return new(null, $"it may be running at the seeds or other members, which do not answer. {then}", isStuck);
+            return new(
+                null,
+                $"it may be running at the seeds or other members, which do not answer. {then}",
+                isStuck
+            );
         }
 
         if (silent.Count == 0)
@@ -316,14 +332,24 @@ internal sealed partial class Lease
 
         var names = string.Join(", ", silent.Take(3).Select(Members.NameOf));
         var others = silent.Count > 3 ? $" and {silent.Count - 3} more" : "";
-        return new(null, $"it may be running at {names}{others}, which this member cannot reach over TCP. {then}", isStuck);
+        return new(
+            null,
+            $"it may be running at {names}{others}, which this member cannot reach over TCP. {then}",
+            isStuck
+        );
     }
 
     private LeaseStatus WhyNotHolding() =>
         (_holding, PromisedTo()) switch
         {
-            ({ } yielding, _) => new(null, yielding.Successor is null ? "this member no longer runs it" : "it has failed here repeatedly"),
-            (_, { } holder) when holder != Self => new(null, $"it is the turn of {Members.NameOf(holder)}, which holds its lease"),
+            ({ } yielding, _) => new(
+                null,
+                yielding.Successor is null ? "this member no longer runs it" : "it has failed here repeatedly"
+            ),
+            (_, { } holder) when holder != Self => new(
+                null,
+                $"it is the turn of {Members.NameOf(holder)}, which holds its lease"
+            ),
             _ when _lastRefusal is not null => _lastRefusal,
             _ when _lossReason is not null => new(null, _lossReason),
             _ when !IsCandidate => new(null, "its Filter does not choose this member"),
@@ -346,6 +372,7 @@ internal sealed partial class Lease
     {
         public Dictionary<NodeIdentity, LeaseReply?> Replies { get; } = [];
 
-        public bool HasGranted(NodeIdentity member) => Replies.GetValueOrDefault(member) is { IsGranted: true };
+        public bool HasGranted(NodeIdentity member) =>
+            Replies.GetValueOrDefault(member) is { IsGranted: true };
     }
 }

@@ -19,7 +19,11 @@ internal sealed partial class Lease
     {
         // New voters begin as a change from a list without a tiebreaker, so that this member is no quorum before the others know them.
         _electorate = newVoters is null
-            ? _electorate! with { Number = number, Change = 0 }
+            ? _electorate! with
+            {
+                Number = number,
+                Change = 0,
+            }
             : new Electorate(number, 0, newVoters, Previous: newVoters with { Tiebreaker = null });
         _holding = new Holding(number, _now) { Until = claimedAt + settings.LeaseTime.Ticks };
         _unreleased = null;
@@ -44,7 +48,9 @@ internal sealed partial class Lease
 
         if (holding.IsYielding && _runs == 0)
         {
-            Lose(holding.Successor is null ? "this member no longer runs it" : "it has failed here repeatedly");
+            Lose(
+                holding.Successor is null ? "this member no longer runs it" : "it has failed here repeatedly"
+            );
             return;
         }
 
@@ -167,7 +173,8 @@ internal sealed partial class Lease
 
     private bool Stays(Holding holding, NodeIdentity voter)
     {
-        var hasNoJob = _stopping.Contains(voter) || (Members.IsActive(voter) && !Members.Active.Contains(voter));
+        var hasNoJob =
+            _stopping.Contains(voter) || (Members.IsActive(voter) && !Members.Active.Contains(voter));
         return !IsGone(voter) && !hasNoJob && !IsSilent(holding, voter);
     }
 

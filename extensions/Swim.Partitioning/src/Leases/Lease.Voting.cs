@@ -94,10 +94,13 @@ internal sealed partial class Lease
         }
     }
 
-    private NodeIdentity? PromisedTo() => _promise is { } promise && _now < EndOf(promise) ? promise.To : null;
+    private NodeIdentity? PromisedTo() =>
+        _promise is { } promise && _now < EndOf(promise) ? promise.To : null;
 
     private long EndOf(Promise promise) =>
-        _ended.TryGetValue(promise.To, out var at) ? Math.Min(promise.Until, at + TimeAfterEnd) : promise.Until;
+        _ended.TryGetValue(promise.To, out var at)
+            ? Math.Min(promise.Until, at + TimeAfterEnd)
+            : promise.Until;
 
     private LeaseNews News() => new(_electorate, [.. _left.Keys], [.. _ended.Keys], _progress, _jobs == 0);
 
@@ -169,7 +172,10 @@ internal sealed partial class Lease
     private bool IsGone(NodeIdentity member) => _left.ContainsKey(member) || _ended.ContainsKey(member);
 
     private long GoneAt(NodeIdentity member) =>
-        Math.Min(_left.GetValueOrDefault(member, long.MaxValue), _ended.GetValueOrDefault(member, long.MaxValue));
+        Math.Min(
+            _left.GetValueOrDefault(member, long.MaxValue),
+            _ended.GetValueOrDefault(member, long.MaxValue)
+        );
 
     private bool IsOfInterest(NodeIdentity member) => OfInterest().Contains(member);
 

@@ -70,7 +70,9 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
 
     /// <summary>Whether no job uses it and no other member counts on its vote, so that it can be dropped.</summary>
     public bool IsUnused =>
-        Use(() => _jobs == 0 && _told.IsReleased && !(IsVoter && VotersOtherThanSelf().Any(one => !IsGone(one))));
+        Use(() =>
+            _jobs == 0 && _told.IsReleased && !(IsVoter && VotersOtherThanSelf().Any(one => !IsGone(one)))
+        );
 
     private LeaseMembers Members => _members!;
 
@@ -183,7 +185,8 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
         var status = _holding is { IsYielding: false } holding
             ? new LeaseStatus(holding.Number, "this member holds its lease")
             : WhyNotHolding();
-        var isReleased = _holding is null && _unreleased is null && _openReleases == 0 && _round?.Number is null;
+        var isReleased =
+            _holding is null && _unreleased is null && _openReleases == 0 && _round?.Number is null;
         var told = (_progress, _holding is { } held && HasQuorumForProgress(held), isReleased);
 
         if (status != _status || told != _told)

@@ -28,8 +28,12 @@ internal sealed class LeaseMembers
         [
             .. from member in new MemberChoice(settings.Filter).From(snapshot)
             let metadata = snapshot.GetMetadata(member.Identity)
-            where member.Identity == snapshot.Identity || metadata.Offer.Subscriptions.ContainsKey(settings.Name)
-            orderby Math.Max(member.Identity.Generation, metadata.Traits?.RankedAs ?? 0), member.Identity.Generation
+            where
+                member.Identity == snapshot.Identity
+                || metadata.Offer.Subscriptions.ContainsKey(settings.Name)
+            orderby Math.Max(member.Identity.Generation, metadata.Traits?.RankedAs ?? 0), member
+                .Identity
+                .Generation
             select member.Identity,
         ];
     }

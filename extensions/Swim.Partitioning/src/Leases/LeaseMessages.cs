@@ -104,7 +104,9 @@ internal sealed partial class LeaseJson : JsonSerializerContext
     {
         try
         {
-            return bytes.Length is > 0 and <= SharedItem.MaxLength ? JsonSerializer.Deserialize(bytes, type) : null;
+            return bytes.Length is > 0 and <= SharedItem.MaxLength
+                ? JsonSerializer.Deserialize(bytes, type)
+                : null;
         }
         catch (JsonException)
         {
@@ -116,8 +118,11 @@ internal sealed partial class LeaseJson : JsonSerializerContext
 /// <summary>Writes an identity as its text, such as <c>10.0.0.1:7946#1767225600000000</c>.</summary>
 internal sealed class IdentityConverter : JsonConverter<NodeIdentity>
 {
-    public override NodeIdentity Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        NodeIdentity.TryParse(reader.GetString(), out var identity) ? identity : throw new JsonException();
+    public override NodeIdentity Read(
+        ref Utf8JsonReader reader,
+        Type typeToConvert,
+        JsonSerializerOptions options
+    ) => NodeIdentity.TryParse(reader.GetString(), out var identity) ? identity : throw new JsonException();
 
     public override void Write(Utf8JsonWriter writer, NodeIdentity value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());

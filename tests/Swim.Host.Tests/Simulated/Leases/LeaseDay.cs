@@ -40,7 +40,8 @@ internal sealed class LeaseDay
 
     private Random Random => _cluster.Random;
 
-    private VirtualMachine[] Serving => [.. _cluster.Running.Where(machine => !_stopping.Contains(machine.Process))];
+    private VirtualMachine[] Serving =>
+        [.. _cluster.Running.Where(machine => !_stopping.Contains(machine.Process))];
 
     public void Play()
     {
@@ -86,7 +87,9 @@ internal sealed class LeaseDay
         var fault = _cluster.Draw(Enum.GetValues<Fault>());
         var seconds = _cluster.Draw([6, 12, 19, 25, 45, 90]);
         var side = _cluster.Machines.Where(_ => Random.Next(2) == 0).ToList();
-        Tell($"{fault} for {seconds} s; the holder is {holder.Number}, one side {string.Join(' ', side.Select(one => one.Number))}");
+        Tell(
+            $"{fault} for {seconds} s; the holder is {holder.Number}, one side {string.Join(' ', side.Select(one => one.Number))}"
+        );
         Begin(fault, holder, side, seconds);
 
         // A side on which all members are new cannot know of the lease (R22.7), so only one member changes, unless there is no fault.
@@ -141,7 +144,10 @@ internal sealed class LeaseDay
 
     private void Change()
     {
-        var machine = Random.Next(2) == 0 ? _job.Holders.FirstOrDefault() ?? _cluster.Draw(Serving) : _cluster.Draw(Serving);
+        var machine =
+            Random.Next(2) == 0
+                ? _job.Holders.FirstOrDefault() ?? _cluster.Draw(Serving)
+                : _cluster.Draw(Serving);
         var choice = _stopping.Contains(machine.Process) || machine.Process.IsPaused ? 0 : Random.Next(4);
 
         if (choice == 0 || (choice > 1 && Serving.Length <= 2))

@@ -4,7 +4,8 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class LeaseDayTests
 {
     [Fact]
-    public void No_runs_of_a_random_day_overlap_or_repeat() => RandomRuns.Play(1, 10, seed => new LeaseDay(seed).Play());
+    public void No_runs_of_a_random_day_overlap_or_repeat() =>
+        RandomRuns.Play(1, 10, seed => new LeaseDay(seed).Play());
 
     [Fact, Trait("Tier", "Long")]
     public void No_runs_of_many_random_days_overlap_or_repeat() =>
@@ -17,11 +18,23 @@ public sealed class LeaseDayTests
     [InlineData(4, 2, 0, "repeated")]
     public void The_checker_finds(double firstEnd, long number, int scheduledAt, string? fault)
     {
-        var first = new JobRun { Name = "report", HolderNumber = 1, ScheduledAt = Midnight };
+        var first = new JobRun
+        {
+            Name = "report",
+            HolderNumber = 1,
+            ScheduledAt = Midnight,
+        };
         var second = first with { HolderNumber = number, ScheduledAt = Midnight.AddSeconds(scheduledAt) };
-        List<VirtualRun> runs = [new(null!, 1, first, 0) { EndedAt = firstEnd, HasSucceeded = true }, new(null!, 2, second, 5)];
+        List<VirtualRun> runs =
+        [
+            new(null!, 1, first, 0) { EndedAt = firstEnd, HasSucceeded = true },
+            new(null!, 2, second, 5),
+        ];
         var failure = Record.Exception(() => JobHistory.Check(runs, []));
 
-        Assert.True(fault is null ? failure is null : failure?.Message.Contains(fault) == true, failure?.Message);
+        Assert.True(
+            fault is null ? failure is null : failure?.Message.Contains(fault) == true,
+            failure?.Message
+        );
     }
 }

@@ -18,7 +18,8 @@ internal sealed record VirtualRun(VirtualProcess Process, int Machine, JobRun Oc
 internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions options)
 {
     /// <summary>The machine and the second at which each run began.</summary>
-    public List<(int Machine, int Second)> Runs => [.. History.Select(run => (run.Machine, (int)run.BeganAt))];
+    public List<(int Machine, int Second)> Runs =>
+        [.. History.Select(run => (run.Machine, (int)run.BeganAt))];
     public List<VirtualRun> History { get; } = [];
     public JobIdentity Identity { get; init; } = JobIdentity.Named("report");
     public double RunSeconds { get; set; } = 1e6;
@@ -38,7 +39,11 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
     /// <summary>The machines whose turn it is.</summary>
     public VirtualMachine[] Holders =>
-        [.. cluster.Running.Where(machine => machine.Process.Job is { Turns.HasTurn: true } worker && worker.Job == this)];
+        [
+            .. cluster.Running.Where(machine =>
+                machine.Process.Job is { Turns.HasTurn: true } worker && worker.Job == this
+            ),
+        ];
 
     public Worker StartAt(VirtualMachine machine, VirtualProcess process) =>
         new(this, cluster, options, machine, process);
@@ -156,9 +161,11 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
         public void Count(JobRunRecord run) { }
 
-        public void Hint(SwimHintKind kind, string? text) => _process.Parts.Diagnosis.Hints.Set(kind, "", text);
+        public void Hint(SwimHintKind kind, string? text) =>
+            _process.Parts.Diagnosis.Hints.Set(kind, "", text);
 
-        public void Share(string key, RunMark mark, bool isOwn) => Publish(key, Encoding.UTF8.GetBytes($"{mark}"));
+        public void Share(string key, RunMark mark, bool isOwn) =>
+            Publish(key, Encoding.UTF8.GetBytes($"{mark}"));
 
         public void Publish(string key, byte[] state)
         {

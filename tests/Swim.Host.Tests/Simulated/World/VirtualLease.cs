@@ -34,7 +34,8 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
 
     public override long GetTimestamp() => (long)(_process.Now.Ticks * _speed);
 
-    public override DateTimeOffset GetUtcNow() => _process.Now.TimeOfDay.AddTicks(GetTimestamp() - _process.Now.Ticks);
+    public override DateTimeOffset GetUtcNow() =>
+        _process.Now.TimeOfDay.AddTicks(GetTimestamp() - _process.Now.Ticks);
 
     public void MembersChanged()
     {
@@ -60,7 +61,9 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
 
         void End() =>
             ended(
-                call.Failure is null ? LeaseJson.Read(call.Ended.Result.Span, LeaseJson.Default.LeaseReply) : null,
+                call.Failure is null
+                    ? LeaseJson.Read(call.Ended.Result.Span, LeaseJson.Default.LeaseReply)
+                    : null,
                 call.Failure is SwimMessageException { HasReceiverEnded: true }
             );
     }
@@ -68,12 +71,16 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
     public void StepAfter(TimeSpan wait)
     {
         var alarm = ++_alarms;
-        Later((wait.TotalSeconds / _speed) + 0.0001, () => (alarm == _alarms ? Logic.Step : (Action?)null)?.Invoke());
+        Later(
+            (wait.TotalSeconds / _speed) + 0.0001,
+            () => (alarm == _alarms ? Logic.Step : (Action?)null)?.Invoke()
+        );
     }
 
     public void Changed(LeaseStatus status) => StatusChanged?.Invoke();
 
-    private void Later(double seconds, Action action) => _cluster.After(seconds, () => _process.Call(_ => action()));
+    private void Later(double seconds, Action action) =>
+        _cluster.After(seconds, () => _process.Call(_ => action()));
 
     private void Answer(SwimMessage call)
     {
