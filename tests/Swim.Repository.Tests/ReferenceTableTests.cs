@@ -17,7 +17,7 @@ public sealed class ReferenceTableTests
         ("docs/logs.md", "id", "`Swim.Host`"),
         ("docs/message-telemetry.md", "id", "`Swim.Host`"),
         ("docs/cache-telemetry.md", "id", "`Swim.Caching`"),
-        ("docs/jobs.md", "id", "`Swim.Partitioning`"),
+        ("docs/job-telemetry.md", "id", "`Swim.Partitioning`"),
         ("docs/logs.md", "package", ""),
     ];
 
@@ -113,7 +113,7 @@ public sealed class ReferenceTableTests
     /// <summary>The defaults of a row stand in the order of its settings. Words stand for a default that is not set.</summary>
     [Theory]
     [InlineData("docs/settings.md", "setting", typeof(SwimOptions))]
-    [InlineData("docs/jobs.md", "option", typeof(ClusterJobOptions))]
+    [InlineData("docs/job-options.md", "option", typeof(ClusterJobOptions))]
     [InlineData("docs/delivery.md", "option", typeof(MessagingOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     public void A_table_has_the_defaults_of_its_options(string page, string column, Type type) =>

@@ -92,7 +92,8 @@ public sealed class RoomTests
         ["Placement"] = [],
         ["Members"] = [],
         ["Ownership"] = ["Members", "Placement"],
-        ["Jobs"] = ["Members"],
+        ["Leases"] = ["Members"],
+        ["Jobs"] = ["Leases", "Members"],
         ["Hosting"] = ["Jobs", "Ownership"],
     };
 

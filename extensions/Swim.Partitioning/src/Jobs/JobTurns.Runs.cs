@@ -62,6 +62,7 @@ internal sealed partial class JobTurns
         var wasCancelled = _phase == Phase.Cancelled;
         var outcome = fault switch
         {
+            null when run.IsTimedOut && _schedule is null => JobOutcome.TimedOut,
             null when wasCancelled && _schedule is null => JobOutcome.Cancelled,
             null => JobOutcome.Succeeded,
             OperationCanceledException when run.IsTimedOut => JobOutcome.TimedOut,
@@ -216,7 +217,7 @@ internal sealed partial class JobTurns
         if (_announced is null)
         {
             var self = view.Snapshot.Identity;
-            var latest = _lease?.Progress?.Run ?? _ownLatest;
+            var latest = _progress?.Run ?? _ownLatest;
             var isInDoubt =
                 latest is { IsOpen: true } && latest.Member != self && !_lease!.IsWrittenOff(latest.Member);
             var (due, wait) = _schedule.Plan(self, latest, isInDoubt, view.Now);

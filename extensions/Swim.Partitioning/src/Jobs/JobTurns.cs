@@ -71,6 +71,9 @@ internal sealed partial class JobTurns
     private TimeSpan _othersEndAt;
     private NodeIdentity? _oldestWithoutLease;
 
+    // It is read once in each step, because the last run and the latest run must come from one report.
+    private JobProgress? _progress;
+
     // The number of this member's turn; null while it has none.
     private long? _number;
     private Phase _phase;
@@ -162,7 +165,8 @@ internal sealed partial class JobTurns
 
         // After a run was cancelled, as the disk may be slow.
         _history.Read(snapshot, KeyName);
-        _schedule?.Remember(snapshot, KeyName, _lease?.Progress?.Mark, now);
+        _progress = _lease?.Progress;
+        _schedule?.Remember(snapshot, KeyName, _progress?.Mark, now);
         var wait = HasTurn ? (_yieldsAt - elapsed) ?? TakeTurn(view) : null;
         RefuseRequestsIfIdle();
 

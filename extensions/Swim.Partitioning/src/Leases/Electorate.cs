@@ -33,7 +33,4 @@ internal sealed record Electorate(long Number, int Change, Voters Voters, Voters
 
     public bool IsNewerThan(Electorate? other) =>
         other is null || (Number, Change).CompareTo((other.Number, other.Change)) > 0;
-
-    public bool HasQuorum(Func<NodeIdentity, bool> hasGranted, Func<NodeIdentity, bool> counts) =>
-        Voters.HasQuorum(hasGranted, counts) && Previous?.HasQuorum(hasGranted, counts) != false;
 }

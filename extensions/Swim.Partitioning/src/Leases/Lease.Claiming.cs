@@ -1,9 +1,12 @@
 namespace Swim.Partitioning;
 
-/// <content>A member without the lease watches the holder, polls the others, and claims (R22.4, R22.5).</content>
+/// <content>A member without the lease watches the holder, polls the others, and claims (R22.4).</content>
 internal sealed partial class Lease
 {
     private const long PollPeriod = Second;
+
+    // It is longer than a poll, its timeout and a claim take together.
+    private const long PauseTime = 8 * Second;
 
     // Each member polls this much later than the next older one, so that they seldom claim at once.
     private const long RankDelay = Second / 4;
@@ -14,28 +17,21 @@ internal sealed partial class Lease
     // The end of a process can only be told from a rejecting firewall if a connection to it was open, and idle ones close after a minute.
     private const long ContactPeriod = 20 * Second;
 
-    // The members of the job that this one has seen while it knew no electorate that can still form a quorum.
-    private readonly HashSet<NodeIdentity> _seen = [];
     private readonly Dictionary<NodeIdentity, long> _contactAt = [];
     private Round? _round;
     private NodeIdentity? _successor;
     private long? _freeSince;
     private long? _waitingSince;
-    private long? _oldestSince;
     private long _pollAt;
-    private long _blockedAt = long.MinValue / 2;
-    private bool _isHurried;
+    private long _polledAt;
     private LeaseStatus? _lastRefusal;
-
-    /// <summary>Raised when this member goes on without a quorum, with the number of members that it has left.</summary>
-    public event Action<int>? WentOnAlone;
-
-    private bool NeedsFirstElectorate => _electorate?.Members().All(IsGone) != false;
 
     private void Wait()
     {
-        _waitingSince ??= _now;
         NoteMembers();
+
+        // Only a member that keeps polling waits for a quorum. A process that was paused has not.
+        _waitingSince = _now - _polledAt > PauseTime ? null : _waitingSince;
 
         if (_round is { } round)
         {
@@ -53,24 +49,6 @@ internal sealed partial class Lease
         {
             PollIfDue();
         }
-    }
-
-    private void NoteMembers()
-    {
-        if (NeedsFirstElectorate)
-        {
-            _seen.UnionWith(Members.Active.Take(Voters.Max));
-            _seen.RemoveWhere(member =>
-                IsGone(member) || (Members.IsActive(member) && !Members.Active.Contains(member))
-            );
-        }
-        else
-        {
-            _seen.Clear();
-        }
-
-        var isOldest = Members.Active.Find(member => member == Self || !_stopping.Contains(member)) == Self;
-        _oldestSince = isOldest ? _oldestSince ?? _now : null;
     }
 
     /// <summary>Calls the holder when its renewal is late, because only a call finds out that its process has ended.</summary>
@@ -123,12 +101,14 @@ internal sealed partial class Lease
             return;
         }
 
-        BeginRound(number: null, newVoters: null, Addressees());
+        _waitingSince ??= _now;
+        _polledAt = _now;
+        BeginRound(number: null, founding: null, Addressees());
     }
 
-    private void BeginRound(long? number, Voters? newVoters, List<NodeIdentity> asked)
+    private void BeginRound(long? number, Founding? founding, List<NodeIdentity> asked)
     {
-        var round = new Round(number, newVoters, _electorate, _now, HolderNow, asked);
+        var round = new Round(number, founding, _electorate, _now, HolderNow, asked);
         var kind = number is null ? LeaseRequestKind.Poll : LeaseRequestKind.Claim;
         _round = round;
 
@@ -162,8 +142,7 @@ internal sealed partial class Lease
     {
         var isFree = PromisedTo() is not { } bound || bound == Self;
         var running = poll.Replies.FirstOrDefault(reply => reply.Value is { IsRunning: true }).Key;
-        var mayGoAlone = MayGoAlone(poll);
-        var granting = poll.Asked.FindAll(poll.HasGranted);
+        var founding = FoundingAfter(poll);
         EndRound();
 
         if (!isFree || !IsCandidate || running != default)
@@ -173,15 +152,11 @@ internal sealed partial class Lease
         }
         else if (HasQuorum(poll))
         {
-            BeginRound(NextNumber(), newVoters: null, Addressees());
+            BeginRound(NextNumber(), founding: null, Addressees());
         }
-        else if (NeedsFirstElectorate && MayBegin(poll))
+        else if (founding is not null)
         {
-            BeginRound(NextNumber(), FirstVoters(), granting);
-        }
-        else if (mayGoAlone)
-        {
-            BeginRound(NextNumber(), new Voters([.. granting.Take(Voters.Max)], Self), granting);
+            BeginRound(NextNumber(), founding, poll.Asked.FindAll(poll.HasGranted));
         }
         else
         {
@@ -191,28 +166,24 @@ internal sealed partial class Lease
 
     private void JudgeClaim(Round claim, long number, bool isComplete)
     {
-        // New voters are their own quorum, so all that have answered the poll must grant, and none may know a newer electorate.
-        var isWon = claim.NewVoters is not null
-            ? claim.Electorate == _electorate && claim.Asked.All(claim.HasGranted)
-            : HasQuorum(claim) && _electorate!.Number < number;
+        // New voters are their own quorum, so all that have answered the poll must grant.
+        var isGranted = claim.Founding is null ? HasQuorum(claim) : claim.Asked.All(claim.HasGranted);
+        var isWon = isGranted && claim.Electorate == _electorate;
 
-        // A holder may have gone on without a voter that granted this claim and then ended, unless that was only a moment ago.
+        // A holder may have continued without a voter that granted this claim and then ended, unless that was only a moment ago.
         var isInTime = HolderNow - claim.SentAt < (settings.PromiseTime - settings.LeaseTime).Ticks / 2;
 
         if (isWon && isInTime && claim.HasGranted(Self))
         {
-            var wasAlone =
-                claim.NewVoters is not null
-                && (!NeedsFirstElectorate || !claim.NewVoters.IsSameAs(FirstVoters()));
             EndRound();
             _freeSince = null;
             _lastRefusal = null;
-            BeginHolding(number, claim.SentAt, claim.NewVoters);
+            BeginHolding(number, claim.SentAt, claim.Founding);
             Hold();
 
-            if (wasAlone)
+            if (claim.Founding is { IsAlone: true, Voters.Members.Length: var count })
             {
-                WentOnAlone?.Invoke(claim.NewVoters!.Members.Length);
+                WentOnAlone?.Invoke(count);
             }
         }
         else if (isComplete || !isInTime)
@@ -253,117 +224,15 @@ internal sealed partial class Lease
                 voters.Members.Contains(Self)
                 && voters.HasQuorum(
                     member => round.HasGranted(member) && !IsGone(member),
-                    member => !WasGone(member) || _now - GoneAt(member) < settings.PromiseTime.Ticks
+                    member => !WasGone(member) || _now - GoneAt(member) < _longestPromise
                 )
             );
     }
 
-    private Voters FirstVoters() =>
-        new([.. _seen.Except(_stopping).Prepend(Self).Distinct().Take(Voters.Max)], Self);
-
-    /// <summary>R22.5: whether this member may make the first electorate.</summary>
-    private bool MayBegin(Round poll)
-    {
-        var isSettled = _isHurried
-            ? _oldestSince is not null
-            : _now - _oldestSince >= settings.SettleTime.Ticks;
-        var voters = FirstVoters();
-
-        // Half is not enough, because a silent member may be older, and make itself the tiebreaker.
-        var granting = voters.Members.Count(poll.HasGranted);
-        var hasQuorum = 2 * granting > voters.Members.Length;
-        return isSettled
-            && hasQuorum
-            && !effects.MayBeUnheard
-            && Members.Active.Take(Voters.Max).All(poll.HasGranted);
-    }
-
-    /// <summary>R22.5: whether this member has waited long enough for a quorum, and no member that it cannot ask may be the holder.</summary>
-    private bool MayGoAlone(Round poll)
-    {
-        var older = Members.Active.TakeWhile(member => member != Self);
-        var lastHolder = Members.Active.Where(member => member == _electorate?.Voters.Tiebreaker);
-
-        if (older.Concat(lastHolder).Any(member => poll.Replies.GetValueOrDefault(member) is null))
-        {
-            _blockedAt = _now;
-        }
-
-        // The last renewal may have come a little before the fault began.
-        var wait = settings.MaxPartitionTime + TimeSpan.FromTicks(2 * RenewalPeriod);
-        return settings.MaxPartitionTime != Timeout.InfiniteTimeSpan
-            && _now - _waitingSince >= Math.Max(wait.Ticks, settings.SettleTime.Ticks)
-            && _now - _blockedAt >= settings.SettleTime.Ticks
-            && poll.Replies.All(one => one.Value is not { } reply || IsGone(one.Key) || HasWaited(reply));
-
-        bool HasWaited(LeaseReply reply) => reply.IsGranted && !(reply.SinceHolder < wait);
-    }
-
-    private LeaseStatus? WhyRefused(Round poll)
-    {
-        var voters = NeedsFirstElectorate
-            ? [.. _seen]
-            : _electorate!.Members().Where(one => !IsGone(one)).ToList();
-        var silent = voters.FindAll(member => poll.Replies.GetValueOrDefault(member) is null);
-        var isStuck = _now - _freeSince >= 3 * PollPeriod;
-        var then =
-            settings.MaxPartitionTime == Timeout.InfiniteTimeSpan
-                ? "It waits until they do"
-                : $"It goes on without them after {settings.MaxPartitionTime.TotalSeconds} s (MaxPartitionTime)";
-
-        if (poll.Replies.Any(one => one.Value is { IsGranted: false } && !IsGone(one.Key)))
-        {
-            return new(null, "another member holds its lease");
-        }
-
-        if (NeedsFirstElectorate && effects.MayBeUnheard)
-        {
-            return new(
-                null,
-                $"it may be running at the seeds or other members, which do not answer. {then}",
-                isStuck
-            );
-        }
-
-        if (silent.Count == 0)
-        {
-            return null;
-        }
-
-        var names = string.Join(", ", silent.Take(3).Select(Members.NameOf));
-        var others = silent.Count > 3 ? $" and {silent.Count - 3} more" : "";
-        return new(
-            null,
-            $"it may be running at {names}{others}, which this member cannot reach over TCP. {then}",
-            isStuck
-        );
-    }
-
-    private LeaseStatus WhyNotHolding() =>
-        (_holding, PromisedTo()) switch
-        {
-            ({ } yielding, _) => new(
-                null,
-                yielding.Successor is null ? "this member no longer runs it" : "it has failed here repeatedly"
-            ),
-            (_, { } holder) when holder != Self => new(
-                null,
-                $"it is the turn of {Members.NameOf(holder)}, which holds its lease"
-            ),
-            _ when _lastRefusal is not null => _lastRefusal,
-            _ when _lossReason is not null => new(null, _lossReason),
-            _ when !IsCandidate => new(null, "its Filter does not choose this member"),
-            _ when NeedsFirstElectorate => new(
-                null,
-                $"it begins at the oldest member once that has run for {settings.SettleTime.TotalSeconds} s (SettleTime)"
-            ),
-            _ => new(null, "its lease is passing to another member"),
-        };
-
     /// <summary>A poll, or with a number a claim, and the replies so far. A member that cannot be reached has the reply null.</summary>
     private sealed record Round(
         long? Number,
-        Voters? NewVoters,
+        Founding? Founding,
         Electorate? Electorate,
         long BeganAt,
         long SentAt,

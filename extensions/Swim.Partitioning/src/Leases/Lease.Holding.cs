@@ -15,16 +15,15 @@ internal sealed partial class Lease
     // A voter that has been silent for this long is removed, so that later losses need not be survived without it.
     private long WriteOffTime => Math.Max(120 * Second, settings.MaxPartitionTime.Ticks);
 
-    private void BeginHolding(long number, long claimedAt, Voters? newVoters)
+    private void BeginHolding(long number, long claimedAt, Founding? founding)
     {
-        // New voters begin as a change from a list without a tiebreaker, so that this member is no quorum before the others know them.
-        _electorate = newVoters is null
+        _electorate = founding is null
             ? _electorate! with
             {
                 Number = number,
                 Change = 0,
             }
-            : new Electorate(number, 0, newVoters, Previous: newVoters with { Tiebreaker = null });
+            : new Electorate(number, 0, founding.Voters, founding.Previous);
         _holding = new Holding(number, _now) { Until = claimedAt + settings.LeaseTime.Ticks };
         _unreleased = null;
         _lossReason = null;
@@ -127,11 +126,19 @@ internal sealed partial class Lease
         }
     }
 
-    private bool HasQuorum(Holding holding, Func<Peer, bool> hasGranted) =>
-        _electorate!.HasQuorum(
-            member => holding.Peers.TryGetValue(member, out var peer) && hasGranted(peer),
-            member => !IsGone(member)
-        );
+    private bool HasQuorum(Holding holding, Func<Peer, bool> hasGranted)
+    {
+        return IsWon(_electorate!.Voters) && (_electorate.Previous is null || IsWon(_electorate.Previous));
+
+        bool HasGranted(NodeIdentity member) =>
+            holding.Peers.TryGetValue(member, out var peer) && hasGranted(peer);
+
+        // A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them.
+        bool IsWon(Voters voters) =>
+            voters.Members.Contains(Self)
+                ? voters.HasQuorum(HasGranted, member => !IsGone(member))
+                : voters.Members.All(member => IsGone(member) || HasGranted(member));
+    }
 
     private bool HasQuorumForProgress(Holding holding) =>
         HasQuorum(holding, peer => peer.Granted is { } granted && granted.Progress == _progress);
@@ -171,12 +178,8 @@ internal sealed partial class Lease
         return true;
     }
 
-    private bool Stays(Holding holding, NodeIdentity voter)
-    {
-        var hasNoJob =
-            _stopping.Contains(voter) || (Members.IsActive(voter) && !Members.Active.Contains(voter));
-        return !IsGone(voter) && !hasNoJob && !IsSilent(holding, voter);
-    }
+    private bool Stays(Holding holding, NodeIdentity voter) =>
+        !IsGone(voter) && !HasNoJob(voter) && !IsSilent(holding, voter);
 
     private bool IsSilent(Holding holding, NodeIdentity voter) =>
         _now - (holding.Peers.GetValueOrDefault(voter)?.GrantedAt ?? holding.Since) >= WriteOffTime;

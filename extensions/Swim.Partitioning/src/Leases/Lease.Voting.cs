@@ -25,6 +25,9 @@ internal sealed partial class Lease
     private long _highestGranted;
     private long _released;
 
+    // Members may have different options during a deployment.
+    private long _longestPromise = settings.PromiseTime.Ticks;
+
     // The last renewal that this member has granted, which may be its own.
     private (NodeIdentity Member, long At)? _heard;
 
@@ -43,6 +46,7 @@ internal sealed partial class Lease
         var isOutdated = _electorate?.IsNewerThan(request.News.Electorate) == true;
         TakeNews(sender, request.News);
         _highest = Math.Max(_highest, request.Number);
+        _longestPromise = Math.Max(_longestPromise, request.PromiseTime.Ticks);
         EndPromiseIfReleased(request.Released);
 
         // The others no longer count the vote of a member that has left. Only its own run may still need the lease.

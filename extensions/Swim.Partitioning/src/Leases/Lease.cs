@@ -33,9 +33,6 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
 {
     private const long Second = TimeSpan.TicksPerSecond;
 
-    // Steps come every second, so a longer time without one is a pause of the process.
-    private const long PauseTime = 5 * Second;
-
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -71,7 +68,10 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     /// <summary>Whether no job uses it and no other member counts on its vote, so that it can be dropped.</summary>
     public bool IsUnused =>
         Use(() =>
-            _jobs == 0 && _told.IsReleased && !(IsVoter && VotersOtherThanSelf().Any(one => !IsGone(one)))
+            _jobs == 0
+            && _told.IsReleased
+            && PromisedTo() is null
+            && !(IsVoter && VotersOtherThanSelf().Any(one => !IsGone(one)))
         );
 
     private LeaseMembers Members => _members!;
@@ -147,9 +147,6 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
         var timeOfDay = clock.GetUtcNow().UtcTicks;
         var jump = timeOfDay - _timeOfDay - (now - _now);
         _slept += jump >= Second ? jump : 0;
-
-        // A process that was paused has not waited for anything.
-        _waitingSince = now - _now > PauseTime ? null : _waitingSince;
         _timeOfDay = timeOfDay;
         _now = now;
     }

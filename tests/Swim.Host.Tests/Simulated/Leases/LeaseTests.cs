@@ -83,7 +83,7 @@ public sealed class LeaseTests
     [Theory]
     [InlineData(2)]
     [InlineData(4)]
-    public void Of_equal_halves_that_of_the_holder_goes_on_and_the_other_after_MaxPartitionTime(int size)
+    public void Of_equal_halves_that_of_the_holder_continues_and_the_other_after_MaxPartitionTime(int size)
     {
         var all = Form(size);
         all[0].Process.Job!.Stop();
@@ -201,6 +201,34 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    public void The_job_follows_its_filter_from_one_member_to_another_and_back()
+    {
+        _options.Filter = new() { Tags = new Dictionary<string, string> { ["live"] = "yes" } };
+        var all = _cluster.Form(2, prepare: one => one.Job = _job);
+
+        foreach (var live in new[] { 0, 1, 0, 1 })
+        {
+            all[1 - live].Tag();
+            all[live].Tag(("live", "yes"));
+            _cluster.Run(20);
+            Assert.Equal([all[live]], _job.Runners);
+        }
+
+        JobHistory.Check(_job.History, []);
+    }
+
+    [Fact, Trait("Tier", "Long")]
+    public void Members_that_were_too_young_to_vote_wait_when_they_are_cut_off()
+    {
+        var all = Form(34);
+        _cluster.Run(130);
+        _cluster.Split(all[^2..]);
+        _cluster.Run(60);
+
+        Assert.Single(_job.History);
+    }
+
+    [Fact]
     public void Voters_that_were_lost_long_ago_no_longer_count()
     {
         var all = Form(5);
@@ -244,7 +272,7 @@ public sealed class LeaseTests
         Assert.Equal(7, runs[^1].Machine);
     }
 
-    [Fact]
+    [Fact, Trait("Tier", "Long")]
     public void In_a_large_cluster_the_calls_are_those_of_the_voters()
     {
         var all = Form(45);

@@ -1,0 +1,66 @@
+namespace Swim.Partitioning;
+
+/// <content>Says why this member does not hold the lease, for the log and for hints.</content>
+internal sealed partial class Lease
+{
+    private LeaseStatus? WhyRefused(Round poll)
+    {
+        var voters = NeedsFirstElectorate
+            ? [.. _seen]
+            : _electorate!.Members().Where(one => !IsGone(one)).ToList();
+        var silent = voters.FindAll(member => poll.Replies.GetValueOrDefault(member) is null);
+        var isStuck = _now - _freeSince >= 3 * PollPeriod;
+        var then =
+            settings.MaxPartitionTime == Timeout.InfiniteTimeSpan
+                ? "It waits until they do"
+                : $"It continues without them after {settings.MaxPartitionTime.TotalSeconds} s (MaxPartitionTime)";
+
+        if (poll.Replies.Any(one => one.Value is { IsGranted: false } && !IsGone(one.Key)))
+        {
+            return new(null, "another member holds its lease");
+        }
+
+        if (NeedsFirstElectorate && effects.MayBeUnheard)
+        {
+            return new(
+                null,
+                $"it may be running at the seeds or other members, which do not answer. {then}",
+                isStuck
+            );
+        }
+
+        if (silent.Count == 0)
+        {
+            return null;
+        }
+
+        var names = string.Join(", ", silent.Take(3).Select(Members.NameOf));
+        var others = silent.Count > 3 ? $" and {silent.Count - 3} more" : "";
+        return new(
+            null,
+            $"it may be running at {names}{others}, which this member cannot reach over TCP. {then}",
+            isStuck
+        );
+    }
+
+    private LeaseStatus WhyNotHolding() =>
+        (_holding, PromisedTo()) switch
+        {
+            ({ } yielding, _) => new(
+                null,
+                yielding.Successor is null ? "this member no longer runs it" : "it has failed here repeatedly"
+            ),
+            (_, { } holder) when holder != Self => new(
+                null,
+                $"it is the turn of {Members.NameOf(holder)}, which holds its lease"
+            ),
+            _ when _lastRefusal is not null => _lastRefusal,
+            _ when _lossReason is not null => new(null, _lossReason),
+            _ when !IsCandidate => new(null, "its Filter does not choose this member"),
+            _ when NeedsFirstElectorate => new(
+                null,
+                $"it begins at the oldest member once that has run for {settings.SettleTime.TotalSeconds} s (SettleTime)"
+            ),
+            _ => new(null, "its lease is passing to another member"),
+        };
+}
