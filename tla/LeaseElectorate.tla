@@ -11,6 +11,7 @@ CONSTANTS
     Claims,
     Changes,
     Mortal,         \* the members that may leave or crash
+    Unchosen,       \* the members that the filter no longer chooses; they vote, and may be chosen again
     RemovesSilent,  \* whether a voter may be silent for so long that it is removed
     FounderReaches  \* "all" members that run, "most" members, or "any"
 
@@ -26,6 +27,7 @@ vars == <<gone, known, lease, hasRival, claims, changes>>
 
 Members == 1..Size
 Running == Members \ gone
+Candidates == Running \ Unchosen
 NoSide == Side({}, 0)
 
 (* A version is the number of the holder that made it, and a count of that holder's steps. *)
@@ -55,13 +57,19 @@ Tell(from, to) ==
 
 Accept(voters, sent) == \A v \in voters : ~IsNewer(known[v], sent)
 
+(* An old voter that missed the change does not know that a new voter could be its rival. *)
+IsKnownToOldVoters(asker, joint, departed, replied) ==
+    asker \in joint.old.voters \/ (joint.old.voters \ departed) \subseteq replied
+
 RenewalHolds(carried, absent, renewers) ==
     IsQuorum(carried.new, absent, renewers) /\ IsQuorum(carried.old, absent, renewers)
 
 Renew(granters) ==
     /\ lease.holder \in granters
     /\ Accept(granters, known[lease.holder])
-    /\ \E heard \in SUBSET gone : RenewalHolds(known[lease.holder], heard, granters)
+    /\ \E heard \in SUBSET gone :
+        /\ RenewalHolds(known[lease.holder], heard, granters)
+        /\ IsKnownToOldVoters(lease.holder, known[lease.holder], heard, granters)
     /\ known' = Told(granters, known[lease.holder])
     /\ lease' = [lease EXCEPT !.grants = granters, !.isGranted = TRUE]
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
@@ -109,13 +117,13 @@ Take(winner, backers) ==
     /\ lease' = [holder |-> winner, grants |-> backers, isGranted |-> FALSE]
     /\ UNCHANGED <<gone, changes>>
 
-(* An old voter that missed the change does not know that a new voter could be its rival. *)
 ClaimHolds(claimant, found, missing, backing) ==
     /\ claimant \in found.new.voters
     /\ WinsClaim(found.new, missing, gone \ lease.grants, backing)
     /\ WinsClaim(found.old, missing, gone \ lease.grants, backing)
-    /\ claimant \in found.old.voters \/ (found.old.voters \ missing) \subseteq backing
+    /\ IsKnownToOldVoters(claimant, found, missing, backing)
 
+(* A claimant that gets a newer electorate in a reply has been told it, and is judged by that. *)
 Claim(m, granters) ==
     /\ m \in granters /\ AreFree(granters)
     /\ Accept(granters, known[m])
@@ -123,18 +131,28 @@ Claim(m, granters) ==
     /\ known' = [Told(granters, known[m]) EXCEPT ![m] = [@ EXCEPT !.number = claims + 2, !.step = 0]]
     /\ Take(m, granters)
 
-IsVoid(remembered) == remembered.new.voters \subseteq gone
+(* No voter can claim, and each that still runs answers. *)
+IsVoid(remembered, present) ==
+    /\ remembered.new.voters \subseteq (gone \cup Unchosen)
+    /\ (remembered.new.voters \cup remembered.old.voters) \subseteq (gone \cup present)
 
 MayBeAllThatAnswer(reached) ==
     CASE FounderReaches = "all" -> reached = Running
       [] FounderReaches = "most" -> 2 * Cardinality(reached) > Size
       [] OTHER -> TRUE
 
-(* The founder could be a quorum of its own electorate, so all that answer must grant. *)
+MayFound(founder, repliers) ==
+    /\ Accept(repliers, known[founder])
+    /\ IsVoid(known[founder], repliers)
+
+(* The founder could be a quorum of its own electorate, so all that answer must grant, *)
+(* and its half wins only when the others know the electorate.                         *)
 Found(m, answering) ==
     /\ m \in answering /\ MayBeAllThatAnswer(answering)
-    /\ \A v \in answering : AreFree({v}) /\ (IsVoid(known[v]) \/ \E w \in answering : IsNewer(known[w], known[v]))
-    /\ known' = Told(answering, Founded(claims + 2, Side(answering, m)))
+    /\ AreFree(answering) /\ MayFound(m, answering)
+    /\ LET first == answering \ Unchosen
+           before == IF known[m].new.voters \subseteq gone THEN Side(first, 0) ELSE known[m].new
+       IN  known' = [known EXCEPT ![m] = [Founded(claims + 2, Side(first, m)) EXCEPT !.old = before]]
     /\ Take(m, answering)
 
 Next ==
@@ -142,7 +160,8 @@ Next ==
     \/ \E granters \in SUBSET Running : Renew(granters)
     \/ \E voters \in SUBSET Members : BeginChange(voters)
     \/ EndChange \/ Lapse
-    \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters) \/ Found(m, granters)
+    \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters)
+    \/ \E m \in Candidates, granters \in SUBSET Running : Found(m, granters)
     \/ \E m \in Mortal : Go(m)
 
 Spec == Init /\ [][Next]_vars
@@ -154,7 +173,8 @@ NoRivalWins == ~hasRival
 (* keep it, or found an electorate, without waiting for MaxPartitionTime.             *)
 SurvivorsCanHold ==
     \A m \in Running :
-        (lease = NoLease /\ Accept(Running, known[m]) /\ ~IsVoid(known[m])) =>
-            /\ \E next \in Running : ClaimHolds(next, known[m], gone, Running)
-            /\ RenewalHolds(known[m], gone, Running)
+        (Candidates # {} /\ lease = NoLease /\ Accept(Running, known[m])) =>
+            \/ MayFound(m, Running)
+            \/ /\ \E next \in Candidates : ClaimHolds(next, known[m], gone, Running)
+               /\ RenewalHolds(known[m], gone, Running)
 =============================================================================

@@ -27,10 +27,8 @@ Running == Voters \ gone
 NotBegun == [number |-> 0, attempt |-> 0, member |-> 0, outcome |-> "none"]
 NoRun == [stage |-> "none", entry |-> NotBegun]
 
-(* Two holders can give their runs the same attempt, so the holder's number comes first. *)
-Rank(entry) ==
-    IF entry.outcome = "succeeded" THEN 1000
-    ELSE 100 * entry.number + 10 * entry.attempt + (IF entry.outcome = "cancelled" THEN 1 ELSE 0)
+(* The report of the latest holder stands, and of its reports the last. *)
+Rank(entry) == 100 * entry.number + 10 * entry.attempt + (IF entry.outcome \in {"none", "begun"} THEN 0 ELSE 1)
 
 Later(one, other) == IF Rank(other) > Rank(one) THEN other ELSE one
 
@@ -76,7 +74,6 @@ Announce(m) ==
 Begin(m, granters) ==
     /\ holder = m /\ run[m].stage = "announced"
     /\ AskQuorum(m, granters)
-    /\ progress'[m] = run[m].entry
     /\ run' = [run EXCEPT ![m].stage = "working"]
     /\ UNCHANGED <<gone, holder, number, attempts, successes>>
 
