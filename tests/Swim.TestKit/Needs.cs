@@ -29,6 +29,9 @@ public static class Needs
     /// <summary>The test starts a <see cref="RedisServer"/>.</summary>
     public static void Redis() => Assert.SkipUnless(RedisServer.IsInstalled, RedisServer.Missing);
 
+    /// <summary>The test starts a <see cref="PostgresServer"/>.</summary>
+    public static void Postgres() => Assert.SkipUnless(PostgresServer.IsInstalled, PostgresServer.Missing);
+
     /// <summary>Returns the time zone with an IANA id.</summary>
     public static TimeZoneInfo TimeZone(string id)
     {

@@ -198,7 +198,17 @@ public static class PartitioningBuilderExtensions
         JobIdentity job,
         ClusterJobOptions options,
         Func<IServiceProvider, Func<CancellationToken, Task>> work
-    ) =>
+    )
+    {
+        var isLeader = typeof(TCategory) == typeof(IClusterLeader);
+        var rival = (Cluster: builder.Name, job.Name, IsLeader: !isLeader);
+        Bounds.Require(
+            !builder.Services.Any(service => rival.Equals(service.ServiceKey)),
+            nameof(options.Name),
+            $"is '{job.Name}' for a job and a leader, which would take each other's runs for their own. Give each its own"
+        );
+        builder.Services.AddKeyedSingleton<object>((builder.Name, job.Name, isLeader), job);
+
         builder.Services.AddSingleton<IHostedService>(provider => new ClusterJobService(
             provider.GetRequiredKeyedService<ISwimCluster>(builder.Name),
             new JobRunner(
@@ -209,6 +219,7 @@ public static class PartitioningBuilderExtensions
                 new QueuedLog(provider.GetService<ILogger<TCategory>>() ?? NullLogger<TCategory>.Instance)
             )
         ));
+    }
 
     /// <summary>Refuses the value of an option that another job with a schedule has.</summary>
     private static void Claim(ISwimBuilder builder, string option, string? value)

@@ -11,7 +11,7 @@ public interface IClusterLeader
 
     /// <summary>Waits until this instance is the leader, which it may be already.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The leadership. Dispose it when your work has ended, because an orderly handover waits for that.</returns>
+    /// <returns>The leadership. Dispose it when your work has ended, because an orderly handover waits for that, up to half of the settle time.</returns>
     Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default);
 }
 

@@ -17,13 +17,15 @@ public sealed record JobLock(IAsyncDisposable Handle, CancellationToken Lost = d
         var held =
             await acquire(run, stop).ConfigureAwait(false)
             ?? throw new InvalidOperationException("The job's own lock is held elsewhere.");
-        await using var handle = held.Handle.ConfigureAwait(false);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, held.Lost);
 
         try
         {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, held.Lost);
             either.Token.ThrowIfCancellationRequested();
             await job(either.Token).ConfigureAwait(false);
+
+            // A job may return when it is cancelled, and has then not done its work.
+            held.Lost.ThrowIfCancellationRequested();
         }
         catch (OperationCanceledException exception)
             when (held.Lost.IsCancellationRequested && !stop.IsCancellationRequested)
@@ -32,6 +34,22 @@ public sealed record JobLock(IAsyncDisposable Handle, CancellationToken Lost = d
                 "The job has lost its own lock, and was cancelled.",
                 exception
             );
+        }
+        finally
+        {
+            await held.ReleaseAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReleaseAsync()
+    {
+        try
+        {
+            await Handle.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (Exception) when (Lost.IsCancellationRequested)
+        {
+            // A lock that is lost cannot be released, and that error would hide the loss.
         }
     }
 }

@@ -60,11 +60,15 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
     /// <summary>Waits until the successor has been told of the release, or cannot be. A lease that other jobs still use is not released.</summary>
     public async Task WaitForReleaseAsync()
     {
+        using var limit = new CancellationTokenSource(MaxReleaseTime);
         using var changed = new SemaphoreSlim(0);
         Action<LeaseStatus> wake = _ => changed.Release();
         StatusChanged += wake;
 
-        while (Lease.IsReleasing && await changed.WaitAsync(MaxReleaseTime).ConfigureAwait(false)) { }
+        while (Lease.IsReleasing && !limit.IsCancellationRequested)
+        {
+            await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
         // The lease raises the event under its lock, so none is under way once it has been asked again.
         StatusChanged -= wake;

@@ -45,11 +45,14 @@ internal sealed class MemberJobs
         return OfCluster.GetValue(node ?? cluster, _ => new MemberJobs(node));
     }
 
-    /// <summary>Adds a job, and returns its lease, or null if it runs without one.</summary>
+    /// <summary>Whether a member has had a job, and so answers requests for runs.</summary>
+    public static bool AreAt(MemberMetadata member) => member.Offer.Subscriptions.ContainsKey(CallName);
+
+    /// <summary>Adds a job.</summary>
     /// <param name="runner">The job.</param>
     /// <param name="settings">The settings of its lease; null if it wants none.</param>
     /// <param name="clock">Its clock.</param>
-    /// <param name="use">Is called with the lease, and must make it used before another job can drop it.</param>
+    /// <param name="use">Is called with the lease, or with null if the job has none. It must make it used before another job can drop it.</param>
     /// <exception cref="SwimMessageException">The member has too many names for another lease. <paramref name="use"/> has not been called.</exception>
     public void Add(JobRunner runner, LeaseSettings? settings, TimeProvider clock, Action<LeaseRunner?> use)
     {

@@ -24,6 +24,8 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
         // The pause grows, because each round calls all members that have jobs. It is in real time, so that a test's clock need not advance.
         for (var pause = AskPause; ; pause = pause < AskTimeout / 4 ? 2 * pause : pause)
         {
+            // The last attempt begins after the limit, so that a pause of this process does not use the time up.
+            var waited = TimeProvider.System.GetElapsedTime(began);
             var reply = await search.TryAsync(stop).ConfigureAwait(false);
 
             if (reply?.Run is { } run)
@@ -31,7 +33,7 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
                 return run;
             }
 
-            if (TimeProvider.System.GetElapsedTime(began) >= (reply is null ? MaxWaitForJob : MaxWaitForTurn))
+            if (waited >= (reply is null ? MaxWaitForJob : MaxWaitForTurn))
             {
                 throw reply is null
                     ? search.NoSuchJob()
@@ -55,7 +57,7 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
             snapshot.Identity,
             .. from member in snapshot.Members
             where jobs.Messenger is not null
-            where snapshot.GetMetadata(member.Identity).Offer.Subscriptions.ContainsKey(MemberJobs.CallName)
+            where MemberJobs.AreAt(snapshot.GetMetadata(member.Identity))
             select member.Identity,
         ];
 
@@ -107,6 +109,11 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
     {
         var own = string.Join(", ", jobs.Runners.Select(runner => runner.Job.Name));
         var advice = own is "" ? "Start a member that has it" : $"The jobs of this member are {own}";
-        return new ArgumentException($"No member has a job named '{name}'. {advice}.");
+
+        return new ArgumentException(
+            jobs.Messenger is null
+                ? $"This member has no job named '{name}', and cannot ask the others. Turn Streams on, or ask at the member that runs it."
+                : $"No member has a job named '{name}'. {advice}."
+        );
     }
 }

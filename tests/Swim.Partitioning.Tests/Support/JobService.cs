@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Partitioning.Tests.Support;
+
+/// <summary>A service with jobs, which keeps its log and its runs. Disposing stops it.</summary>
+internal sealed class JobService : IAsyncDisposable
+{
+    /// <summary>A schedule that is not due during a test, because it names a day half a year away.</summary>
+    public static readonly string NotSoon = $"0 0 1 {DateTime.UtcNow.AddMonths(6).Month} *";
+
+    public static readonly TimeSpan ShortSettleTime = TimeSpan.FromMilliseconds(50);
+
+    private IHost _host = null!;
+
+    public IServiceProvider Services => _host.Services;
+
+    public ISwimCluster Cluster => _host.Cluster();
+
+    public KeptLog Log { get; } = new();
+
+    /// <summary>The runs of <see cref="Report"/> that have begun here, as they were injected.</summary>
+    public ConcurrentQueue<JobRun> Runs { get; } = [];
+
+    /// <summary>What a run of <see cref="Report"/> does.</summary>
+    public Func<CancellationToken, Task> Work { get; set; } = _ => Task.CompletedTask;
+
+    public static async Task<JobService> StartAsync(Action<ISwimBuilder> add, JobService? seed = null)
+    {
+        var service = new JobService();
+        await service.StartHostAsync(add, seed);
+        return service;
+    }
+
+    /// <summary>Starts a service with the job <see cref="Report"/>, which by default runs only on request.</summary>
+    public static async Task<JobService> WithReportAsync(
+        Action<ClusterJobOptions>? configure = null,
+        JobService? seed = null,
+        Func<CancellationToken, Task>? work = null
+    )
+    {
+        var service = new JobService();
+        service.Work = work ?? service.Work;
+        await service.StartHostAsync(swim => swim.AddClusterJob<Report>(Configure), seed);
+        return service;
+
+        void Configure(ClusterJobOptions options)
+        {
+            options.Schedule = NotSoon;
+            options.SettleTime = ShortSettleTime;
+            configure?.Invoke(options);
+        }
+    }
+
+    public static Task UntilCancelledAsync(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
+
+    public Task<JobRunRecord> RunNowAsync(string name = nameof(Report)) =>
+        ClusterJob.RunNowAsync(Cluster, name, Deadline.Token).Within($"{name} runs on request");
+
+    /// <summary>Waits until this member knows that another has jobs.</summary>
+    public Task KnowsJobsOfAsync(JobService other) =>
+        Deadline.UntilAsync(
+            () => MemberJobs.AreAt(Cluster.GetMetadata(other.Cluster.Identity)),
+            () => "it learns that the other member has jobs"
+        );
+
+    /// <summary>Waits until the recent runs, as this member knows them, have one with this outcome.</summary>
+    public async Task<JobRunRecord> LearnsOfAsync(JobOutcome outcome, string name = nameof(Report))
+    {
+        JobRunRecord? found = null;
+        await Deadline.UntilAsync(
+            () => (found = Recent().FirstOrDefault(run => run.Outcome == outcome)) is not null,
+            () => $"a run is {outcome}, among [{string.Join(", ", Recent())}]. {Log}"
+        );
+        return found!;
+
+        IReadOnlyList<JobRunRecord> Recent() => ClusterJob.RecentRunsOf(Cluster, name);
+    }
+
+    public Task StopAsync() => _host.StopAsync(Deadline.Token).Within("the service stops");
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        await ((IAsyncDisposable)_host).DisposeAsync();
+    }
+
+    private async Task StartHostAsync(Action<ISwimBuilder> add, JobService? seed) =>
+        _host = await TestHost.StartAsync(
+            builder =>
+            {
+                builder.Logging.AddProvider(Log);
+                builder.Services.AddSingleton(this).AddHealthChecks().AddSwimJobs();
+                add(builder.Services.AddSwim());
+            },
+            "",
+            seed is null ? [] : [seed._host]
+        );
+}
+
+/// <summary>The job of a <see cref="JobService"/>.</summary>
+internal sealed class Report(JobService service, JobRun run) : IClusterJob
+{
+    public Task RunAsync(CancellationToken cancellationToken)
+    {
+        service.Runs.Enqueue(run);
+        return service.Work(cancellationToken);
+    }
+}
