@@ -99,7 +99,13 @@ public sealed class JobUpgradeTests : IAsyncDisposable
     private async Task AddAsync(ReleasedProgram program, string? file = null, string settleTime = "00:00:02")
     {
         var seed = $"{_serving.LastOrDefault().Address}";
-        var process = new MemberProcess(program, "reports", settleTime, seed, _folder[file ?? $"{_started.Count}"]);
+        var process = new MemberProcess(
+            program,
+            "reports",
+            settleTime,
+            seed,
+            _folder[file ?? $"{_started.Count}"]
+        );
         _started.Add(process);
         _serving.Add((process, await process.StartedAsync()));
     }
