@@ -141,6 +141,10 @@ public sealed class RegistrationTests
             "MaxPartitionTime",
             () => swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MaxValue)
         );
+        Refuses(
+            "MaxPartitionTime",
+            () => swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MinValue)
+        );
         Refuses("serviceKey", () => swim.AddKeyedClusterCache(KeyedService.AnyKey));
 
         static void Refuses(string name, Action add) =>

@@ -23,9 +23,7 @@ public sealed class BoundTests
     private static readonly string[] Unbounded =
     [
         // They end with a token that was cancelled, or with the member.
-        "BackplaneService.cs: first",
-        "BackplaneService.cs: Task.WhenAll(parts)",
-        "BackplaneService.cs: Task.WhenAny(parts)",
+        "BackplaneService.cs: part()",
         "ClusterOwnership.cs: _following",
         "JobRunner.cs: _changed.Reader.WaitToReadAsync(CancellationToken.None)",
         "JobRunner.cs: following",
@@ -37,8 +35,16 @@ public sealed class BoundTests
         "StateWrites.cs: Task.WhenAny(written.Task,loop.Completion)",
         "StateWrites.cs: written.Task",
         // What is waited for has a token or a timeout of its own.
+        "Backplane.Sending.cs: publishing",
         "ClosedPorts.cs: Task.WhenAll(checks)",
-        "ClusterHybridCache.cs: change(levels.Cache)",
+        "ClusterHybridCache.Changes.cs: change",
+        "ClusterHybridCache.Changes.cs: removing",
+        "ClusterHybridCache.Changes.cs: room",
+        "ClusterHybridCache.cs: result",
+        "RecentWrites.cs: previous",
+        "RecentWrites.cs: send()",
+        "SecondLevel.cs: reading",
+        "SwimService.cs: Task.WhenAll(Dependents.Select(one=>one.DisposeAsync().AsTask()))",
         "NodeMessenger.Transmitting.cs: ending",
         "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.

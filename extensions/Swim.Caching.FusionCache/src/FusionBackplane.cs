@@ -41,7 +41,16 @@ internal sealed partial class FusionBackplane(Backplane backplane)
     }
 
     /// <summary>Takes the cache when it has been built.</summary>
-    public void Serve(IFusionCache cache) => _cache = cache;
+    public void Serve(IFusionCache cache)
+    {
+        _cache = cache;
+
+        // FusionCache itself advises this where there is no second level.
+        if (cache.DefaultEntryOptions.SkipBackplaneNotifications)
+        {
+            CacheLog.StaysLocal(backplane.Logger, backplane.Topic);
+        }
+    }
 
     public void Subscribe(BackplaneSubscriptionOptions options)
     {

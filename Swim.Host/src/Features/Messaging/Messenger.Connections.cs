@@ -77,10 +77,7 @@ internal sealed partial class Messenger
     /// <param name="wasRefused">Whether the other machine refused to connect, which it does when no process listens.</param>
     public void Disconnected(ChannelConnection connection, bool wasRefused)
     {
-        if (connection is { Stage: ConnectionStage.Open, Channel: { } closed })
-        {
-            closed.WasClosedByPeer = true;
-        }
+        connection.Channel?.WasClosedByPeer |= connection.Stage == ConnectionStage.Open;
 
         if (wasRefused && connection is { Stage: not ConnectionStage.Closed, Channel: { } channel })
         {

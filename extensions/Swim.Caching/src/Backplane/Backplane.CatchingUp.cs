@@ -27,6 +27,7 @@ internal sealed partial class Backplane
     // The instances whose end this one has dealt with, and when. Asking for their removals could only cause another clearing.
     private readonly Dictionary<NodeIdentity, long> _ended = [];
     private bool _isCatchUpDue = true;
+    private string _lastReturn = "";
     private bool _isCatchingUp;
     private bool _hasCaughtUp;
 
@@ -139,6 +140,9 @@ internal sealed partial class Backplane
     {
         _journal.AddGap(instance, Now);
         _ended[instance] = Now;
+        var isBack = World.Snapshot!.TryGetMember(instance, out var record) && record.IsActive;
+        _lastReturn =
+            $"{NameOf(instance)} {(isBack ? "is back" : "is now taken for gone")}, and its removals may have been missed";
     }
 
     private void BeginForwarding(NodeIdentity sender)

@@ -125,7 +125,8 @@ internal sealed partial class Backplane
             return;
         }
 
-        Clear(ClearReason.Vanished, $"{NameOf(sender)} is gone, and its last removals may be lost");
+        var fate = mark.HasSenderEnded ? "has ended without a farewell" : "does not answer";
+        Clear(ClearReason.Vanished, $"{NameOf(sender)} {fate}, and its last removals may be lost");
 
         if (!mark.HasSenderEnded)
         {

@@ -130,7 +130,8 @@ internal sealed partial class Backplane
     {
         lock (_lock)
         {
-            if (!_hasLoggedLoss)
+            // After a stop the others are never told, and that has been logged.
+            if (!_hasLoggedLoss && !_isStopped)
             {
                 CacheLog.NotSent(logger, topic, reason);
             }

@@ -28,6 +28,7 @@ internal sealed partial class Backplane(
     private ILocalCache _cache = null!;
     private IBackplaneWorld? _world;
     private bool _hasWarned;
+    private bool _wasLate;
     private bool _wasTrusted;
 
     public string Topic => topic;
@@ -115,7 +116,7 @@ internal sealed partial class Backplane(
             if (Absences.Review(snapshot, () => Others.Count + _eventPeers.Count + 1, Now))
             {
                 RequireCatchUp();
-                Recover("an instance that could not be heard is back, or is taken for gone");
+                Recover(_lastReturn);
             }
 
             var unconfirmed = World.UnconfirmedTime;
@@ -223,11 +224,18 @@ internal sealed partial class Backplane(
         metrics.IsTrusted = _hasCaughtUp && !isLate && Absences.IsEmpty;
         _wasTrusted |= metrics.IsTrusted;
 
-        // A member may take long to start, and logs by itself why it does not join.
-        if (isLate && !_hasWarned && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
+        // One step late is no trouble: the member may just have started, or the clock may have jumped.
+        var staysLate = isLate && _wasLate;
+        _wasLate = isLate;
+
+        // A member logs by itself why it does not join.
+        if (staysLate && !_hasWarned && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
         {
             _hasWarned = true;
-            CacheLog.Distrusted(logger, topic, options.MaxStaleTime.TotalSeconds, WhyUnconfirmed());
+            var effect = options.WaitForAllInstances
+                ? "are not used (WaitForAllInstances)"
+                : $"expire after {options.MaxStaleTime.TotalSeconds} s (MaxStaleTime)";
+            CacheLog.Distrusted(logger, topic, effect, WhyUnconfirmed());
         }
         else if (metrics.IsTrusted && _hasWarned)
         {
@@ -243,6 +251,7 @@ internal sealed partial class Backplane(
             _ when _isStopped => "its member has stopped",
             _ when !Absences.IsEmpty =>
                 $"{NameOf(Absences.Instances.First())} cannot be heard, and may still be running",
+            { Members.Count: 0 } when !_isReady => "its member has not joined yet",
             _ when World.MayBeCutOff => "this instance reaches no other member",
             _ when _joinDoubtUntil is not null => "removals that travel as events may have been missed",
             { HasLeft: true } when World.UnconfirmedTime.Ticks <= StallTime =>

@@ -15,14 +15,14 @@ internal static partial class CacheLog
     )]
     public static partial void NotSent(ILogger logger, string cache, string reason);
 
-    [LoggerMessage(
-        3,
-        LogLevel.Warning,
-        "The entries of {Cache} expire after {Seconds} s (MaxStaleTime) for now, because {Reason}"
-    )]
-    public static partial void Distrusted(ILogger logger, string cache, double seconds, string reason);
+    [LoggerMessage(3, LogLevel.Warning, "The entries of {Cache} {Effect} for now, because {Reason}")]
+    public static partial void Distrusted(ILogger logger, string cache, string effect, string reason);
 
-    [LoggerMessage(4, LogLevel.Information, "{Cache} gets all removals again, and keeps its entries")]
+    [LoggerMessage(
+        4,
+        LogLevel.Information,
+        "{Cache} gets all removals again, so new entries live as long as their options say"
+    )]
     public static partial void Trusted(ILogger logger, string cache);
 
     [LoggerMessage(
@@ -59,4 +59,11 @@ internal static partial class CacheLog
         "{Cache} gets no more removals, so its entries expire after MaxStaleTime. Restart this instance"
     )]
     public static partial void Failed(ILogger logger, Exception exception, string cache);
+
+    [LoggerMessage(
+        10,
+        LogLevel.Warning,
+        "Changes of {Cache} reach no other instance, because its default entry options have SkipBackplaneNotifications. Set that on each GetOrSet only"
+    )]
+    public static partial void StaysLocal(ILogger logger, string cache);
 }

@@ -41,7 +41,16 @@ internal sealed class CacheOperation(
     public static CacheOperation? Current
     {
         get => Flow.Value;
-        set => Flow.Value = value;
+        set
+        {
+            // The async method that is running restores the suppression for its caller.
+            if (ExecutionContext.IsFlowSuppressed())
+            {
+                ExecutionContext.RestoreFlow();
+            }
+
+            Flow.Value = value;
+        }
     }
 
     public ValueSource Source => source;

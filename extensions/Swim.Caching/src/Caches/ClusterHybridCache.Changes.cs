@@ -33,7 +33,8 @@ internal sealed partial class ClusterHybridCache
         var operation = new CacheOperation(_backplane.Removals, ValueSource.Caller, key, tags);
         CacheOperation.Current = operation;
         var change = levels.Cache.SetAsync(key, value, options, tags, cancellationToken);
-        await EndChangeAsync(change, removals, operation, cancellationToken).ConfigureAwait(false);
+        await EndChangeAsync(change, removals, operation).ConfigureAwait(false);
+        await ConfirmAsync(removals, operation, cancellationToken).ConfigureAwait(false);
     }
 
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
@@ -117,8 +118,10 @@ internal sealed partial class ClusterHybridCache
                     removal => RemoveFromLevelsAsync(levels.Cache, removal, cancellationToken)
                 )
             );
-            await EndChangeAsync(new ValueTask(change), part, null, cancellationToken).ConfigureAwait(false);
+            await EndChangeAsync(new ValueTask(change), part, null).ConfigureAwait(false);
         }
+
+        await ConfirmAsync(removals, null, cancellationToken).ConfigureAwait(false);
     }
 
     private CacheLevels BeginChange(Removal[] removals)
@@ -139,12 +142,7 @@ internal sealed partial class ClusterHybridCache
     }
 
     /// <summary>The others are told only after the change, or they would read the old value from the second level again.</summary>
-    private async ValueTask EndChangeAsync(
-        ValueTask change,
-        Removal[] removals,
-        CacheOperation? set,
-        CancellationToken cancellationToken
-    )
+    private async ValueTask EndChangeAsync(ValueTask change, Removal[] removals, CacheOperation? set)
     {
         try
         {
@@ -158,15 +156,42 @@ internal sealed partial class ClusterHybridCache
         }
 
         RemoveLateCopies(removals, set);
-        var isConfirmed = await _backplane.SendAsync(removals, cancellationToken).ConfigureAwait(false);
+
+        // The caller's token does not end this wait, because the later parts of a bulk removal would then stay. The messenger bounds it.
+        if (_backplane.Send(removals) is { } room)
+        {
+            await room.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>With that option, waits once for all instances, however many parts the change had.</summary>
+    private async ValueTask ConfirmAsync(
+        Removal[] removals,
+        CacheOperation? set,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!_backplane.Options.WaitForAllInstances)
+        {
+            return;
+        }
+
+        var isConfirmed = await _backplane
+            .WaitForInstancesAsync()
+            .WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
 
         // An instance may have read an old value that another one has taken out of the second level only now (R21.6).
-        if (isConfirmed && _backplane.Options.WaitForAllInstances && _levels.HasSecondLevel)
+        if (isConfirmed && _levels.HasSecondLevel)
         {
             await _writes.Repairs.WaitAsync(cancellationToken).ConfigureAwait(false);
-            var copies = Array.ConvertAll(removals, CopiesOf);
-            RemoveLateCopies(copies, set);
-            await _backplane.SendAsync(copies, cancellationToken).ConfigureAwait(false);
+
+            foreach (var copies in removals.Select(CopiesOf).Chunk(PartSize))
+            {
+                await EndChangeAsync(default, copies, set).ConfigureAwait(false);
+            }
+
+            await _backplane.WaitForInstancesAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

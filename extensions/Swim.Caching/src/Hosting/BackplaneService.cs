@@ -38,6 +38,7 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         var stop = _stop.Token;
+        AppDomain.CurrentDomain.ProcessExit += DeliverAtExit;
         var followed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _ready = RunAsync(() => StepWhenReadyAsync(followed.Task, stop));
         _running = Task.WhenAll(
@@ -68,6 +69,7 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
         }
 
         // A host can be disposed without being stopped.
+        AppDomain.CurrentDomain.ProcessExit -= DeliverAtExit;
         await BeforeLeavingAsync(CancellationToken.None).ConfigureAwait(false);
 
         if (!_hasWarned)
@@ -118,6 +120,16 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
         await PublishEventAsync(cancellationToken)
             .WaitAsync(LeaveTimeout, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>A tool may return from its main method without stopping its host, and its removals must still arrive.</summary>
+    private void DeliverAtExit(object? sender, EventArgs arguments)
+    {
+        if (_world.HasPublished)
+        {
+            BeforeLeavingAsync(CancellationToken.None).Wait(LeaveTimeout);
+            _backplane.WaitForInstancesAsync().Wait(LeaveTimeout);
+        }
     }
 
     /// <summary>If a part fails, all end, because the rest would let the memory be trusted while no removal arrives.</summary>

@@ -10,7 +10,7 @@ namespace Swim.Caching;
 /// <summary>The backplane of one cache in the container, and the service that runs it. Any kind of cache is added through this.</summary>
 internal sealed class CacheRegistration
 {
-    private readonly string _cluster;
+    private string _cluster;
 
     private CacheRegistration(string cluster, string topic, ClusterCacheOptions options)
     {
@@ -60,11 +60,11 @@ internal sealed class CacheRegistration
             resolveCache(services);
             return new BackplaneService(
                 registration.BackplaneOf(services),
-                services.GetRequiredKeyedService<ISwimCluster>(builder.Name),
-                services.GetRequiredKeyedService<ISwimMessenger>(builder.Name)
+                services.GetRequiredKeyedService<ISwimCluster>(registration._cluster),
+                services.GetRequiredKeyedService<ISwimMessenger>(registration._cluster)
             );
         });
-        builder.AddTags(_ => new Dictionary<string, string> { [registration.Topic] = "on" });
+        registration.AddTag(builder);
         return registration;
     }
 
@@ -74,15 +74,17 @@ internal sealed class CacheRegistration
     public Backplane BackplaneOf(IServiceProvider services) =>
         services.GetRequiredKeyedService<Backplane>(this);
 
-    /// <summary>Gives it another topic and other options, before the container is built.</summary>
+    /// <summary>Gives it another member, another topic and other options, before the container is built.</summary>
     /// <exception cref="InvalidOperationException">Another cache of the member has this topic.</exception>
     public void Change(ISwimBuilder builder, string topic, ClusterCacheOptions options)
     {
-        if (topic != Topic)
+        if (topic != Topic || builder.Name != _cluster)
         {
             RequireFree(builder, topic);
         }
 
+        AddTag(builder);
+        _cluster = builder.Name;
         Topic = topic;
         Options = options;
     }
@@ -96,6 +98,11 @@ internal sealed class CacheRegistration
             );
         }
     }
+
+    private void AddTag(ISwimBuilder builder) =>
+        builder.AddTags(_ =>
+            builder.Name == _cluster ? new Dictionary<string, string> { [Topic] = "on" } : []
+        );
 
     private Backplane Create(IServiceProvider services) =>
         new(

@@ -10,6 +10,9 @@ namespace Swim.Caching;
 /// <summary>Puts a cluster cache in the place of each of Microsoft's <see cref="HybridCache"/> registrations that has a service key.</summary>
 internal sealed class KeyedCaches
 {
+    // Each takes one of the member's 256 names of messages. A program with more must still start, and is warned of the rest.
+    private const int MaxTakenUnasked = 100;
+
     private readonly IServiceCollection _services;
     private readonly Dictionary<object, CacheRegistration> _taken = [];
 
@@ -32,7 +35,7 @@ internal sealed class KeyedCaches
     /// <summary>Takes over those that are registered so far, each under a name that has its key.</summary>
     public void AddAll(ISwimBuilder builder, ClusterCacheOptions options)
     {
-        foreach (var key in LeftOut().Where(key => key != KeyedService.AnyKey).ToList())
+        foreach (var key in LeftOut().Where(key => key != KeyedService.AnyKey).Take(MaxTakenUnasked).ToList())
         {
             if (!_taken.ContainsKey(key) && !CacheRegistration.IsTaken(builder, TopicOf(options, key)))
             {

@@ -53,7 +53,7 @@ public sealed class CacheTrustTests : CacheTest
         Read(200);
 
         Assert.All(caches[1..], cache => Assert.Equal("Vanished", ClearingsOf(cache)));
-        Assert.Contains("is gone", Assert.Single(caches[1].Log.Entries(1)).Message);
+        Assert.Contains("has ended", Assert.Single(caches[1].Log.Entries(1)).Message);
     }
 
     [Fact]
@@ -80,7 +80,10 @@ public sealed class CacheTrustTests : CacheTest
         Read(8);
 
         // The virtual network refuses connections to a machine without streams, while the process there goes on.
-        caches[2].Machine.Options = Defaults with { Streams = false };
+        caches[2].Machine.Options = Defaults with
+        {
+            Streams = false,
+        };
         caches[2].Process.Pause(100);
         Cluster.Network.HasStreams = true;
         Read(60);
