@@ -30,6 +30,24 @@ public sealed class EdgeTests
     }
 
     [Fact]
+    public async Task A_second_level_that_asks_the_container_for_the_cache_gets_the_only_one()
+    {
+        var shared = new SharedLevel();
+        await using var only = new Instance(setup: new Setup { Shared = shared });
+        HybridCache? asked = null;
+        shared.Reading = _ => Task.FromResult(asked ??= AskOnce());
+        await only.Host.StartAsync(Deadline.Token);
+
+        Assert.Same(only.Cache, asked);
+
+        HybridCache AskOnce()
+        {
+            shared.Reading = _ => Task.CompletedTask;
+            return only.Cache;
+        }
+    }
+
+    [Fact]
     public async Task A_bulk_removal_whose_wait_is_cancelled_has_removed_all_its_keys()
     {
         var setup = new Setup { WaitsForAll = true };

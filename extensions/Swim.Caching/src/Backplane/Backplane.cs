@@ -67,6 +67,8 @@ internal sealed partial class Backplane(
     /// <summary>Gives it its member, which need not have started. The removals that were made so far are sent now.</summary>
     public void Start(IBackplaneWorld world)
     {
+        _cache.Start();
+
         lock (_lock)
         {
             Volatile.Write(ref _world, world);

@@ -28,6 +28,9 @@ internal interface ILocalCache
     /// <summary>Completes when the work that earlier calls of <see cref="Apply"/> have left running is done. It never fails.</summary>
     Task Applied => Task.CompletedTask;
 
+    /// <summary>Is called when the host starts, so that a mistake in the cache's options fails the start.</summary>
+    void Start() { }
+
     /// <summary>Applies a removal of another instance, which is never of the kind <see cref="RemovalKind.All"/>.</summary>
     void Apply(in Removal removal);
 

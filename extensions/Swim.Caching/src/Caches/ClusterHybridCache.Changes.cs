@@ -11,7 +11,7 @@ internal sealed partial class ClusterHybridCache
     // A bulk removal waits for room after each part. Messages that all waited at once would reach the limit of that wait, and be dropped.
     private const int PartSize = 1024;
 
-    public Task Applied => _levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
+    public Task Applied => Levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
 
     public override async ValueTask SetAsync<T>(
         string key,
@@ -23,7 +23,7 @@ internal sealed partial class ClusterHybridCache
     {
         if (key is null)
         {
-            await _levels.Cache.SetAsync(key!, value, options, tags, cancellationToken).ConfigureAwait(false);
+            await Levels.Cache.SetAsync(key!, value, options, tags, cancellationToken).ConfigureAwait(false);
             return;
         }
 
@@ -70,7 +70,7 @@ internal sealed partial class ClusterHybridCache
     {
         RemoveFromMemory(removal, stored: null);
 
-        if (removal.Kind == RemovalKind.Key && _levels.HasSecondLevel)
+        if (removal.Kind == RemovalKind.Key && Levels.HasSecondLevel)
         {
             _writes.Repair(removal.Name);
         }
@@ -82,11 +82,13 @@ internal sealed partial class ClusterHybridCache
 
     public bool Clear(ClearReason reason)
     {
-        var hadEntries = _levels.Memory.Inner.Count > 0;
+        var hadEntries = _levels?.Memory.Inner.Count > 0;
         _levels = _createLevels();
         _writes.RepairAll();
         return hadEntries;
     }
+
+    public void Start() => _ = Levels;
 
     public void Confirmed(TimeSpan age) => _writes.Confirmed(age);
 
@@ -109,7 +111,7 @@ internal sealed partial class ClusterHybridCache
 
     private async ValueTask RemoveAsync(Removal[] removals, CancellationToken cancellationToken)
     {
-        foreach (var part in removals.Chunk(_levels.HasSecondLevel ? SecondLevelPartSize : PartSize))
+        foreach (var part in removals.Chunk(Levels.HasSecondLevel ? SecondLevelPartSize : PartSize))
         {
             var levels = BeginChange(part);
             var change = Task.WhenAll(
@@ -126,7 +128,7 @@ internal sealed partial class ClusterHybridCache
 
     private CacheLevels BeginChange(Removal[] removals)
     {
-        var levels = _levels;
+        var levels = Levels;
 
         foreach (var removal in removals)
         {
@@ -182,7 +184,7 @@ internal sealed partial class ClusterHybridCache
             .ConfigureAwait(false);
 
         // An instance may have read an old value that another one has taken out of the second level only now (R21.6).
-        if (isConfirmed && _levels.HasSecondLevel)
+        if (isConfirmed && Levels.HasSecondLevel)
         {
             await _writes.Repairs.WaitAsync(cancellationToken).ConfigureAwait(false);
 
@@ -200,7 +202,7 @@ internal sealed partial class ClusterHybridCache
     {
         foreach (var removal in removals)
         {
-            if (_levels.HasSecondLevel)
+            if (Levels.HasSecondLevel)
             {
                 _backplane.Removals.Note(CopiesOf(removal));
             }
@@ -226,11 +228,11 @@ internal sealed partial class ClusterHybridCache
         }
         else if (stored is null)
         {
-            _levels.Memory.Remove(removal.Name);
+            Levels.Memory.Remove(removal.Name);
         }
         else
         {
-            _levels.Memory.RemoveUnless(removal.Name, stored);
+            Levels.Memory.RemoveUnless(removal.Name, stored);
         }
     }
 
@@ -238,6 +240,6 @@ internal sealed partial class ClusterHybridCache
     private async Task RemoveTagFromMemoryAsync(string tag)
     {
         CacheOperation.Current = new CacheOperation(_backplane.Removals, ValueSource.None, tag, tags: null);
-        await _levels.Cache.RemoveByTagAsync(tag, CancellationToken.None).ConfigureAwait(false);
+        await Levels.Cache.RemoveByTagAsync(tag, CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -8,7 +8,7 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
     private readonly Backplane _backplane;
     private readonly RecentWrites _writes;
     private readonly Func<CacheLevels> _createLevels;
-    private volatile CacheLevels _levels;
+    private volatile CacheLevels? _levels;
 
     /// <param name="backplane">Its backplane.</param>
     /// <param name="services">The container.</param>
@@ -22,10 +22,15 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         _backplane = backplane;
         _writes = new RecentWrites(backplane, RemoveCopies);
         _createLevels = () => new CacheLevels(services, create, backplane, _writes);
-        _levels = _createLevels();
     }
 
     public Backplane Backplane => _backplane;
+
+    /// <summary>
+    /// They are not created in the constructor. Microsoft's cache reads the second level at once, and that of Redis then asks the container
+    /// for the cache, which would create a second one that gets no removals.
+    /// </summary>
+    public CacheLevels Levels => _levels ?? CreateFirstLevels();
 
     public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
@@ -64,11 +69,17 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         return new ValueTask<T>(result.Result);
     }
 
+    private CacheLevels CreateFirstLevels()
+    {
+        var levels = _createLevels();
+        return Interlocked.CompareExchange(ref _levels, levels, null) ?? levels;
+    }
+
     /// <summary>Returns the cache that a read may use (R21.2). The read must follow at once, on the same thread.</summary>
     private HybridCache BeginRead(ReadingThread thread)
     {
         thread.Begin(_backplane.Clock, _backplane.ClearIfExpired());
-        return _levels.Cache;
+        return Levels.Cache;
     }
 
     /// <summary>
