@@ -11,7 +11,7 @@ internal sealed partial class ClusterHybridCache
     // A bulk removal waits for room after each part. Messages that all waited at once would reach the limit of that wait, and be dropped.
     private const int PartSize = 1024;
 
-    public Task Applied => _levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
+    public Task Applied => Levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
 
     public override async ValueTask SetAsync<T>(
         string key,
@@ -23,7 +23,7 @@ internal sealed partial class ClusterHybridCache
     {
         if (key is null)
         {
-            await _levels.Cache.SetAsync(key!, value, options, tags, cancellationToken).ConfigureAwait(false);
+            await Levels.Cache.SetAsync(key!, value, options, tags, cancellationToken).ConfigureAwait(false);
             return;
         }
 
@@ -33,7 +33,8 @@ internal sealed partial class ClusterHybridCache
         var operation = new CacheOperation(_backplane.Removals, ValueSource.Caller, key, tags);
         CacheOperation.Current = operation;
         var change = levels.Cache.SetAsync(key, value, options, tags, cancellationToken);
-        await EndChangeAsync(change, removals, operation, cancellationToken).ConfigureAwait(false);
+        await EndChangeAsync(change, removals, operation).ConfigureAwait(false);
+        await ConfirmAsync(removals, operation, cancellationToken).ConfigureAwait(false);
     }
 
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
@@ -69,7 +70,7 @@ internal sealed partial class ClusterHybridCache
     {
         RemoveFromMemory(removal, stored: null);
 
-        if (removal.Kind == RemovalKind.Key && _levels.HasSecondLevel)
+        if (removal.Kind == RemovalKind.Key && Levels.HasSecondLevel)
         {
             _writes.Repair(removal.Name);
         }
@@ -81,11 +82,13 @@ internal sealed partial class ClusterHybridCache
 
     public bool Clear(ClearReason reason)
     {
-        var hadEntries = _levels.Memory.Inner.Count > 0;
+        var hadEntries = _levels?.Memory.Inner.Count > 0;
         _levels = _createLevels();
         _writes.RepairAll();
         return hadEntries;
     }
+
+    public void Start() => _ = Levels;
 
     public void Confirmed(TimeSpan age) => _writes.Confirmed(age);
 
@@ -108,7 +111,7 @@ internal sealed partial class ClusterHybridCache
 
     private async ValueTask RemoveAsync(Removal[] removals, CancellationToken cancellationToken)
     {
-        foreach (var part in removals.Chunk(_levels.HasSecondLevel ? SecondLevelPartSize : PartSize))
+        foreach (var part in removals.Chunk(Levels.HasSecondLevel ? SecondLevelPartSize : PartSize))
         {
             var levels = BeginChange(part);
             var change = Task.WhenAll(
@@ -117,13 +120,15 @@ internal sealed partial class ClusterHybridCache
                     removal => RemoveFromLevelsAsync(levels.Cache, removal, cancellationToken)
                 )
             );
-            await EndChangeAsync(new ValueTask(change), part, null, cancellationToken).ConfigureAwait(false);
+            await EndChangeAsync(new ValueTask(change), part, null).ConfigureAwait(false);
         }
+
+        await ConfirmAsync(removals, null, cancellationToken).ConfigureAwait(false);
     }
 
     private CacheLevels BeginChange(Removal[] removals)
     {
-        var levels = _levels;
+        var levels = Levels;
 
         foreach (var removal in removals)
         {
@@ -139,12 +144,7 @@ internal sealed partial class ClusterHybridCache
     }
 
     /// <summary>The others are told only after the change, or they would read the old value from the second level again.</summary>
-    private async ValueTask EndChangeAsync(
-        ValueTask change,
-        Removal[] removals,
-        CacheOperation? set,
-        CancellationToken cancellationToken
-    )
+    private async ValueTask EndChangeAsync(ValueTask change, Removal[] removals, CacheOperation? set)
     {
         try
         {
@@ -158,15 +158,42 @@ internal sealed partial class ClusterHybridCache
         }
 
         RemoveLateCopies(removals, set);
-        var isConfirmed = await _backplane.SendAsync(removals, cancellationToken).ConfigureAwait(false);
+
+        // The caller's token does not end this wait, because the later parts of a bulk removal would then stay. The messenger bounds it.
+        if (_backplane.Send(removals) is { } room)
+        {
+            await room.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>With that option, waits once for all instances, however many parts the change had.</summary>
+    private async ValueTask ConfirmAsync(
+        Removal[] removals,
+        CacheOperation? set,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!_backplane.Options.WaitForAllInstances)
+        {
+            return;
+        }
+
+        var isConfirmed = await _backplane
+            .WaitForInstancesAsync()
+            .WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
 
         // An instance may have read an old value that another one has taken out of the second level only now (R21.6).
-        if (isConfirmed && _backplane.Options.WaitForAllInstances && _levels.HasSecondLevel)
+        if (isConfirmed && Levels.HasSecondLevel)
         {
             await _writes.Repairs.WaitAsync(cancellationToken).ConfigureAwait(false);
-            var copies = Array.ConvertAll(removals, CopiesOf);
-            RemoveLateCopies(copies, set);
-            await _backplane.SendAsync(copies, cancellationToken).ConfigureAwait(false);
+
+            foreach (var copies in removals.Select(CopiesOf).Chunk(PartSize))
+            {
+                await EndChangeAsync(default, copies, set).ConfigureAwait(false);
+            }
+
+            await _backplane.WaitForInstancesAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -175,7 +202,7 @@ internal sealed partial class ClusterHybridCache
     {
         foreach (var removal in removals)
         {
-            if (_levels.HasSecondLevel)
+            if (Levels.HasSecondLevel)
             {
                 _backplane.Removals.Note(CopiesOf(removal));
             }
@@ -201,11 +228,11 @@ internal sealed partial class ClusterHybridCache
         }
         else if (stored is null)
         {
-            _levels.Memory.Remove(removal.Name);
+            Levels.Memory.Remove(removal.Name);
         }
         else
         {
-            _levels.Memory.RemoveUnless(removal.Name, stored);
+            Levels.Memory.RemoveUnless(removal.Name, stored);
         }
     }
 
@@ -213,6 +240,6 @@ internal sealed partial class ClusterHybridCache
     private async Task RemoveTagFromMemoryAsync(string tag)
     {
         CacheOperation.Current = new CacheOperation(_backplane.Removals, ValueSource.None, tag, tags: null);
-        await _levels.Cache.RemoveByTagAsync(tag, CancellationToken.None).ConfigureAwait(false);
+        await Levels.Cache.RemoveByTagAsync(tag, CancellationToken.None).ConfigureAwait(false);
     }
 }
