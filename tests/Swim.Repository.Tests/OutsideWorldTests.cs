@@ -32,11 +32,26 @@ public sealed class OutsideWorldTests
         ],
         ["System.IO.FileSystemWatcher"] = ["Swim.Host/Sockets"],
         ["System.Diagnostics.ActivitySource"] = ["Swim.Host/Telemetry"],
-        ["System.Diagnostics.Metrics.Meter"] = ["Swim.Caching/Backplane", "Swim.Host/Telemetry"],
-        ["System.Diagnostics.Metrics.Counter"] = ["Swim.Caching/Backplane", "Swim.Host/Telemetry"],
+        ["System.Diagnostics.Metrics.Meter"] =
+        [
+            "Swim.Caching/Backplane",
+            "Swim.Host/Telemetry",
+            "Swim.Partitioning/Jobs",
+        ],
+        ["System.Diagnostics.Metrics.Counter"] =
+        [
+            "Swim.Caching/Backplane",
+            "Swim.Host/Telemetry",
+            "Swim.Partitioning/Jobs",
+        ],
         ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
         ["Microsoft.Extensions.Configuration"] = ["Swim.Aspire/.", "Swim.Host/Hosting"],
-        ["Microsoft.Extensions.Diagnostics"] = ["Swim.Aspire/.", "Swim.Host/Hosting"],
+        ["Microsoft.Extensions.Diagnostics"] =
+        [
+            "Swim.Aspire/.",
+            "Swim.Host/Hosting",
+            "Swim.Partitioning/Hosting",
+        ],
         ["Microsoft.Extensions.Hosting"] =
         [
             "Swim.AspNetCore/.",

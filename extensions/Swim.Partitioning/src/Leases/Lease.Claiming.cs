@@ -95,6 +95,15 @@ internal sealed partial class Lease
             _successor = null;
         }
 
+        if (
+            NeedsFirstElectorate
+            && _oldestSince + settings.SettleTime.Ticks is { } settledAt
+            && settledAt > _polledAt
+        )
+        {
+            _pollAt = Math.Min(_pollAt, settledAt);
+        }
+
         if (_now < _pollAt)
         {
             WakeAt(_pollAt);

@@ -71,7 +71,10 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
             _jobs == 0
             && _told.IsReleased
             && PromisedTo() is null
-            && !(IsVoter && VotersOtherThanSelf().Any(one => !IsGone(one)))
+            && !(
+                IsVoter
+                && VotersOtherThanSelf().Concat(Members.Active).Any(one => one != Self && !IsGone(one))
+            )
         );
 
     private LeaseMembers Members => _members!;
@@ -94,7 +97,12 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     public void EndRun() => Use(() => _runs--);
 
     /// <summary>Makes this member begin the first lease without waiting for the settle time.</summary>
-    public void Hurry() => Use(() => _isHurried = true);
+    public void Hurry() =>
+        Use(() =>
+        {
+            _pollAt = _isHurried ? _pollAt : Math.Min(_pollAt, _now);
+            return _isHurried = true;
+        });
 
     /// <summary>Passes the lease on after repeated failures. Returns false if there is no other member to take it.</summary>
     public bool TryHandOver() =>
