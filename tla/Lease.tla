@@ -14,6 +14,7 @@ CONSTANTS
     Mortal,     \* the voters that may leave or crash
     Restarts,   \* whether a new process then answers at their address
     Rejected,   \* the voters that a firewall makes look ended
+    Leaving,    \* the voters that are known to have left, although their run may not have ended
     ClocksAgree \* whether the time of day puts each claim's number above all earlier ones
 
 VARIABLES
@@ -104,7 +105,7 @@ Claim(m) ==
     /\ \E n \in Numbers(m) :
         /\ Promise({m}, m, n)
         /\ tenure' = [tenure EXCEPT ![m] =
-            [phase |-> "claiming", number |-> n, grants |-> {m}, knownGone |-> SeemGone(m),
+            [phase |-> "claiming", number |-> n, grants |-> {m}, knownGone |-> SeemGone(m) \cup (Leaving \ {m}),
              bound |-> UNION {tenure[h].grants : h \in Holders}]]
     /\ claims' = claims + 1
     /\ UNCHANGED <<gone, lastNumber, hasNumberFallen>>
