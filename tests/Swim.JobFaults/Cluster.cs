@@ -1,0 +1,128 @@
+namespace Swim.JobFaults;
+
+/// <summary>The cluster has not done what a trial waited for.</summary>
+internal sealed class StuckException(string message) : Exception(message);
+
+/// <summary>Members on machines of their own, and one spare machine for a newcomer.</summary>
+internal sealed class Cluster(string name, int size, string logs) : IAsyncDisposable
+{
+    private readonly Dictionary<int, MemberProcess> _members = [];
+    private int _starts;
+
+    public int Size => size;
+
+    public int SpareMachine => size;
+
+    public Network Network { get; } = new(name);
+
+    public History History { get; } = new(Path.Combine(logs, $"{name}.log"));
+
+    public MemberProcess this[int machine] => _members[machine];
+
+    public static async Task WaitAsync(string what, double seconds, Func<bool> isDone)
+    {
+        var deadline = Entry.Now + seconds;
+
+        while (!isDone())
+        {
+            if (Entry.Now > deadline)
+            {
+                throw new StuckException($"The trial waited {seconds} s in vain until {what}.");
+            }
+
+            await Task.Delay(200);
+        }
+    }
+
+    /// <summary>The machine at which the latest run of a job began; null if that process has ended.</summary>
+    public int? HolderOf(string job)
+    {
+        var holder = History.RunsOf(job).LastOrDefault()?.Begin.Member;
+        return _members
+            .Where(member => member.Value.Name == holder)
+            .Select(member => (int?)member.Key)
+            .FirstOrDefault();
+    }
+
+    public void Start(int machine)
+    {
+        var seeds = Enumerable
+            .Range(0, size)
+            .Union([machine])
+            .Select(seed => $"{Network.AddressOf(seed)}:7946");
+        string[] settings =
+        [
+            $"--Swim:Bind={Network.AddressOf(machine)}:7946",
+            $"--Swim:Seeds={string.Join(',', seeds)}",
+        ];
+        _members[machine] = new MemberProcess(
+            $"m{machine + 1}p{++_starts}",
+            [.. Network.On(machine), .. Sandbox.Self, MemberService.Command, .. settings],
+            History
+        );
+    }
+
+    public async Task KillAsync(int machine)
+    {
+        _members.Remove(machine, out var member);
+        await member!.EndAsync(Signal.Kill);
+    }
+
+    public async Task StopAsync(int machine)
+    {
+        var member = _members[machine];
+        var code = await member.EndAsync(Signal.Terminate);
+        _members.Remove(machine);
+
+        if (code != 0)
+        {
+            throw new StuckException($"{member.Name} exited with code {code} at an orderly stop.");
+        }
+    }
+
+    /// <summary>Waits until both jobs run at processes that have not ended.</summary>
+    public Task WaitForHoldersAsync(double seconds)
+    {
+        var since = Entry.Now;
+
+        return WaitAsync(
+            "both jobs run",
+            seconds,
+            () =>
+                History.RunsOf(MemberService.Endless).Any(run => double.IsInfinity(run.Until))
+                && History.RunsOf(MemberService.Scheduled).Any(run => run.Begin.Time > since)
+        );
+    }
+
+    /// <summary>Heals the network, starts the missing members, and waits until the cluster is whole and at work.</summary>
+    public async Task RestoreAsync()
+    {
+        await Network.HealAsync();
+        History.Note("the network is whole");
+
+        foreach (var machine in Enumerable.Range(0, size).Except(_members.Keys).ToList())
+        {
+            Start(machine);
+        }
+
+        await WaitAsync("all members see each other", 120, SeeEachOther);
+
+        // Three scheduled runs span the renewals by which a holder makes voters of the new members.
+        for (var run = 0; run < 3; run++)
+        {
+            await WaitForHoldersAsync(60);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_members.Values.Select(member => member.EndAsync(Signal.Kill)));
+        Network.Dispose();
+        History.Dispose();
+    }
+
+    private bool SeeEachOther() =>
+        _members.Values.FirstOrDefault(member => member.HasExited) is { } crashed
+            ? throw new StuckException($"{crashed.Name} has exited by itself.")
+            : _members.Values.All(member => member.Sees == _members.Count);
+}

@@ -1,0 +1,88 @@
+using System.Globalization;
+
+namespace Swim.JobFaults;
+
+/// <summary>The arguments are wrong, or the machine lacks something. It says nothing about the product.</summary>
+internal sealed class CannotRunException(string message) : Exception(message);
+
+/// <summary>What the command line asks for.</summary>
+internal sealed record Options
+{
+    public static string Usage =>
+        $"""
+            usage: Swim.JobFaults [--sizes N,...] [--faults NAME,...] [--seconds N] [--rounds N]
+                                  [--processes N] [--logs FOLDER] [--json]
+
+            Takes clusters of real processes through faults, and checks the leases of their jobs (R22).
+            It needs Linux, root, iproute2 and nftables. No packet leaves its own network namespace.
+            The exit code is 1 for a violation, and 2 if it cannot run.
+
+              --sizes      members of a cluster, from 2 to 30 (2,3,5,12)
+              --faults     some of the faults below (all)
+              --seconds    length of the faults that have one, from 6 to 90 (as below)
+              --rounds     how often each size has each fault (1)
+              --processes  how many members run side by side, with at least a cluster of each size (44)
+              --logs       keeps the histories there (a temporary folder, kept after a violation)
+              --json       prints each trial as JSON in place of the table
+
+            {string.Join('\n', Fault.All.Select(fault => $"  {fault.Name, -21}{fault.Description}"))}
+            """;
+
+    public int[] Sizes { get; private init; } = [2, 3, 5, 12];
+
+    public Fault[] Faults { get; private init; } = Fault.All;
+
+    public int? Seconds { get; private init; }
+
+    public int Rounds { get; private init; } = 1;
+
+    public int Processes { get; private init; } = 44;
+
+    public string? Logs { get; private init; }
+
+    public bool Json { get; private init; }
+
+    public static Options Parse(string[] arguments) =>
+        arguments switch
+        {
+            [] => new Options(),
+            ["--json", .. var rest] => Parse(rest) with { Json = true },
+            ["--sizes", var list, .. var rest] => Parse(rest) with
+            {
+                Sizes = [.. list.Split(',').Select(size => Number("--sizes", size, 2, 30)).Distinct()],
+            },
+            ["--faults", var list, .. var rest] => Parse(rest) with
+            {
+                Faults = [.. list.Split(',').Select(FaultNamed)],
+            },
+            ["--seconds", var text, .. var rest] => Parse(rest) with
+            {
+                Seconds = Number("--seconds", text, 6, 90),
+            },
+            ["--rounds", var text, .. var rest] => Parse(rest) with
+            {
+                Rounds = Number("--rounds", text, 1, 1000),
+            },
+            ["--processes", var text, .. var rest] => Parse(rest) with
+            {
+                Processes = Number("--processes", text, 2, 200),
+            },
+            ["--logs", { Length: > 0 } folder, .. var rest] => Parse(rest) with { Logs = folder },
+            _ => throw new CannotRunException(
+                $"'{arguments[0]}' is no option, or lacks its value.\n\n{Usage}"
+            ),
+        };
+
+    private static int Number(string option, string text, int least, int most) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most
+            ? number
+            : throw new CannotRunException(
+                $"{option} takes a number from {least} to {most}, but got '{text}'."
+            );
+
+    private static Fault FaultNamed(string name) =>
+        Array.Find(Fault.All, fault => fault.Name == name)
+        ?? throw new CannotRunException(
+            $"There is no fault '{name}'. Choose from {string.Join(", ", Fault.All.Select(fault => fault.Name))}."
+        );
+}
