@@ -1,7 +1,7 @@
 ----------------------------- MODULE LeaseRuns -----------------------------
 (* One scheduled time of a job (R22.6).  The lease has one holder at a     *)
 (* time and growing numbers, as Lease shows, and may end at any moment.    *)
-(* A cancelled run may go on for any time, and may still succeed.          *)
+(* A cancelled run may continue for any time, and may still succeed.       *)
 EXTENDS LeaseQuorum
 
 CONSTANTS
@@ -108,6 +108,6 @@ Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
 NoRunSucceedsTwice == successes <= 1
 
-(* While the work is not done and nobody is at it, a holder that hears all members repeats the run. *)
+(* While the work is not done and no member is at it, a holder that hears all members repeats the run. *)
 NoRunIsLost == (Running # {} /\ successes = 0 /\ \A m \in Running : run[m] = NoRun) => IsDue(Latest(Running))
 =============================================================================

@@ -4,7 +4,7 @@ namespace Swim.Repository.Tests;
 public sealed class OutsideWorldTests
 {
     // A type, or a namespace and all below it, and exactly the rooms that use it.
-    private static readonly Dictionary<string, string[]> UsedBy = new()
+    private static readonly Dictionary<string, string[]> SystemUsedBy = new()
     {
         ["System.Net.Sockets.Socket"] = ["Swim.Cli/Agent", "Swim.Host/Sockets"],
         // The others only name families of addresses, and causes of failures.
@@ -14,6 +14,9 @@ public sealed class OutsideWorldTests
             "Swim.CSharp/Identity",
             "Swim.Cli/Agent",
             "Swim.Host/Sockets",
+            // Their generated JSON code lists all types that an identity has.
+            "Swim.Partitioning/Jobs",
+            "Swim.Partitioning/Leases",
         ],
         ["DnsClient"] = ["Swim.Host/Sockets"],
         ["System.Net.Dns"] = ["Swim.Host/Sockets"],
@@ -45,6 +48,11 @@ public sealed class OutsideWorldTests
             "Swim.Partitioning/Jobs",
         ],
         ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
+    };
+
+    // The same for frameworks and libraries.
+    private static readonly Dictionary<string, string[]> FrameworksUsedBy = new()
+    {
         ["Microsoft.Extensions.Configuration"] = ["Swim.Aspire/.", "Swim.Host/Hosting"],
         ["Microsoft.Extensions.Diagnostics"] =
         [
@@ -81,6 +89,9 @@ public sealed class OutsideWorldTests
         ["ScottPlot"] = ["Swim.Cli/Simulate"],
         ["Spectre.Console"] = ["Swim.Cli/Demo", "Swim.Cli/Top"],
     };
+
+    private static Dictionary<string, string[]> UsedBy =>
+        SystemUsedBy.Concat(FrameworksUsedBy).ToDictionary();
 
     public static TheoryData<string> Outside => [.. UsedBy.Keys];
 

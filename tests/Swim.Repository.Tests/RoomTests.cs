@@ -31,7 +31,7 @@ public sealed class RoomTests
         ["Telemetry"] = ["Options.SeedAddress"],
         ["Wire"] = ["Options", "Telemetry.StreamRefusal"],
         ["Member"] = ["Options", "Telemetry", "Wire"],
-        ["Diagnosis"] = ["Member", "Telemetry", "Wire"],
+        ["Diagnosis"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Identity"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Joining"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Keys"] = ["Member", "Options", "Telemetry", "Wire"],

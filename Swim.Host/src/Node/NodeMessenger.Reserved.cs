@@ -3,10 +3,6 @@ namespace Swim.Host;
 /// <content>The names that begin with <c>swim:</c>, which only this library's packages use. Their calls are periodic, so they have no spans.</content>
 internal sealed partial class NodeMessenger
 {
-    /// <summary>The messenger of a member; null if it is none of this library's.</summary>
-    public static NodeMessenger? Of(ISwimCluster cluster) =>
-        (cluster as SwimService)?.Messenger ?? (NodeMessenger?)(cluster as SwimNode)?.Messenger;
-
     /// <inheritdoc cref="Subscribe"/>
     public ISwimSubscription SubscribeReserved(string name)
     {

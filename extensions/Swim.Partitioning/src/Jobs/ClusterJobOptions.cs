@@ -72,7 +72,7 @@ public sealed class ClusterJobOptions
     public int MinimumMembers { get; set; } = 1;
 
     /// <summary>
-    /// How long the member that runs the job goes on without an answer from a majority of the job's members, from 4 seconds to a day. A
+    /// How long the member that runs the job continues without an answer from a majority of the job's members, from 4 seconds to a day. A
     /// shorter outage cancels nothing. After the loss of that member's machine, another takes over when a quarter more has passed.
     /// </summary>
     public TimeSpan LeaseTime { get; set; } = TimeSpan.FromSeconds(16);

@@ -254,7 +254,7 @@ internal sealed partial class JobTurns
         }
     }
 
-    /// <summary>For a job without a schedule it is the run of this turn. Otherwise the schedule goes on as if it had not been.</summary>
+    /// <summary>For a job without a schedule it is the run of this turn. Otherwise the schedule continues as if it had not been.</summary>
     private void BeginRequestedRun(JobView view)
     {
         var after = _schedule is null ? Phase.Done : _phase;
@@ -318,10 +318,10 @@ internal sealed partial class JobTurns
                 ? null
                 : _options.Schedule?.NextAfter(view.Now - (view.Elapsed - run.BeganAt), _options.TimeZone);
 
-        // A run that has begun just before the next time may take a moment, as any other.
+        // A run that has begun just before the next time may take as long as any other.
         var untilNext =
             next is { } time && run.Planned is { } planned
-                ? Max(time - view.Now, run.BeganAt + ((time - planned.ScheduledAt) / 2) - view.Elapsed)
+                ? Max(time - view.Now, run.BeganAt + (time - planned.ScheduledAt) - view.Elapsed)
                 : (TimeSpan?)null;
 
         if (untilLimit <= TimeSpan.Zero)

@@ -60,16 +60,9 @@ internal sealed partial class JobTurns
     private readonly BlackoutGuard _blackout = new();
     private int _candidates;
 
-    // When a run yields to a member that seems older.
-    private TimeSpan? _yieldsAt;
-
     // Null while it is not the turn of this member. Younger members that come and go do not move it.
     private TimeSpan? _settledAt;
     private DateTimeOffset? _expectedBy;
-
-    // Until then a member without a lease may still be ending its run (R22.7).
-    private TimeSpan _othersEndAt;
-    private NodeIdentity? _oldestWithoutLease;
 
     // It is read once in each step, because the last run and the latest run must come from one report.
     private JobProgress? _progress;
@@ -279,50 +272,6 @@ internal sealed partial class JobTurns
             : lease.Number;
     }
 
-    /// <summary>The oldest member, unless it leaves the job to the holder of the lease. Then this member counts as the oldest.</summary>
-    private NodeIdentity OldestThatCounts(NodeIdentity[] candidates, JobView view)
-    {
-        var snapshot = view.Snapshot;
-        var self = snapshot.Identity;
-        var oldest = Oldest(
-            Array.FindAll(
-                candidates,
-                member => member == self || _job.MayRunAt(snapshot.GetMetadata(member))
-            ),
-            snapshot
-        );
-
-        if (
-            _lease is not null
-            && candidates.Contains(self)
-            && !_job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
-        )
-        {
-            oldest = self;
-        }
-
-        // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
-        var isChallenged = _phase == Phase.Running && oldest != self && candidates.Contains(self);
-        _yieldsAt = isChallenged
-            ? _yieldsAt
-                ?? view.Elapsed + TimeSpan.FromSeconds(Math.Min(_options.SettleTime.TotalSeconds / 4, 2))
-            : null;
-        oldest = view.Elapsed < _yieldsAt ? self : oldest;
-
-        // One whose offer has only arrived late has not run the job.
-        if (
-            _lease is not null
-            && _oldestWithoutLease is { } former
-            && _job.RunsWithoutLeaseAt(snapshot.GetMetadata(former))
-        )
-        {
-            _othersEndAt = view.Elapsed + _options.SettleTime;
-        }
-
-        _oldestWithoutLease = oldest != self && candidates.Contains(self) ? oldest : null;
-        return oldest;
-    }
-
     private void Explain(string reason, bool isStuck, bool isLogged)
     {
         if (reason != _reason || isStuck != _isStuck)
@@ -358,41 +307,5 @@ internal sealed partial class JobTurns
                 "Another member has a different class of this name, so both run. Give each job its own Name, or the same if they are one job"
             );
         }
-    }
-
-    /// <summary>Whether this member is alone, and the job would belong to a member whose end no other has confirmed.</summary>
-    private bool HasLostOlderBySilence(SwimSnapshot<NodeIdentity> snapshot)
-    {
-        if (snapshot.Members.Count > 0)
-        {
-            return false;
-        }
-
-        var lost = snapshot.UnconfirmedDowns.Where(other =>
-            _options.Filter.Matches(snapshot.GetMetadata(other))
-        );
-        return Oldest([.. lost, snapshot.Identity], snapshot) != snapshot.Identity;
-    }
-
-    /// <summary>
-    /// Generations are the times at which processes started, and of two equal ones the lower endpoint is first. A newcomer whose clock is
-    /// behind says how it ranks. A member of the first release does not read that, and so would not take its turn.
-    /// </summary>
-    private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
-    {
-        if (candidates.Length == 0)
-        {
-            return default;
-        }
-
-        var byRank = candidates.MinBy(member =>
-            (
-                Math.Max(member.Generation, snapshot.GetMetadata(member).Traits?.RankedAs ?? 0),
-                member.Generation
-            )
-        );
-        return snapshot.GetMetadata(byRank).Traits is not null
-            ? byRank
-            : candidates.MinBy(member => member.Generation);
     }
 }

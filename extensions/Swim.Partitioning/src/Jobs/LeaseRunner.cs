@@ -22,7 +22,7 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
     public LeaseRunner(SwimNode node, LeaseSettings settings, TimeProvider clock)
     {
         _node = node;
-        _messenger = NodeMessenger.Of(node)!;
+        _messenger = (NodeMessenger)node.Messenger;
         _subscription = _messenger.SubscribeReserved(settings.Name);
         Lease = new Lease(settings, clock, this);
         _timer = clock.CreateTimer(

@@ -22,7 +22,7 @@ internal sealed class MemberJobs
 
     /// <summary>The messenger of the member; null if it has no channels.</summary>
     public NodeMessenger? Messenger =>
-        _node is ITraitsRequester { NodeOptions.Streams: true } ? NodeMessenger.Of(_node) : null;
+        _node is ITraitsRequester { NodeOptions.Streams: true } ? (NodeMessenger)_node.Messenger : null;
 
     /// <summary>Why the member's address can reach none of its seeds; null if it may.</summary>
     public string? Misconfiguration => _node?.Misconfiguration;
@@ -163,7 +163,7 @@ internal sealed class MemberJobs
         }
         catch (OperationCanceledException)
         {
-            // The caller no longer waits. The run goes on.
+            // The caller no longer waits. The run continues.
         }
     }
 }

@@ -91,7 +91,8 @@ internal sealed partial class Lease
         {
             _freeSince = _now;
             var delay = _successor is null ? (rank + 1) * RankDelay : Second + (rank + 1) * RankDelay;
-            _pollAt = _successor == Self || Members.Active.Count == 1 ? _now : _now + delay;
+            _pollAt =
+                _successor == Self || _electorate is null || Members.Active.Count == 1 ? _now : _now + delay;
             _successor = null;
         }
 

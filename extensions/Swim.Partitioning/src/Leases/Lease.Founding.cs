@@ -7,6 +7,7 @@ internal sealed partial class Lease
     private readonly HashSet<NodeIdentity> _seen = [];
     private long? _oldestSince;
     private long _blockedAt = long.MinValue / 2;
+    private long _newsAt;
     private bool _isHurried;
 
     /// <summary>Raised when this member continues without a quorum, with the number of members that it has left.</summary>
@@ -40,7 +41,12 @@ internal sealed partial class Lease
 
         if (!NeedsFirstElectorate && IsAbandoned && allAgree && _oldestSince is not null)
         {
-            return new Founding(willing, _electorate!.Voters, IsAlone: false);
+            var old = _electorate!.Voters;
+            return new Founding(
+                willing,
+                old.Members.All(IsGone) ? willing with { Tiebreaker = null } : old,
+                IsAlone: false
+            );
         }
 
         return mayGoAlone ? new Founding(willing, willing with { Tiebreaker = null }, IsAlone: true) : null;
@@ -48,6 +54,15 @@ internal sealed partial class Lease
 
     private bool HasNoJob(NodeIdentity member) =>
         _stopping.Contains(member) || (Members.IsActive(member) && !Members.Active.Contains(member));
+
+    private void HurryFounding()
+    {
+        if (!_isHurried && NeedsFirstElectorate)
+        {
+            _isHurried = true;
+            _pollAt = Math.Min(_pollAt, _now);
+        }
+    }
 
     private void NoteMembers()
     {
@@ -61,6 +76,7 @@ internal sealed partial class Lease
         else
         {
             _seen.Clear();
+            _isHurried = false;
         }
 
         var isOldest = Members.Active.Find(member => member == Self || !_stopping.Contains(member)) == Self;
@@ -73,9 +89,10 @@ internal sealed partial class Lease
     /// <summary>R22.5: whether this member may make the first electorate.</summary>
     private bool MayBegin(Round poll)
     {
-        var isSettled = _isHurried
-            ? _oldestSince is not null
-            : _now - _oldestSince >= settings.SettleTime.Ticks;
+        // An older member whose metadata is late may have the job too. And one that has just talked to the last voters knows the cluster.
+        var settleTime = settings.SettleTime.Ticks * (Members.HasOlderStranger ? 3 : 1);
+        var isInTouch = _electorate is not null && _now - _newsAt < PauseTime;
+        var isSettled = _now - _oldestSince >= (_isHurried || isInTouch ? 0 : settleTime);
         var voters = FirstVoters();
 
         // Half is not enough, because a silent member may be older, and make itself the tiebreaker.

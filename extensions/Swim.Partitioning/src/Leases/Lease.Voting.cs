@@ -123,6 +123,7 @@ internal sealed partial class Lease
         }
 
         Array.ForEach(news.Ended, NoteEnded);
+        _newsAt = sender == Self ? _newsAt : _now;
         Take(news.Progress);
 
         if (news.IsStopping && Members.Active.Contains(sender))

@@ -100,8 +100,8 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     public void Hurry() =>
         Use(() =>
         {
-            _pollAt = _isHurried ? _pollAt : Math.Min(_pollAt, _now);
-            return _isHurried = true;
+            HurryFounding();
+            return true;
         });
 
     /// <summary>Passes the lease on after repeated failures. Returns false if there is no other member to take it.</summary>
@@ -133,8 +133,8 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
         });
     }
 
-    /// <summary>Does what is due.</summary>
-    public void Step() => Use(() => true);
+    /// <summary>Does what is due. It always asks for the next step, because a timer may have rung a little early.</summary>
+    public void Step() => Use(() => _dueAt = 0);
 
     /// <summary>Brings the lease up to the present, runs an operation, and does what follows from it.</summary>
     private T Use<T>(Func<T> operation)

@@ -8,7 +8,7 @@ namespace Swim.Partitioning;
 /// <param name="LeaseTime">How long a quorum's grant lasts.</param>
 /// <param name="PromiseTime">How long a grant binds a voter.</param>
 /// <param name="SettleTime">How long a member waits before it makes the first electorate.</param>
-/// <param name="MaxPartitionTime">How long a minority waits before it goes on alone.</param>
+/// <param name="MaxPartitionTime">How long a minority waits before it continues alone.</param>
 internal sealed record LeaseSettings(
     string Name,
     MemberFilter Filter,
@@ -24,6 +24,10 @@ internal sealed class LeaseMembers
     public LeaseMembers(SwimSnapshot<NodeIdentity> snapshot, LeaseSettings settings)
     {
         Snapshot = snapshot;
+        HasOlderStranger = snapshot.Members.Any(member =>
+            member.Identity.Generation < snapshot.Identity.Generation
+            && snapshot.GetMetadata(member.Identity).InstanceId == Guid.Empty
+        );
         Active =
         [
             .. from member in new MemberChoice(settings.Filter).From(snapshot)
@@ -39,6 +43,9 @@ internal sealed class LeaseMembers
     }
 
     public SwimSnapshot<NodeIdentity> Snapshot { get; }
+
+    /// <summary>Whether an older member is active whose metadata has not arrived, or that has none.</summary>
+    public bool HasOlderStranger { get; }
 
     public NodeIdentity Self => Snapshot.Identity;
 

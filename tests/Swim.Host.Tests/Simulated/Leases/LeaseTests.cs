@@ -201,6 +201,18 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    public void A_newcomer_takes_over_at_once_from_an_only_member_that_stops_just_after_its_start()
+    {
+        var old = Form(1)[0];
+        var newcomer = Start(old);
+        _cluster.Run(0.05);
+        old.Process.Job!.Stop();
+
+        Assert.InRange(UntilRun(2, 12), 0, 2);
+        Assert.Equal([newcomer], _job.Runners);
+    }
+
+    [Fact]
     public void The_job_follows_its_filter_from_one_member_to_another_and_back()
     {
         _options.Filter = new() { Tags = new Dictionary<string, string> { ["live"] = "yes" } };

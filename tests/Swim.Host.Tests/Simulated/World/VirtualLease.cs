@@ -70,7 +70,9 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
 
     public void StepAfter(TimeSpan wait)
     {
+        // A real timer may ring a little early.
         var alarm = ++_alarms;
+        wait -= wait.TotalMilliseconds > 5 ? TimeSpan.FromMilliseconds(alarm % 3) : TimeSpan.Zero;
         Later(
             (wait.TotalSeconds / _speed) + 0.0001,
             () => (alarm == _alarms ? Logic.Step : (Action?)null)?.Invoke()
