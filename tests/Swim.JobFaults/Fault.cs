@@ -59,6 +59,12 @@ internal sealed record Fault(
             "the holder is cut off, and a member joins it",
             scene => scene.NewcomerAsync()
         ),
+        new(
+            "start-without-tcp",
+            45,
+            "all members restart, and only UDP passes",
+            scene => scene.StartWithoutTcpAsync()
+        ),
         new("cannot-hear", 45, "no packet reaches the holder", scene => scene.CannotHearAsync()),
         new("cannot-send", 35, "no packet leaves the holder", scene => scene.CannotSendAsync()),
         new("bridge", 35, "only one member reaches both halves", scene => scene.BridgeAsync(), MinSize: 3),

@@ -47,6 +47,9 @@ internal sealed class Network(string name) : IDisposable
         return ChangeRulesAsync(DropRule(machines, all, ""), DropRule(all, machines, ""));
     }
 
+    /// <summary>Drops TCP, so that members see each other and cannot call each other.</summary>
+    public Task DropTcpAsync() => ChangeRulesAsync($"add rule bridge {name} faults ip protocol tcp drop");
+
     public Task HealAsync() => ChangeRulesAsync($"flush chain bridge {name} faults");
 
     public void Dispose()

@@ -94,6 +94,15 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         return Expectation.SilentLoss;
     }
 
+    public async Task<Expectation> StartWithoutTcpAsync()
+    {
+        await Task.WhenAll(_machines.Select(cluster.KillAsync));
+        await cluster.Network.DropTcpAsync();
+        Array.ForEach(_machines, cluster.Start);
+        await HoldAsync(Task.CompletedTask);
+        return NoQuorum;
+    }
+
     public async Task<Expectation> PauseAsync()
     {
         var member = cluster[holder];
