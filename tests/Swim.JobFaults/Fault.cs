@@ -90,4 +90,7 @@ internal sealed record Fault(
     ];
 
     public string Description => Seconds is null ? Summary : $"{Summary} ({Seconds} s)";
+
+    /// <summary>The length that was chosen, unless this fault is meant to be short.</summary>
+    public int SecondsOr(int? chosen) => (Seconds > Scene.HarmlessSeconds ? chosen : null) ?? Seconds ?? 0;
 }

@@ -19,7 +19,7 @@ internal sealed record Options
 
               --sizes      members of a cluster, from 2 to 30 (2,3,5,12)
               --faults     some of the faults below (all)
-              --seconds    length of the faults that have one, from 6 to 90 (as below)
+              --seconds    length of the faults that last over 8 s, from 6 to 90 (as below)
               --rounds     how often each size has each fault (1)
               --processes  how many members run side by side, with at least a cluster of each size (44)
               --logs       keeps the histories there (a temporary folder, kept after a violation)

@@ -4,7 +4,7 @@ namespace Swim.JobFaults;
 internal sealed class Scene(Cluster cluster, int holder, int seconds)
 {
     // A fault up to this length must cancel nothing.
-    private const int HarmlessSeconds = 8;
+    public const int HarmlessSeconds = 8;
     private const int LeaseSeconds = 16;
 
     // The holder comes first.

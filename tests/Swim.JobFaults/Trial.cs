@@ -34,9 +34,7 @@ internal sealed record Trial(
             if (fault is not null)
             {
                 var machine = holder ?? throw new StuckException("The job has no holder before the fault.");
-                expectation = await fault.MakeAsync(
-                    new Scene(cluster, machine, seconds ?? fault.Seconds ?? 0)
-                );
+                expectation = await fault.MakeAsync(new Scene(cluster, machine, fault.SecondsOr(seconds)));
             }
 
             await cluster.RestoreAsync();
