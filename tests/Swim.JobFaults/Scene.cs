@@ -4,7 +4,7 @@ namespace Swim.JobFaults;
 internal sealed class Scene(Cluster cluster, int holder, int seconds)
 {
     // A fault up to this length must cancel nothing.
-    private const int HarmlessSeconds = 8;
+    public const int HarmlessSeconds = 8;
     private const int LeaseSeconds = 16;
 
     // The holder comes first.
@@ -92,6 +92,15 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
 
         // The newcomer may have become the holder before it stopped.
         return Expectation.SilentLoss;
+    }
+
+    public async Task<Expectation> StartWithoutTcpAsync()
+    {
+        await Task.WhenAll(_machines.Select(cluster.KillAsync));
+        await cluster.Network.DropTcpAsync();
+        Array.ForEach(_machines, cluster.Start);
+        await HoldAsync(Task.CompletedTask);
+        return NoQuorum;
     }
 
     public async Task<Expectation> PauseAsync()
