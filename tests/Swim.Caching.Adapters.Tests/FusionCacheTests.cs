@@ -129,6 +129,40 @@ public sealed class FusionCacheTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Tier", "Long")]
+    public async Task R21_6_A_slow_write_that_a_removal_has_overtaken_is_taken_out_again(
+        bool isRemovalSlowToo
+    )
+    {
+        var shared = new SharedLevel();
+        var (writer, reader) = await PairAsync(shared);
+        var write = shared.PauseNextWrite();
+        var load = reader.GetOrSetAsync("a1", _ => Task.FromResult("old"), token: Deadline.Token).AsTask();
+        await write.ReachedAsync();
+
+        var answer = shared.PauseNextRemoval();
+        var removal = writer.RemoveAsync("a1", token: Deadline.Token).AsTask();
+        await answer.ReachedAsync();
+
+        if (!isRemovalSlowToo)
+        {
+            answer.End();
+            await removal.Within("the removal ends");
+            await reader.LoadsAsync("a1", "new");
+        }
+
+        write.End();
+        await load.Within("the load ends");
+        answer.End();
+        await removal.Within("the removal ends");
+        await writer.LoadsAsync("a1", "new");
+        await reader.LoadsAsync("a1", "new");
+        await Deadline.UntilAsync(() => !shared.Holds("old"), () => "the second level has no old value");
+    }
+
+    [Theory]
     [InlineData("remote", false)]
     [InlineData("remote", true)]
     [InlineData("remove", false)]

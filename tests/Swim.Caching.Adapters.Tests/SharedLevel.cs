@@ -8,9 +8,17 @@ internal sealed class SharedLevel : IDistributedCache
 {
     private readonly ConcurrentDictionary<string, byte[]> _values = new();
     private Pause? _nextRead;
+    private Pause? _nextWrite;
+    private Pause? _nextRemoval;
 
     /// <summary>The read has its result before the pause. Reads of FusionCache's own keys, which begin with two underscores, pass.</summary>
     public Pause PauseNextRead() => _nextRead = new Pause();
+
+    /// <summary>The write takes effect after the pause.</summary>
+    public Pause PauseNextWrite() => _nextWrite = new Pause();
+
+    /// <summary>The removal takes effect before the pause.</summary>
+    public Pause PauseNextRemoval() => _nextRemoval = new Pause();
 
     public byte[]? Get(string key) => _values.GetValueOrDefault(key);
 
@@ -18,17 +26,20 @@ internal sealed class SharedLevel : IDistributedCache
         (key.Contains("__") ? null : Interlocked.Exchange(ref _nextRead, null))?.HoldAsync(Get(key))
         ?? Task.FromResult(Get(key));
 
+    public bool Holds(string text) =>
+        _values.Values.Any(value => System.Text.Encoding.UTF8.GetString(value).Contains($"\"{text}\""));
+
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => _values[key] = value;
 
-    public Task SetAsync(
+    public async Task SetAsync(
         string key,
         byte[] value,
         DistributedCacheEntryOptions options,
         CancellationToken token = default
     )
     {
+        await HoldAsync(key, ref _nextWrite);
         Set(key, value, options);
-        return Task.CompletedTask;
     }
 
     public void Remove(string key) => _values.TryRemove(key, out _);
@@ -36,10 +47,14 @@ internal sealed class SharedLevel : IDistributedCache
     public Task RemoveAsync(string key, CancellationToken token = default)
     {
         Remove(key);
-        return Task.CompletedTask;
+        return HoldAsync(key, ref _nextRemoval);
     }
 
     public void Refresh(string key) { }
 
     public Task RefreshAsync(string key, CancellationToken token = default) => Task.CompletedTask;
+
+    private static Task HoldAsync(string key, ref Pause? next) =>
+        (key.Contains("__") ? null : Interlocked.Exchange(ref next, null))?.HoldAsync(0)
+        ?? Task.CompletedTask;
 }

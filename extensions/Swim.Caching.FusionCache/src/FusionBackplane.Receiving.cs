@@ -47,8 +47,8 @@ internal sealed partial class FusionBackplane
                 _ = memory.HideDuringAsync(key, delivery);
             }
 
-            // The change was made during a load that has ended before it arrived.
-            if (Loads.EndedAround(key, message.Timestamp) is not null)
+            // The change was made during a load or its write to the second level, which have ended before it arrived.
+            if (Loads.HasStoredSince(key, message.Timestamp))
             {
                 memory.Drop(key);
                 Repair(key);

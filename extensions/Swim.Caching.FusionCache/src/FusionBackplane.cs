@@ -121,6 +121,10 @@ internal sealed partial class FusionBackplane(Backplane backplane)
     /// </summary>
     private void Announce(Load load, BackplaneMessage message)
     {
+        // A removal is noted before it looks at this time, so either this sees the removal, or the removal sees this time.
+        load.WrittenTimestamp = FusionMessages.Now;
+        Interlocked.MemoryBarrier();
+
         if (!Loads.IsOutdated(load))
         {
             _ = backplane.Send([FusionMessages.Write(RemovalKind.Copy, message, _channel)]);

@@ -17,6 +17,12 @@ internal sealed class Load(string key, long began)
 
     public long EndTimestamp { get; set; }
 
+    /// <summary>When FusionCache announced the value, which it does after it has written that to the second level; 0 before.</summary>
+    public long WrittenTimestamp { get; set; }
+
+    /// <summary>The load that ended before this one, and has the same place in <see cref="Loads"/>.</summary>
+    public Load? Earlier { get; set; }
+
     /// <summary>Whether this instance has changed the key since the start.</summary>
     public bool IsOvertaken => _isOvertaken;
 
@@ -26,9 +32,11 @@ internal sealed class Load(string key, long began)
 /// <summary>The loads that are under way, and the last ones that have ended, whose messages may still come.</summary>
 internal sealed class Loads(Backplane backplane)
 {
+    private const int MaxLoadsInPlace = 16;
+
     private readonly ConcurrentDictionary<string, Load> _running = new();
 
-    // Keys share these places. A load that has lost its place is announced like a change, which costs the others at most a load.
+    // Keys share these places, and each keeps its latest loads. One that is forgotten is announced like a change.
     private readonly Load?[] _ended = new Load?[4096];
 
     public Load Begin(string key)
@@ -41,7 +49,14 @@ internal sealed class Loads(Backplane backplane)
     public void End(Load load)
     {
         load.EndTimestamp = FusionMessages.Now;
-        Volatile.Write(ref PlaceOf(load.Key), load);
+
+        lock (_ended)
+        {
+            load.Earlier = PlaceOf(load.Key);
+            Volatile.Write(ref PlaceOf(load.Key), load);
+            EndedInPlaceOf(load.Key).ElementAtOrDefault(MaxLoadsInPlace - 1)?.Earlier = null;
+        }
+
         _running.TryRemove(KeyValuePair.Create(load.Key, load));
     }
 
@@ -49,12 +64,19 @@ internal sealed class Loads(Backplane backplane)
 
     /// <summary>The load of a key that was under way at this time and has ended.</summary>
     public Load? EndedAround(string key, long timestamp) =>
-        Volatile.Read(ref PlaceOf(key)) is { } load
-        && load.Key == key
-        && load.StartTimestamp <= timestamp
-        && timestamp <= load.EndTimestamp
-            ? load
-            : null;
+        EndedInPlaceOf(key)
+            .FirstOrDefault(load =>
+                load.Key == key && load.StartTimestamp <= timestamp && timestamp <= load.EndTimestamp
+            );
+
+    /// <summary>Whether a load of the key had begun at this time, and has since stored its value in either level.</summary>
+    public bool HasStoredSince(string key, long timestamp) =>
+        EndedInPlaceOf(key)
+            .Any(load =>
+                load.Key == key
+                && load.StartTimestamp <= timestamp
+                && timestamp <= Math.Max(load.EndTimestamp, load.WrittenTimestamp)
+            );
 
     /// <summary>Takes a change that this instance has made. FusionCache may tell of it late, when a newer load has begun.</summary>
     public void Changed(string key, long timestamp)
@@ -68,6 +90,14 @@ internal sealed class Loads(Backplane backplane)
     /// <summary>Whether the source of the value may have changed since the load began.</summary>
     public bool IsOutdated(Load load) =>
         load.IsOvertaken || backplane.Removals.WasRemovedSince(load.Began, load.Key, tags: null);
+
+    private IEnumerable<Load> EndedInPlaceOf(string key)
+    {
+        for (var load = Volatile.Read(ref PlaceOf(key)); load is not null; load = load.Earlier)
+        {
+            yield return load;
+        }
+    }
 
     private ref Load? PlaceOf(string key) =>
         ref _ended[(uint)key.GetHashCode(StringComparison.Ordinal) % _ended.Length];
