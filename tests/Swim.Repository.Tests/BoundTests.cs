@@ -45,9 +45,11 @@ public sealed class BoundTests
         "RecentWrites.cs: send()",
         "SecondLevel.cs: reading",
         "SwimService.cs: Task.WhenAll(Dependents.Select(one=>one.DisposeAsync().AsTask()))",
+        "LeaseRunner.cs: ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing|ConfigureAwaitOptions.ForceYielding)",
         "NodeMessenger.Transmitting.cs: ending",
         "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.
+        "JobLock.cs: Handle.DisposeAsync()",
         "JobRunner.cs: work",
     ];
 

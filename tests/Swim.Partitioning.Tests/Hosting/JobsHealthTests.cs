@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Partitioning.Tests.Hosting;
 
@@ -40,6 +41,30 @@ public sealed class JobsHealthTests
             Assert.Equal((HealthStatus.Healthy, "1 job"), (health.Status, health.Description));
             Assert.StartsWith($"Succeeded at {first.Cluster.LocalEndPoint}", $"{health.Data["Report"]}");
         }
+    }
+
+    [Fact]
+    public async Task A_run_that_outlasts_its_next_time_degrades_its_service()
+    {
+        await using var service = await JobService.WithReportAsync(work: JobService.UntilCancelledAsync);
+        var running = service.RunNowAsync();
+        await service.LearnsOfAsync(JobOutcome.Running);
+        var inOneYear = new JobsHealthCheck(
+            service.Cluster,
+            new FakeTimeProvider(DateTime.UtcNow.AddYears(1))
+        );
+        var context = new HealthCheckContext
+        {
+            Registration = new("jobs", inOneYear, HealthStatus.Degraded, null),
+        };
+
+        var later = await inOneYear.CheckHealthAsync(context, Deadline.Token);
+
+        Assert.Equal(HealthStatus.Healthy, (await CheckAsync(service)).Status);
+        Assert.Equal(HealthStatus.Degraded, later.Status);
+        Assert.EndsWith("beyond its next time.", later.Description);
+        await service.StopAsync();
+        await running;
     }
 
     [Fact]

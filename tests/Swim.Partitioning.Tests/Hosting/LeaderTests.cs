@@ -44,6 +44,17 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public async Task A_leader_is_found_although_timers_ring_early()
+    {
+        await using var service = await JobService.StartAsync(swim =>
+            swim.AddClusterLeader("mail", job => job.SettleTime = TimeSpan.FromSeconds(1.5))
+                .Services.AddSingleton<TimeProvider>(new SlowClock())
+        );
+
+        (await LeadsAsync(service)).Dispose();
+    }
+
+    [Fact]
     public async Task A_leader_leads_again_after_its_time_limit()
     {
         await using var service = await StartAsync(job =>
@@ -101,4 +112,10 @@ public sealed class LeaderTests
 
     private static Task<Leadership> LeadsAsync(JobService service) =>
         LeaderOf(service).WaitForLeadershipAsync(Deadline.Token).Within("it leads");
+
+    /// <summary>It counts less time than its timers, which therefore ring early.</summary>
+    private sealed class SlowClock : TimeProvider
+    {
+        public override long TimestampFrequency => base.TimestampFrequency * 5 / 4;
+    }
 }

@@ -61,7 +61,7 @@ public sealed class IdentityTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Skip = "The lease does not yet pass on from an only voter that has stopped its job.")]
+    [InlineData(true)]
     public async Task A_job_that_was_stopped_starts_again_in_its_process(bool hasOtherVoter)
     {
         await using var node = TestHost.StartNode();
@@ -107,6 +107,23 @@ public sealed class IdentityTests
                 () => "its run is the only one under its name"
             );
         }
+    }
+
+    [Fact]
+    public async Task A_member_that_has_no_name_left_for_a_lease_warns_and_runs_the_job()
+    {
+        await using var node = TestHost.StartNode();
+        var log = new KeptLog();
+
+        for (var name = 0; name < MessagingOptions.MaxNames; name++)
+        {
+            _ = node.Messenger.Subscribe($"topic{name}");
+        }
+
+        _ = ClusterJob.RunAsync(node, OldNameAsync, _options, log, Deadline.Token);
+
+        await log.SaysAsync("It has no lease, so each side of a partition runs it");
+        await RunsAsync(1);
     }
 
     private Task RunsAsync(int count) =>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
@@ -47,6 +48,17 @@ public sealed class RunNowTests
         TestContext.Current.TestOutputHelper?.WriteLine($"The run took {watch.Elapsed}.");
         Assert.Equal(JobOutcome.Succeeded, record.Outcome);
         Assert.InRange(watch.Elapsed, TimeSpan.Zero, settleTime * 0.8);
+    }
+
+    [Fact]
+    public async Task A_host_whose_clock_stands_still_runs_its_job_on_request()
+    {
+        await using var service = await JobService.StartAsync(swim =>
+            swim.AddClusterJob<Report>(job => job.Schedule = JobService.NotSoon)
+                .Services.AddSingleton<TimeProvider>(new FakeTimeProvider())
+        );
+
+        Assert.Equal(JobOutcome.Succeeded, (await service.RunNowAsync()).Outcome);
     }
 
     [Fact]

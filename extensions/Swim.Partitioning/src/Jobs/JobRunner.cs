@@ -124,8 +124,13 @@ internal sealed class JobRunner(
     {
         // Code of the job that blocks before its first await must not hold up the end of its turn.
         var cancellation = new CancellationTokenSource();
-        var work = Task.Run(() => RunOnceAsync(run, cancellation.Token));
+        var start = new Task<Task>(
+            () => RunOnceAsync(run, cancellation.Token),
+            TaskCreationOptions.DenyChildAttach
+        );
+        var work = start.Unwrap();
         _run = new Running(work, cancellation, run.HolderNumber);
+        start.Start(TaskScheduler.Default);
         _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
         cancellation.Token.Register(() => _ = ExpectEndAsync(work));
     }
@@ -286,6 +291,13 @@ internal sealed class JobRunner(
 
     private Task RunOnceAsync(JobRun run, CancellationToken stop)
     {
+        // On a busy machine the lease may have ended while this call was queued.
+        if (_lease is { } lease)
+        {
+            LeaseChanged(lease.Lease.Status);
+        }
+
+        stop.ThrowIfCancellationRequested();
         JobRun.Current = run;
         return options.AcquireLock is { } acquire ? JobLock.RunAsync(acquire, run, job, stop) : job(stop);
     }
