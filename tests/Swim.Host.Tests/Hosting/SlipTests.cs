@@ -115,7 +115,7 @@ public sealed class SlipTests : IDisposable
         // The entries of the host itself are not ours to queue.
         _log.OnLog = entry =>
             (
-                entry.Message.Contains("job") || entry.Message.Contains("drains")
+                entry.Message.Contains("The job ") || entry.Message.Contains("drains")
                     ? stall.Task
                     : Task.CompletedTask
             ).Wait();
