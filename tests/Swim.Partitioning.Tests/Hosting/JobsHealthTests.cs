@@ -10,6 +10,7 @@ namespace Swim.Partitioning.Tests.Hosting;
 public sealed class JobsHealthTests
 {
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task All_instances_are_degraded_from_a_failed_run_until_one_succeeds()
     {
         await using var first = await JobService.WithReportAsync(work: _ => throw new IOException("Full."));
@@ -44,6 +45,7 @@ public sealed class JobsHealthTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_run_that_outlasts_its_next_time_degrades_its_service()
     {
         await using var service = await JobService.WithReportAsync(work: JobService.UntilCancelledAsync);

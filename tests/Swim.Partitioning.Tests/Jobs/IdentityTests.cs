@@ -62,6 +62,7 @@ public sealed class IdentityTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Long")]
     public async Task A_job_that_was_stopped_starts_again_in_its_process(bool hasOtherVoter)
     {
         await using var node = TestHost.StartNode();

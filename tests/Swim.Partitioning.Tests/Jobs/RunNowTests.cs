@@ -78,6 +78,7 @@ public sealed class RunNowTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_cancelled_wait_leaves_the_run_going()
     {
         var mayEnd = new TaskCompletionSource();
@@ -94,6 +95,7 @@ public sealed class RunNowTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_run_whose_member_stops_is_returned_as_cancelled()
     {
         await using var worker = await JobService.WithReportAsync(work: JobService.UntilCancelledAsync);
@@ -108,6 +110,7 @@ public sealed class RunNowTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task An_unknown_name_is_refused_with_the_names_that_exist()
     {
         await using var service = await JobService.WithReportAsync();
