@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -21,6 +22,19 @@ public sealed class RunNowTests
         Assert.True(record.Run is { IsRequested: true, ScheduledAt: null });
         Assert.Equal(record, await web.LearnsOfAsync(JobOutcome.Succeeded));
         Assert.Null(ClusterJob.LastRunOf(worker.Cluster, nameof(Report)));
+    }
+
+    [Fact]
+    public async Task An_endpoint_can_return_a_run_as_JSON()
+    {
+        await using var service = await JobService.WithReportAsync();
+        var record = await service.RunNowAsync();
+
+        var json = JsonSerializer.Serialize(record, JsonSerializerOptions.Web);
+
+        Assert.Contains($"\"member\":\"{service.Cluster.Identity}\"", json);
+        Assert.Contains("\"outcome\":\"Succeeded\"", json);
+        Assert.Equal(record, JsonSerializer.Deserialize<JobRunRecord>(json, JsonSerializerOptions.Web));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Swim.Partitioning;
 
 /// <summary>Says what a run of a job is for. Inject it into an <see cref="IClusterJob"/>, or read <see cref="Current"/>.</summary>
@@ -38,6 +40,7 @@ public sealed record JobRun
 }
 
 /// <summary>How a run of a job has ended.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<JobOutcome>))]
 public enum JobOutcome
 {
     /// <summary>It has not ended yet.</summary>
@@ -69,7 +72,7 @@ public enum JobOutcome
 /// <param name="Error">For a run that has failed, the type of its exception and the first 200 characters of the message.</param>
 public sealed record JobRunRecord(
     JobRun Run,
-    NodeIdentity Member,
+    [property: JsonConverter(typeof(NodeIdentityJsonConverter))] NodeIdentity Member,
     string? MemberName,
     DateTimeOffset StartedAt,
     TimeSpan? Duration,

@@ -9,7 +9,6 @@ internal sealed partial class Lease
             ? [.. _seen]
             : _electorate!.Members().Where(one => !IsGone(one)).ToList();
         var silent = voters.FindAll(member => poll.Replies.GetValueOrDefault(member) is null);
-        var isStuck = _now - _freeSince >= 3 * PollPeriod;
         var then =
             settings.MaxPartitionTime == Timeout.InfiniteTimeSpan
                 ? "It waits until they do"
@@ -20,18 +19,22 @@ internal sealed partial class Lease
             return new(null, "another member holds its lease");
         }
 
-        if (NeedsFirstElectorate && effects.MayBeUnheard)
-        {
-            return new(
-                null,
-                $"it may be running at the seeds or other members, which do not answer. {then}",
-                isStuck
-            );
-        }
+        var mayBeUnheard = NeedsFirstElectorate && effects.MayBeUnheard;
 
-        if (silent.Count == 0)
+        if (!mayBeUnheard && silent.Count == 0)
         {
             return null;
+        }
+
+        // The first polls of a healthy start also go unanswered, because the connections are not open yet.
+        if (_now - _freeSince < 3 * PollPeriod)
+        {
+            return new(null, "this member is asking the others who holds its lease");
+        }
+
+        if (mayBeUnheard)
+        {
+            return new(null, $"it may be running at the seeds or other members, which do not answer. {then}", true);
         }
 
         var names = string.Join(", ", silent.Take(3).Select(Members.NameOf));
@@ -39,7 +42,7 @@ internal sealed partial class Lease
         return new(
             null,
             $"it may be running at {names}{others}, which this member cannot reach over TCP. {then}",
-            isStuck
+            true
         );
     }
 
