@@ -50,9 +50,6 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, TimeProvider clock) : I
         await term
             .Unused.Task.WaitAsync(maxEndTime, clock, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        // A run that returns is done, and the holder of the lease would then never lead again.
-        throw new OperationCanceledException(stop);
     }
 
     private void Leave(Term term)
