@@ -14,7 +14,9 @@ public sealed class NodeIdentityJsonConverter : JsonConverter<NodeIdentity>
     ) =>
         NodeIdentity.TryParse(reader.GetString(), out var identity)
             ? identity
-            : throw new JsonException("Write an identity as ADDRESS:PORT#GENERATION, such as 10.0.0.1:7946#1.");
+            : throw new JsonException(
+                "Write an identity as ADDRESS:PORT#GENERATION, such as 10.0.0.1:7946#1."
+            );
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, NodeIdentity value, JsonSerializerOptions options)

@@ -34,7 +34,11 @@ internal sealed partial class Lease
 
         if (mayBeUnheard)
         {
-            return new(null, $"it may be running at the seeds or other members, which do not answer. {then}", true);
+            return new(
+                null,
+                $"it may be running at the seeds or other members, which do not answer. {then}",
+                true
+            );
         }
 
         var names = string.Join(", ", silent.Take(3).Select(Members.NameOf));

@@ -73,11 +73,15 @@ public sealed class CacheWaitingTests : CacheTest
     {
         var caches = Form(3);
         (crashes ? caches[2].Machine.Crash : (Action)(() => caches[2].Stop()))();
-        Cluster.Run(0.0001);
-        var waiting = caches[0].RemoveAndWait(Price);
 
-        Cluster.Within(0.1, () => waiting.IsCompleted);
-        Assert.True(await waiting);
+        foreach (var seconds in new[] { 0.0001, 2, 5 })
+        {
+            Cluster.Run(seconds);
+            var waiting = caches[0].RemoveAndWait(Price);
+
+            Cluster.Within(0.1, () => waiting.IsCompleted);
+            Assert.True(await waiting);
+        }
     }
 
     [Fact]

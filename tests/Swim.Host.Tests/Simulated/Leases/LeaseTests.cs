@@ -136,16 +136,17 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public void A_member_that_was_paused_through_a_deployment_is_no_quorum_of_the_old_voters()
+    public void A_member_that_was_cut_off_through_a_deployment_is_no_quorum_of_the_old_voters()
     {
         var all = Form(3);
-        all[2].Process.Pause(60);
+        _cluster.Split(all[2]);
         VirtualMachine[] fresh = [Start(all[0]), Start(all[0])];
         _cluster.Run(10);
         all[0].Process.Job!.Stop();
         _cluster.Run(5);
         all[1].Process.Job!.Stop();
         _cluster.Run(20);
+        _cluster.Network.Heal();
         _cluster.Split(fresh);
         _cluster.Run(60);
 
