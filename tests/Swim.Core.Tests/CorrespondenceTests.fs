@@ -37,7 +37,9 @@ let private rulesOfTheProtocol =
     |> List.distinct
 
 let private fsharp = sources "Swim.Core" ".fs"
-let private csharp = sources "Swim.CSharp" ".cs" @ sources "Swim.Host" ".cs" @ sources "extensions" ".cs"
+
+let private csharp =
+    sources "Swim.CSharp" ".cs" @ sources "Swim.Host" ".cs" @ sources "extensions" ".cs"
 
 /// Whether some file declares `Module.function`, or `Type.Member`.
 let private isDeclared (name: string) =

@@ -20,6 +20,7 @@ internal sealed class MemberProcess
     private readonly History _history;
     private readonly Task _output;
     private volatile int _sees;
+    private volatile bool _knowsHolder;
 
     public MemberProcess(string name, string[] command, History history)
     {
@@ -28,7 +29,7 @@ internal sealed class MemberProcess
         _process = Tool.Start([.. command, $"--Process={name}"]);
         _output = Task.WhenAll(
             ReadAsync(_process.StandardOutput, Record),
-            ReadAsync(_process.StandardError, line => history.Note($"{name} {line}"))
+            ReadAsync(_process.StandardError, Log)
         );
     }
 
@@ -36,6 +37,9 @@ internal sealed class MemberProcess
 
     /// <summary>How many members it sees, itself included.</summary>
     public int Sees => _sees;
+
+    /// <summary>Whether its job has heard from the holder. It would otherwise take the cluster for a new one if all others stopped.</summary>
+    public bool KnowsHolder => _knowsHolder;
 
     public bool HasExited => _process.HasExited;
 
@@ -73,6 +77,12 @@ internal sealed class MemberProcess
         {
             handle(line);
         }
+    }
+
+    private void Log(string line)
+    {
+        _knowsHolder |= line.Contains("which holds its lease", StringComparison.Ordinal);
+        _history.Note($"{Name} {line}");
     }
 
     private void Record(string line)

@@ -143,7 +143,7 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
             await Cluster.WaitAsync(
                 "a restarted member joins",
                 90,
-                () => cluster[machine].Sees >= cluster.Size
+                () => cluster[machine].Sees >= cluster.Size && cluster[machine].KnowsHolder
             );
         }
 

@@ -92,7 +92,7 @@ public sealed class PostgresServer : IAsyncDisposable
             RedirectStandardError = true,
             WorkingDirectory = Path.GetDirectoryName(_data),
             // PostgreSQL does not run as root.
-            UserName = IsRoot ? "nobody" : "",
+            UserName = IsRoot ? "daemon" : "",
         };
         using var process = Process.Start(start)!;
         _ = process.StandardOutput.ReadToEndAsync();

@@ -22,7 +22,7 @@ public sealed class LeaderTests
         var probes = second.Cluster.Statistics.ProbesAnswered + 2;
         await Deadline.UntilAsync(
             () => second.Cluster.Statistics.ProbesAnswered >= probes || stopping.IsCompleted,
-            () => "the first member goes on answering"
+            () => "the first member continues to answer"
         );
         Assert.False(stopping.IsCompleted || LeaderOf(first).IsLeader || LeaderOf(second).IsLeader);
         earlier.Dispose();

@@ -79,7 +79,7 @@ public sealed class CacheTrustTests : CacheTest
         Cluster.Network.HasStreams = false;
         Read(8);
 
-        // The virtual network refuses connections to a machine without streams, while the process there goes on.
+        // The virtual network refuses connections to a machine without streams, while the process there continues.
         caches[2].Machine.Options = Defaults with
         {
             Streams = false,

@@ -74,12 +74,20 @@ public sealed class CacheWaitingTests : CacheTest
         var caches = Form(3);
         (crashes ? caches[2].Machine.Crash : (Action)(() => caches[2].Stop()))();
 
-        foreach (var seconds in new[] { 0.0001, 2, 5 })
-        {
-            Cluster.Run(seconds);
-            var waiting = caches[0].RemoveAndWait(Price);
+        Cluster.Run(0.0001);
+        await ConfirmedWithinAsync(0.1);
 
-            Cluster.Within(0.1, () => waiting.IsCompleted);
+        // Until a crashed member is Down, a call to it ends with the next attempt to connect.
+        for (var second = 0; second < 15; second++)
+        {
+            Cluster.Run(1);
+            await ConfirmedWithinAsync(2);
+        }
+
+        async Task ConfirmedWithinAsync(double seconds)
+        {
+            var waiting = caches[0].RemoveAndWait(Price);
+            Cluster.Within(seconds, () => waiting.IsCompleted);
             Assert.True(await waiting);
         }
     }

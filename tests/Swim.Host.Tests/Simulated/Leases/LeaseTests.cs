@@ -146,11 +146,20 @@ public sealed class LeaseTests
         _cluster.Run(5);
         all[1].Process.Job!.Stop();
         _cluster.Run(20);
-        _cluster.Network.Heal();
+
+        // The new processes show the third member that the old voters have ended, and cannot tell it of the new ones.
+        foreach (var old in all[..2])
+        {
+            old.Job = null;
+            old.Options = old.Options with { Seeds = [all[2].Seed] };
+            old.Start();
+        }
+
         _cluster.Split(fresh);
-        _cluster.Run(60);
+        _cluster.Run(70);
 
         JobHistory.Check(_job.History, []);
+        Assert.Equal(all[2].Number, _job.History[^1].Machine);
     }
 
     [Fact]

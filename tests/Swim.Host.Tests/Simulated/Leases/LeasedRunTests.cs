@@ -111,7 +111,7 @@ public sealed class LeasedRunTests
         (_options.TimeLimit, _job.RunSeconds) = (TimeSpan.FromSeconds(90), 1e6);
         var one = Form(1)[0];
         Until(119);
-        Assert.Empty(one.Hints.Where(hint => hint.Kind == SwimHintKind.JobOverdue));
+        Assert.DoesNotContain(one.Hints, hint => hint.Kind == SwimHintKind.JobOverdue);
 
         Until(121);
         Assert.Contains("outlasted", one.Hint(SwimHintKind.JobOverdue)!.Text);
