@@ -23,7 +23,13 @@ internal sealed class VirtualCache : TimeProvider, IBackplaneWorld, ILocalCache
         machine.Options = machine.Options with { Tags = new Dictionary<string, string> { [Topic] = "on" } };
         Process = machine.Start().Process;
         _messages = Process.Messages;
-        Backplane = new Backplane(Topic, options, this, new CacheMetrics(UnheardMeter.Instance, Topic, null), Log);
+        Backplane = new Backplane(
+            Topic,
+            options,
+            this,
+            new CacheMetrics(UnheardMeter.Instance, Topic, null),
+            Log
+        );
         _memory = new ClusterMemoryCache(Backplane, new MemoryCache(new MemoryCacheOptions()), "");
         Backplane.Attach(this);
 
