@@ -20,6 +20,12 @@ public sealed class IsolationTests : NodeTests
         await host.StartAsync(Deadline.Token);
         var survivor = host.Cluster();
         await survivor.SeesAsync(2);
+
+        // A member that has never had an answer blames its seeds instead.
+        await Deadline.UntilAsync(
+            () => survivor.Statistics.ProbesAnswered > 1,
+            () => "its probes are answered"
+        );
         await Task.WhenAll(others.Select(other => other.DisposeAsync().AsTask()));
 
         await survivor.HintAsync(SwimHintKind.OthersGone);

@@ -15,6 +15,7 @@ internal sealed class CacheDay
     private readonly ClusterCacheOptions _options;
     private readonly List<VirtualCache> _caches = [];
     private readonly HashSet<VirtualCache> _wereReady = [];
+    private readonly HashSet<VirtualCache> _startedInFault = [];
     private readonly bool _isStormy;
     private double _faultUntil;
     private double _deployedAt;
@@ -91,6 +92,7 @@ internal sealed class CacheDay
         var cache = _caches[^1];
         cache.Log.OnLog = entry => Tell($"{cache}: {entry.Message}");
         Tell($"{cache} starts");
+        _startedInFault.UnionWith(Now < _faultUntil ? [cache] : []);
         return cache;
     }
 
@@ -143,9 +145,12 @@ internal sealed class CacheDay
         var known = cache.Others.ToHashSet();
         var madeAt = Now;
 
-        // An instance that has never joined is known to no other. One that has left is told of none, so after a fault it may reach no one.
+        // An instance that has never joined is known to no other, and one that started behind a partition only to its own side.
+        // One that has left is told of none, so after a fault it may reach no one.
+        var mayBeStranger = _startedInFault.Contains(cache) && Now < _faultUntil;
         change.Binds = reader =>
             (_wereReady.Contains(cache) || madeAt > History.TroubleUntil)
+            && !(mayBeStranger && !IsKnown(reader))
             && !(cache.IsStopping && madeAt <= History.TroubleUntil && !IsKnown(reader));
         change.HasWaited = reader => waiting is { IsCompleted: true, Result: true } && IsKnown(reader);
 
