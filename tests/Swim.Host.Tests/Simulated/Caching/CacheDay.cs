@@ -147,13 +147,14 @@ internal sealed class CacheDay
 
         // An instance that has never joined is known to no other, and one that started behind a partition only to its own side.
         // One that has left is told of none, so after a fault it may reach no one.
-        var mayBeStranger = _startedInFault.Contains(cache) && Now < _faultUntil;
+        var isInTrouble = Now <= History.TroubleUntil;
         change.Binds = reader =>
             (_wereReady.Contains(cache) || madeAt > History.TroubleUntil)
-            && !(mayBeStranger && !IsKnown(reader))
+            && !(isInTrouble && MayBeApart(reader) && !IsKnown(reader))
             && !(cache.IsStopping && madeAt <= History.TroubleUntil && !IsKnown(reader));
         change.HasWaited = reader => waiting is { IsCompleted: true, Result: true } && IsKnown(reader);
 
+        bool MayBeApart(object reader) => _startedInFault.Overlaps([cache, (VirtualCache)reader]);
         bool IsKnown(object reader) => known.Contains(((VirtualCache)reader).Snapshot.Identity);
     }
 
