@@ -70,10 +70,12 @@ public sealed class MemoryClockTests
             TrackLinkedCacheEntries = true,
             TrackStatistics = true,
         };
+
+        // Version 11 adds Name, which only labels metrics. A library that is built against version 10 cannot copy it.
         var properties = typeof(MemoryCacheOptions)
             .GetProperties()
             .Where(property =>
-                property.Name != nameof(options.Clock)
+                property.Name is not (nameof(options.Clock) or "Name")
                 && !property.IsDefined(typeof(ObsoleteAttribute), inherit: false)
             );
 
