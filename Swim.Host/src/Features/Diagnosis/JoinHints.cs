@@ -150,7 +150,6 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
     /// <summary>Null while it is too early to tell.</summary>
     private (SwimHintKind, string)? WhyUnanswered(IReadOnlyList<string> unresolved)
     {
-        var names = string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
         var hasWaited = _rounds >= PatientRounds;
 
         return _seeds switch
@@ -163,7 +162,7 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
             _ when !hasWaited => null,
             _ when _seenFrom.Port != 0 => (SwimHintKind.WrongAddress, Trouble.WrongAddress(Unheard).Text),
             _ => NoAnswer(
-                $"No seed answers ({names}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {self().EndPoint}? If it does not, set Advertise."
+                $"No seed answers ({SeedNames}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {self().EndPoint}? If it does not, set Advertise."
             ),
         };
 
@@ -172,20 +171,21 @@ internal sealed class JoinHints(HintBoard board, Func<NodeIdentity> self, IPEndP
 
     private string? WhyOutOfReach()
     {
-        var names = string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
         var areElsewhere = !_seeds.Any(seed => IPAddress.IsLoopback(seed.EndPoint.Address));
 
         return _seeds switch
         {
             [] => null,
             _ when !_seeds.Any(CanSendTo) => local.AddressFamily == AddressFamily.InterNetwork
-                ? $"The seeds have IPv6 addresses ({names}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
-                : $"The seeds have IPv4 addresses ({names}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds.",
+                ? $"The seeds have IPv6 addresses ({SeedNames}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
+                : $"The seeds have IPv4 addresses ({SeedNames}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds.",
             _ when IPAddress.IsLoopback(local.Address) && areElsewhere && _rounds > 1 =>
-                $"No seed answers ({names}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one.",
+                $"No seed answers ({SeedNames}), and this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one.",
             _ => null,
         };
     }
+
+    private string SeedNames => string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
 
     private string Unheard =>
         $"{_seenFrom.EndPoint} hears this member, but no answer reaches it at the address {self().EndPoint}";
