@@ -119,7 +119,7 @@ internal sealed class Instance : IAsyncDisposable
             () => $"a warning has '{text}': {string.Join('\n', Warnings)}"
         );
 
-    /// <summary>Clears the memory of the HybridCache, as a message does that it cannot read.</summary>
+    /// <summary>Clears the memory of the HybridCache in the same way that an unreadable message would.</summary>
     public void Clear() =>
         Backplane.Receive(new SwimMessage(SwimMessageKind.Message, Backplane.Topic, default, default));
 

@@ -26,7 +26,7 @@ internal sealed class Inbox(string name, uint serial, MemberClock clock)
 
     public bool IsFull => Subscribers.Exists(static subscriber => subscriber.IsFull);
 
-    /// <summary>The same as <see cref="ConfirmedAt"/>, but possibly a little older.</summary>
+    /// <summary>A cached result of <see cref="ConfirmedAt"/>, which was computed at most 100 ms ago.</summary>
     public long LastConfirmedAt => clock.Now < _recomputeAt ? _confirmedAt : ConfirmedAt();
 
     /// <summary>R20.7: all that the publishers published before this time has been queued, or is marked as missing.</summary>

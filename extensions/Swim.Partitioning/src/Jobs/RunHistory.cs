@@ -18,7 +18,7 @@ internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
         $"schedule {(Since is { } time ? $"{time.UtcDateTime:O}" : "-")} {Text}";
 }
 
-/// <summary>What all members know of a job, as the state <c>run/NAME</c>.</summary>
+/// <summary>The schedule and the recent runs of a job, which all members share in the state <c>run/NAME</c>.</summary>
 /// <param name="Schedule">The schedule of the member that has written it.</param>
 /// <param name="Runs">The recent runs, the latest last.</param>
 internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)

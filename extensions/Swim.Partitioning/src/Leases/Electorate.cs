@@ -22,7 +22,7 @@ internal sealed record Voters(NodeIdentity[] Members, NodeIdentity? Tiebreaker)
         Tiebreaker == other.Tiebreaker && Members.ToHashSet().SetEquals(other.Members);
 }
 
-/// <summary>R22.3: the voters of a lease, as a holder has last set them.</summary>
+/// <summary>R22.3: one version of the list of voters of a lease. Only a holder changes it.</summary>
 /// <param name="Number">The number of that holder.</param>
 /// <param name="Change">Counts its changes.</param>
 /// <param name="Voters">The voters.</param>

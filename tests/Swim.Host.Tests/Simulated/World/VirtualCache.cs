@@ -53,7 +53,7 @@ internal sealed class VirtualCache : TimeProvider, IBackplaneWorld, ILocalCache
     /// <summary>The clearings that have dropped entries.</summary>
     public List<ClearReason> Clearings { get; } = [];
 
-    /// <summary>The age of the last confirmation, as the cache was told it.</summary>
+    /// <summary>The age of the last confirmation that the backplane has reported to the cache.</summary>
     public TimeSpan? ConfirmedAge { get; private set; }
 
     /// <summary>The payloads of the events that it has published.</summary>

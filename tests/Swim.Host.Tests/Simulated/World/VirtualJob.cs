@@ -95,7 +95,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             StepAfter(TimeSpan.Zero);
         }
 
-        /// <summary>Ends the run, hands the lease over, leaves and ends the process, as a host does.</summary>
+        /// <summary>Imitates the stop of a host: ends the run, hands the lease over, leaves the cluster and ends the process.</summary>
         public void Stop()
         {
             _process.Call(_ => Turns.Stop());
