@@ -71,8 +71,11 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>()
         );
 
+    // A caller that has seen the node running must be able to read it, although the start has not completed yet.
+    private SwimNode Node => Running ?? StartedNode;
+
     // Its properties stay readable after the end.
-    private SwimNode Node =>
+    private SwimNode StartedNode =>
         HostStart.WaitFor(_started.Task)
             ? _started.Task.Result
             : throw new InvalidOperationException(

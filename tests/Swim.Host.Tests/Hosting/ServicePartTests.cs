@@ -133,6 +133,18 @@ public sealed class ServicePartTests : NodeTests
         }
     }
 
+    [Fact]
+    public async Task A_running_member_can_be_read_before_its_start_has_completed()
+    {
+        using var host = TestHost.Create(services =>
+            services.AddSwim(options => TestHost.Quicken(options)).AddDashboardPage<IdentityPage>()
+        );
+
+        await host.StartAsync(Deadline.Token);
+
+        Assert.Equal(host.Cluster().Identity, host.Services.GetRequiredService<IdentityPage>().Identity);
+    }
+
     private static async Task<IHost> StartWithHealthCheckAsync(Action<SwimOptions> configure)
     {
         var host = TestHost.Create(services =>
@@ -142,5 +154,16 @@ public sealed class ServicePartTests : NodeTests
         });
         await host.StartAsync(Deadline.Token);
         return host;
+    }
+
+    /// <summary>The start creates the pages right after the node, so this reads the member in between.</summary>
+    private sealed class IdentityPage(ISwimCluster cluster) : IDashboardPage
+    {
+        public NodeIdentity Identity { get; } = cluster.Identity;
+
+        public string Name => "identity";
+
+        public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken) =>
+            default;
     }
 }
