@@ -40,20 +40,6 @@ public sealed class StartAndStopTests
         Assert.Empty(tool.Warnings);
     }
 
-    /// <summary>R21.7.</summary>
-    [Fact]
-    public async Task The_removal_of_a_tool_with_Streams_off_arrives()
-    {
-        await using var service = await Instance.StartAsync();
-        await service.GetAsync("a1", "old");
-
-        await using var tool = new Instance(service, new() { Member = member => member.Streams = false });
-        await tool.Host.StartAsync(Deadline.Token);
-        await tool.Cache.ChangeAsync("key");
-        await tool.DisposeAsync();
-        await service.LoadsAsync("a1", "new");
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -126,6 +126,8 @@ internal sealed partial class Backplane(
 
             if (!_isReady && unconfirmed != TimeSpan.MaxValue)
             {
+                // The join may have ended since the snapshot was read, and that one would lack the instances that need events.
+                snapshot = World.Snapshot!;
                 _isReady = true;
                 ClassifyAll(snapshot);
             }

@@ -20,6 +20,8 @@ internal sealed class EventOutbox
     /// <summary>The payload for removals that were too many, or could not be sent. Every release clears its memory for it.</summary>
     public static ReadOnlySpan<byte> Overflow => [2];
 
+    public bool IsEmpty => Volatile.Read(ref _bytes) == 0;
+
     /// <summary>Returns null for any payload that has no removals of this version, including the empty one.</summary>
     public static List<Removal>? Read(ReadOnlyMemory<byte> payload)
     {
@@ -68,7 +70,7 @@ internal sealed class EventOutbox
     /// <summary>Ends a wait if there are removals, for a sender that has left them here.</summary>
     public void SignalIfAny()
     {
-        if (Volatile.Read(ref _bytes) > 0)
+        if (!IsEmpty)
         {
             _signal.Writer.TryWrite(true);
         }

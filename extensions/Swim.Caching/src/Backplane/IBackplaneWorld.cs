@@ -28,7 +28,7 @@ internal interface IBackplaneWorld
     /// <summary>Whether the member hears no other, although others may be running.</summary>
     bool MayBeCutOff { get; }
 
-    /// <summary>That of the subscription. Without channels it is zero once the member has joined.</summary>
+    /// <summary>That of the subscription. Without channels it is zero once the member has joined and has the tags of the others.</summary>
     TimeSpan UnconfirmedTime { get; }
 
     /// <summary>How long ago the last probe began that another member has answered.</summary>

@@ -13,6 +13,7 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
     private static readonly TimeSpan EventBatchTime = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly SemaphoreSlim _publishing = new(1, 1);
     private readonly Backplane _backplane;
     private readonly ISwimCluster _cluster;
     private readonly ISwimSubscription _subscription;
@@ -187,6 +188,7 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
             ? _subscription.WaitUntilReadyAsync(stop)
             : _cluster.WaitWhileJoiningAsync(stop);
         await ready.WaitAsync(stop).ConfigureAwait(false);
+        _world.Joined();
         _backplane.Step();
     }
 
@@ -220,21 +222,26 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
         }
     }
 
+    /// <summary>Calls take turns, so that the last one before the leave also waits for an event that an earlier one has taken.</summary>
     private async Task PublishEventAsync(CancellationToken stop)
     {
-        if (_backplane.TakeEvent() is not { } payload)
-        {
-            return;
-        }
+        await _publishing.WaitAsync(stop).ConfigureAwait(false);
 
         try
         {
-            await _cluster.PublishAsync(_backplane.Topic, payload, stop).ConfigureAwait(false);
-            _backplane.EventPublished(null);
+            if (_backplane.TakeEvent() is { } payload)
+            {
+                await _cluster.PublishAsync(_backplane.Topic, payload, stop).ConfigureAwait(false);
+                _backplane.EventPublished(null);
+            }
         }
         catch (SwimException exception)
         {
             _backplane.EventPublished(exception);
+        }
+        finally
+        {
+            _publishing.Release();
         }
     }
 }

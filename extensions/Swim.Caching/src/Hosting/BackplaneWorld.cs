@@ -12,6 +12,7 @@ internal sealed class BackplaneWorld(
 ) : IBackplaneWorld
 {
     private volatile bool _hasStarted;
+    private volatile bool _hasJoined;
 
     public SwimSnapshot<NodeIdentity>? Snapshot => _hasStarted || Node is not null ? cluster.Snapshot : null;
 
@@ -24,8 +25,8 @@ internal sealed class BackplaneWorld(
 
     public TimeSpan UnconfirmedTime =>
         HasChannels ? subscription.UnconfirmedTime
-        : cluster.IsJoining ? TimeSpan.MaxValue
-        : TimeSpan.Zero;
+        : _hasJoined ? TimeSpan.Zero
+        : TimeSpan.MaxValue;
 
     public TimeSpan SinceAnsweredProbe =>
         cluster.RecentProbes.LastOrDefault(probe => probe.RoundTrip is not null)
@@ -40,6 +41,9 @@ internal sealed class BackplaneWorld(
 
     /// <summary>The member has started, so it can be read without waiting, also after its end.</summary>
     public void Started() => _hasStarted = true;
+
+    /// <summary>The member has joined, and has waited for the tags that tell which other members have this cache.</summary>
+    public void Joined() => _hasJoined = true;
 
     public void RequestConfirmation() => (subscription as NodeSubscription)?.RequestConfirmation();
 

@@ -80,8 +80,8 @@ internal sealed class VirtualCache : TimeProvider, IBackplaneWorld, ILocalCache
 
     public TimeSpan UnconfirmedTime =>
         HasChannels ? _messages.Call(messenger => messenger.UnconfirmedTime(Subscription.Subscriber))
-        : Process.Parts.Arrival.IsJoining ? TimeSpan.MaxValue
-        : TimeSpan.Zero;
+        : Process.HasJoined ? TimeSpan.Zero
+        : TimeSpan.MaxValue;
 
     public TimeSpan SinceAnsweredProbe =>
         Process.Parts.Member.Telemetry.RecentProbes().LastOrDefault(probe => probe.RoundTrip is not null)

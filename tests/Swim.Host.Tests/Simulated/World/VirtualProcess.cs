@@ -46,7 +46,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
             Publish,
-            () => Job?.MembersChanged(),
+            Joined,
             action => Messages.Post(action)
         );
         Parts = new AssembledMember(options, world, Create);
@@ -87,6 +87,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     public Action<SwimEvent<NodeIdentity>>? Told { get; set; }
 
     public bool IsRunning => !_isKilled && !Member.IsStopped;
+
+    /// <summary>Whether the member has joined and has waited for its first sync, as <see cref="SwimNode.WaitWhileJoiningAsync"/> does.</summary>
+    public bool HasJoined { get; private set; }
 
     public bool IsPaused => _cluster.Ticks < _pausedUntil;
 
@@ -226,6 +229,12 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         );
 
         void End() => Member.Request(Now, () => ended(read ?? Run(errand)));
+    }
+
+    private void Joined()
+    {
+        HasJoined = true;
+        Job?.MembersChanged();
     }
 
     private void Publish(ClusterEvent published)

@@ -1,0 +1,119 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Hosting;
+
+namespace Swim.Caching.Tests;
+
+/// <summary>R21.7: a short-lived program with <c>Streams</c> off publishes its removals as an event before it leaves.</summary>
+public sealed class ToolWithoutChannelsTests
+{
+    private static readonly Setup WithoutChannels = new() { Member = member => member.Streams = false };
+
+    [Fact]
+    public async Task The_removal_of_a_tool_with_Streams_off_arrives()
+    {
+        await using var service = await Instance.StartAsync();
+        await service.GetAsync("a1", "old");
+
+        await using var tool = new Instance(service, WithoutChannels);
+        await tool.Host.StartAsync(Deadline.Token);
+        await tool.Cache.ChangeAsync("key");
+        await tool.DisposeAsync();
+        await service.LoadsAsync("a1", "new");
+    }
+
+    /// <summary>A member learns of another one before it learns from that one's tags that it has the cache.</summary>
+    [Fact]
+    public async Task A_step_at_any_moment_of_the_join_keeps_the_removal()
+    {
+        await using var service = await Instance.StartAsync();
+        await service.GetAsync("a1", "old");
+
+        await using var tool = new Instance(service, WithoutChannels);
+
+        // A backplane can take steps once its service exists.
+        Assert.NotEmpty(CachesOf(tool));
+        await tool.Cache.ChangeAsync("key");
+        var joined = tool.Cluster.WaitWhileJoiningAsync(Deadline.Token);
+        var stepping = Task.Factory.StartNew(
+            StepUntilJoined,
+            Deadline.Token,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+        await tool.Host.StartAsync(Deadline.Token);
+        await stepping.Within("it joins");
+        await tool.DisposeAsync();
+        await service.LoadsAsync("a1", "new");
+
+        void StepUntilJoined()
+        {
+            while (!joined.IsCompleted)
+            {
+                tool.Backplane.Step();
+                Thread.Yield();
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_cache_that_ends_waits_for_the_event_that_is_being_published()
+    {
+        using var busy = new BusyMember();
+        var setup = WithoutChannels with { Before = swim => swim.AddBroadcastHandler(_ => busy) };
+        await using var service = await Instance.StartAsync();
+        await service.GetAsync("a1", "old");
+        await using var tool = new Instance(service, setup);
+        await tool.Host.StartAsync(Deadline.Token);
+
+        // The first event shows that the cache is ready, so that only the second can delay its end.
+        await tool.Cache.ChangeAsync("key");
+        await service.LoadsAsync("a1", "new");
+
+        var broadcast = tool.Cluster.BroadcastAsync(new byte[1], Deadline.Token);
+        await busy.HasBegun.Within("the member is busy");
+        await tool.Cache.ChangeAsync("key");
+        await Deadline.UntilAsync(() => tool.Backplane.Events.IsEmpty, () => "the event is taken");
+
+        var ending = Task.WhenAll(CachesOf(tool).Select(cache => cache.DisposeAsync().AsTask()));
+        busy.End();
+        await Task.WhenAll(broadcast, ending).Within("the caches end");
+        await tool.DisposeAsync();
+        await service.LoadsAsync("a1", "newer");
+    }
+
+    private static IEnumerable<BackplaneService> CachesOf(Instance instance) =>
+        instance.Host.Services.GetServices<IHostedService>().OfType<BackplaneService>();
+
+    /// <summary>A broadcast handler runs in the loop of its member, so this one holds up all operations until it is ended.</summary>
+    private sealed class BusyMember : IBroadcastHandler<NodeIdentity, BusyMember.Key>, IDisposable
+    {
+        private readonly TaskCompletionSource _begun = new(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
+        private readonly ManualResetEventSlim _ended = new();
+
+        public Task HasBegun => _begun.Task;
+
+        public BroadcastVerdict Receive(
+            ReadOnlySpan<byte> data,
+            bool isLocal,
+            NodeIdentity sender,
+            [MaybeNull] out Key key
+        )
+        {
+            _begun.SetResult();
+            _ended.Wait(Deadline.Generous);
+            key = null;
+            return BroadcastVerdict.Stale;
+        }
+
+        public void End() => _ended.Set();
+
+        public void Dispose() => _ended.Dispose();
+
+        internal sealed class Key : IInvalidates<Key>
+        {
+            public bool Invalidates(Key other) => false;
+        }
+    }
+}
