@@ -136,11 +136,9 @@ internal sealed class IncarnationSignatures(
             return Math.Min(incarnation, self.Incarnation);
         }
 
-        var isUnsigned = signature.IndexOfAnyExcept((byte)0) < 0;
-
         if (!_signers.TryGetValue(member, out var signer))
         {
-            if (!isUnsigned)
+            if (!IsBlank(signature))
             {
                 _early.Add(member, incarnation, signature);
             }
@@ -155,6 +153,8 @@ internal sealed class IncarnationSignatures(
         {
             return incarnation;
         }
+
+        var isUnsigned = IsBlank(signature);
 
         if (isUnsigned && signing == SwimSigning.Optional)
         {
@@ -182,6 +182,9 @@ internal sealed class IncarnationSignatures(
     public override void Stop() => Dispose();
 
     public void Dispose() => _key.Dispose();
+
+    /// <summary>A member that has no signature to pass on writes zeros in its place.</summary>
+    private static bool IsBlank(ReadOnlySpan<byte> signature) => !signature.ContainsAnyExcept((byte)0);
 
     private Signature Own(NodeIdentity member, ushort incarnation)
     {
