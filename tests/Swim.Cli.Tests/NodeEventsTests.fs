@@ -8,11 +8,10 @@ open Swim
 open Swim.Cli
 open Swim.Host
 
-let private identity (port: int) (generation: uint64) : NodeIdentity =
-    NodeIdentity(IPEndPoint(IPAddress.Loopback, port), generation)
+let private identity (port: int) : NodeIdentity = NodeIdentity(IPEndPoint(IPAddress.Loopback, port), 1UL)
 
-let private self = identity 1 1UL
-let private peer = identity 2 1UL
+let private self = identity 1
+let private peer = identity 2
 
 /// A member without a network, which makes the items of WatchAsync.
 type private Watched() =

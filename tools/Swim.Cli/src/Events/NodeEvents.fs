@@ -33,6 +33,7 @@ module NodeEvents =
 
     let private differences
         (active: ImmutableHashSet<NodeIdentity>)
+        (now: ImmutableHashSet<NodeIdentity>)
         (snapshot: SwimSnapshot<NodeIdentity>)
         : NodeEvent list =
         let difference kind identity active =
@@ -45,7 +46,6 @@ module NodeEvents =
                 Connection = snapshot.ConnectionState
             }
 
-        let now = activeIn snapshot
         let remaining = active.Intersect now
 
         [
@@ -91,14 +91,11 @@ module NodeEvents =
         (reader: Reader)
         (snapshot: SwimSnapshot<NodeIdentity>)
         : NodeEvent list * Reader =
-        let events = differences reader.Members snapshot
+        let members = activeIn snapshot
+        let events = differences reader.Members members snapshot
         let kinds = events |> List.map (fun event -> KeyValuePair(event.Identity, event.Kind))
 
-        events,
-        {
-            Members = activeIn snapshot
-            Anticipated = ImmutableDictionary.Empty.SetItems kinds
-        }
+        events, { Members = members; Anticipated = ImmutableDictionary.Empty.SetItems kinds }
 
     /// Whether the event says that a member is up or down, or changes the connection of the node itself.
     let private isTransition (event: SwimEvent<NodeIdentity>) : bool =
