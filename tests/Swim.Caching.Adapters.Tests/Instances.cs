@@ -32,17 +32,7 @@ internal sealed class Instances : IAsyncDisposable
         await ClusterOf(instance).PublishAsync(topic, "clear"u8.ToArray(), Deadline.Token);
 
     public static Task UntilAsync(Func<Task<bool>> holds, string what) =>
-        Task.Run(async () =>
-            {
-                using var glance = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
-                var stop = Deadline.Token;
-
-                while (!await holds())
-                {
-                    await glance.WaitForNextTickAsync(stop);
-                }
-            })
-            .Within(what);
+        Deadline.PollAsync(holds, () => what);
 
     /// <param name="add">Adds the services.</param>
     /// <param name="map">Adds the endpoints.</param>

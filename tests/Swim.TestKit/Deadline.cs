@@ -101,4 +101,27 @@ public static class Deadline
             Assert.Fail($"not within {limit.TotalSeconds} s: {what()}");
         }
     }
+
+    /// <summary>Waits for a condition that takes time to read, such as one that asks another process: reads it repeatedly.</summary>
+    /// <param name="holds">Reads the condition.</param>
+    /// <param name="what">Says what was expected.</param>
+    /// <param name="pause">The time between two readings, 5 ms by default.</param>
+    public static async Task PollAsync(Func<Task<bool>> holds, Func<string> what, TimeSpan? pause = null)
+    {
+        using var glance = new PeriodicTimer(pause ?? TimeSpan.FromMilliseconds(5));
+        var deadline = TokenFor(Generous);
+
+        try
+        {
+            while (!await holds().WaitAsync(deadline))
+            {
+                await glance.WaitForNextTickAsync(deadline);
+            }
+        }
+        catch (OperationCanceledException)
+            when (deadline.IsCancellationRequested && !RunCancelled.IsCancellationRequested)
+        {
+            Assert.Fail($"not within {Generous.TotalSeconds} s: {what()}");
+        }
+    }
 }

@@ -73,17 +73,8 @@ public sealed class JobUpgradeTests : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static async Task UntilAsync(Func<Task<bool>> holds, string what)
-    {
-        var watch = Stopwatch.StartNew();
-        using var glance = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-
-        while (!await holds())
-        {
-            Assert.True(watch.Elapsed < Deadline.Generous, $"not within {Deadline.Generous}: {what}");
-            await glance.WaitForNextTickAsync(Deadline.Token);
-        }
-    }
+    private static Task UntilAsync(Func<Task<bool>> holds, string what) =>
+        Deadline.PollAsync(holds, () => what, MemberProcess.LookPause);
 
     private async Task ReplaceAllAsync(ReleasedProgram program)
     {

@@ -7,6 +7,9 @@ namespace Swim.Compatibility.Tests.Mixed;
 /// </summary>
 internal sealed class MemberProcess : IAsyncDisposable
 {
+    /// <summary>The time between two questions to a member, while a test waits for something.</summary>
+    public static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
+
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private readonly Process _process;
@@ -61,16 +64,8 @@ internal sealed class MemberProcess : IAsyncDisposable
     public async Task<View> LookAsync() => (await AskAsync("look")).Deserialize<View>(Json)!;
 
     /// <summary>Asks it what it knows until that meets a condition.</summary>
-    public async Task UntilAsync(Func<View, bool> holds)
-    {
-        using var glance = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        var limit = Deadline.TokenFor(Deadline.Generous);
-
-        while (!holds(await LookAsync()))
-        {
-            await glance.WaitForNextTickAsync(limit);
-        }
-    }
+    public Task UntilAsync(Func<View, bool> holds, string what) =>
+        Deadline.PollAsync(async () => holds(await LookAsync()), () => what, LookPause);
 
     /// <summary>Leaves the cluster and ends. Returns what it knew last.</summary>
     public async Task<View> LeaveAsync()

@@ -11,9 +11,6 @@ internal sealed class RollingCluster : IAsyncDisposable
 
     private const int StateBytes = 3000;
 
-    // How often the members are asked what they know, while something is awaited.
-    private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(100);
-
     private readonly Folder _folder = new();
     private readonly List<Place> _places = [];
     private readonly EventLoad _load = new();
@@ -241,14 +238,13 @@ internal sealed class RollingCluster : IAsyncDisposable
     private Task<View[]> LookAsync() => Task.WhenAll(Live.Select(place => place.Member!.LookAsync()));
 
     /// <summary>Looks at all members until nothing is wrong.</summary>
-    private async Task UntilAsync(Func<View[], string?> problem)
+    private Task UntilAsync(Func<View[], string?> problem)
     {
-        var started = Stopwatch.GetTimestamp();
-
-        while (problem(await LookAsync()) is { } text)
-        {
-            Assert.True(Stopwatch.GetElapsedTime(started) < Deadline.Generous, $"still: {text}");
-            await Task.Delay(Glance, Deadline.Token);
-        }
+        string? found = null;
+        return Deadline.PollAsync(
+            async () => (found = problem(await LookAsync())) is null,
+            () => $"the end of this problem: {found}",
+            MemberProcess.LookPause
+        );
     }
 }

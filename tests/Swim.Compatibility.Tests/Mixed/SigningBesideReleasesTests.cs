@@ -24,7 +24,10 @@ public sealed class SigningBesideReleasesTests
         var old = stayer
             .Members.Single(member => member.Identity.EndPoint.Equals(seed.Place.EndPoint))
             .Identity;
-        await seed.Member.UntilAsync(view => view.Members.ContainsValue("leaver"));
+        await seed.Member.UntilAsync(
+            view => view.Members.ContainsValue("leaver"),
+            "the released member has the metadata of the leaver"
+        );
 
         var farewell = ($"{leaver.Identity}", nameof(ChangeCause.Leave));
         await leaver.LeaveAsync(Deadline.Token);
