@@ -18,6 +18,16 @@ internal static class ClusterCases
                 stop => FirstInstance.StartAsync(hasSilentSeed: true, stop)
             ).Except(V297, FirstInstance.Works),
             new ClusterCase(
+                "an instance whose provider of seeds fails",
+                FirstInstance.Waits,
+                FirstInstance.StartWithFailingProviderAsync
+            ).Except(V297, FirstInstance.Works),
+            new ClusterCase(
+                "the only instance of a service is unhealthy",
+                UnhealthyService.IsCalled,
+                UnhealthyService.CallAsync
+            ),
+            new ClusterCase(
                 "a first instance rotates its keys",
                 FirstInstance.Rotated,
                 FirstInstance.RotateAsync

@@ -18,7 +18,31 @@ internal static class FirstInstance
         using var second = AbsentSeed.Closed();
         using var third = hasSilentSeed ? AbsentSeed.Silent() : AbsentSeed.Closed();
         await using var nodes = new LocalNodes();
-        var node = nodes.Start(LocalNodes.Options, second.EndPoint, third.EndPoint);
+        return await WorkAsync(nodes.Start(LocalNodes.Options, second.EndPoint, third.EndPoint), stop);
+    }
+
+    public static async Task<string> StartWithFailingProviderAsync(CancellationToken stop)
+    {
+        await using var nodes = new LocalNodes();
+        var options = LocalNodes.Options with { SeedProviders = [new FailingProvider()] };
+        return await WorkAsync(nodes.Start(options), stop);
+    }
+
+    public static async Task<string> RotateAsync(CancellationToken stop)
+    {
+        using var other = AbsentSeed.Closed();
+        using var folder = new KeysFolder(SettingCase.Key);
+        using var keys = new FileKeyProvider(folder.KeysPath);
+        await using var nodes = new LocalNodes();
+        var node = nodes.Start(LocalNodes.Options with { KeyProvider = keys }, other.EndPoint);
+
+        var id = await node.Keys.RotateAsync(cancellationToken: stop);
+        await Waiting.UntilAsync(() => node.Keys.Uses is [var only] && only.Id == id, stop);
+        return Rotated;
+    }
+
+    private static async Task<string> WorkAsync(SwimNode node, CancellationToken stop)
+    {
         await using var ownership = ClusterOwnership.Start(node);
         var ran = new TaskCompletionSource();
         _ = ClusterJob.RunAsync(
@@ -38,16 +62,15 @@ internal static class FirstInstance
         };
     }
 
-    public static async Task<string> RotateAsync(CancellationToken stop)
+    private sealed class FailingProvider : ISeedProvider
     {
-        using var other = AbsentSeed.Closed();
-        using var folder = new KeysFolder(SettingCase.Key);
-        using var keys = new FileKeyProvider(folder.KeysPath);
-        await using var nodes = new LocalNodes();
-        var node = nodes.Start(LocalNodes.Options with { KeyProvider = keys }, other.EndPoint);
+        public event EventHandler? SeedsChanged
+        {
+            add { }
+            remove { }
+        }
 
-        var id = await node.Keys.RotateAsync(cancellationToken: stop);
-        await Waiting.UntilAsync(() => node.Keys.Uses is [var only] && only.Id == id, stop);
-        return Rotated;
+        public ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken) =>
+            throw new IOException("The list of seeds cannot be read.");
     }
 }
