@@ -29,6 +29,12 @@ internal sealed partial class Messenger
             lane.BlockedSince = lane.Waiters.Count == 0 ? Now : lane.BlockedSince;
             transmission.Waiters ??= [];
             transmission.Waiters.Add(lane.Waiters.AddLast(new Waiter(lane, transmission)));
+
+            // Only a status of the receiver ends the wait, and the connection may have been closed since the last one.
+            if (channel is { IsLocal: false, IsConnected: false })
+            {
+                Reconnect(channel);
+            }
         }
         else if (isPublish)
         {

@@ -109,7 +109,16 @@ internal sealed partial class Messenger
         {
             channel.Connection!.Flush();
         }
-        else if (channel.Presence == Presence.Present && !IsClosed)
+        else
+        {
+            Reconnect(channel);
+        }
+    }
+
+    /// <summary>A channel without a connection has got work, so ticks must look at it again.</summary>
+    private void Reconnect(PeerChannel channel)
+    {
+        if (channel.Presence == Presence.Present && !IsClosed)
         {
             _watched.Add(channel);
             DialIfNeeded(channel);

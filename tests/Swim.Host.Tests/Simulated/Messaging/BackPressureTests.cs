@@ -42,6 +42,33 @@ public sealed class BackPressureTests : ChannelTest
         Assert.Equal($"{Numbers(1, accepted)} 31", subscription.Story);
     }
 
+    /// <summary>Only a connection tells the sender that the queue has room again. No topic keeps one open here.</summary>
+    [Theory]
+    [InlineData("is reset")]
+    [InlineData("is closed as idle")]
+    public void R20_5_A_send_that_waits_for_the_reader_opens_the_connection_again(string how)
+    {
+        var members = Cluster.Form(2, Small);
+        var (from, to) = (members[0], members[1]);
+        var subscription = to.Messages.Subscribe(Topic);
+        subscription.IsReading = false;
+        Cluster.Run(3);
+        from.Messages.Send(to.Identity, Topic, Payload(1, 16 * Large));
+        Cluster.Run(3);
+
+        if (how == "is reset")
+        {
+            from.Messages.Sockets.Single().Reset(tellsOther: true);
+        }
+
+        Cluster.Within(70, () => from.Messages.Logic.ConnectionCount == 0);
+        Cluster.Run(2);
+        subscription.IsReading = true;
+        from.Messages.Send(to.Identity, Topic, Payload(2));
+
+        Cluster.Within(2, () => subscription.Story == "1 2");
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
