@@ -26,6 +26,36 @@ public sealed class OwnerLifetimeTests : NodeTests
     }
 
     [Fact]
+    public async Task A_newcomer_owns_nothing_by_tags_while_those_of_another_member_may_still_arrive()
+    {
+        // The clock stands still, so the wait for the first sync does not end.
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var tags = new Dictionary<string, string> { ["role"] = "shard" };
+        var node = Cluster.Start(
+            TestCluster.Options with
+            {
+                TimeProvider = clock,
+                Tags = tags,
+            },
+            Cluster.Start()
+        );
+        await using var byTags = ClusterOwnership.Start(node, new() { Filter = new() { Tags = tags } });
+        await using var ofAll = ClusterOwnership.Start(node);
+        await node.WaitUntilActiveAsync(Deadline.Token);
+        Assert.Equal((0, 2), (byTags.Current.Members.Count, ofAll.Current.Members.Count));
+
+        var joined = node.WaitWhileJoiningAsync(Deadline.Token);
+        await Deadline.UntilAsync(HasJoinedAfterAMoment, () => "the wait for the tags ends");
+        Assert.True(byTags.IsMine("key"));
+
+        bool HasJoinedAfterAMoment()
+        {
+            clock.Advance(TimeSpan.FromMilliseconds(10));
+            return joined.IsCompleted;
+        }
+    }
+
+    [Fact]
     public async Task A_newcomer_reads_and_replaces_the_states_of_its_cluster()
     {
         // A period that outlasts the test: the wait for the states must end with the sync.

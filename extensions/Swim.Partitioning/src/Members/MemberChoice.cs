@@ -36,9 +36,15 @@ internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = nul
         ];
     }
 
+    /// <summary>Whether a member is left out because its metadata is not known, which may still arrive.</summary>
+    public bool LacksMetadataIn(SwimSnapshot<NodeIdentity> snapshot) =>
+        snapshot.Members.Any(member => IsLacking(snapshot.GetMetadata(member.Identity)));
+
+    private bool IsLacking(MemberMetadata metadata) => IsByTags && metadata.InstanceId == Guid.Empty;
+
     private ChosenMember? Read(NodeIdentity identity, MemberMetadata metadata)
     {
-        if ((IsByTags && metadata.InstanceId == Guid.Empty) || !Filter.Matches(metadata))
+        if (IsLacking(metadata) || !Filter.Matches(metadata))
         {
             return null;
         }

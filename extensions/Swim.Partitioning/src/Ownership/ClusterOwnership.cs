@@ -66,8 +66,8 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         // A caller that waited for the join may be here before the first event.
         _map.Value
             is { Epoch: 0 }
-        && !_cluster.IsJoining
         && !_ended.Task.IsCompleted
+        && KnowsOwners()
             ? Update()
             : _map.Value;
 
@@ -119,6 +119,14 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     }
 
     internal void Start() => _following = FollowAsync(_disposed.Token);
+
+    /// <summary>A member learns of the others before their tags, and in between it would choose only itself and own every key.</summary>
+    private bool KnowsOwners() =>
+        !_cluster.IsJoining
+        && (
+            !_choice.LacksMetadataIn(_cluster.Snapshot)
+            || _cluster.WaitWhileJoiningAsync().IsCompletedSuccessfully
+        );
 
     private async Task FollowAsync(CancellationToken stop)
     {
