@@ -115,10 +115,7 @@ internal sealed partial class Lease
     /// <summary>R22.5: whether this member may make the first electorate.</summary>
     private bool MayBegin(Round poll)
     {
-        // An older member whose metadata is late may have the job too. And one that has just talked to the last voters knows the cluster.
-        var settleTime = settings.SettleTime.Ticks * (Members.HasOlderStranger ? 3 : 1);
-        var isInTouch = _electorate is not null && _now - _newsAt < PauseTime;
-        var isSettled = _now - _oldestSince >= (_isHurried || isInTouch ? 0 : settleTime);
+        var isSettled = _now - _oldestSince >= SettleTicks();
         var voters = FirstVoters();
 
         // Half is not enough, because a silent member may be older, and make itself the tiebreaker.
@@ -128,6 +125,25 @@ internal sealed partial class Lease
             && hasQuorum
             && !MayBeUnheard
             && Members.Active.Take(Voters.Max).All(poll.HasGranted);
+    }
+
+    /// <summary>R22.5: how long this member must have been the oldest before it makes the first electorate.</summary>
+    private long SettleTicks()
+    {
+        // A member that has just talked to the last voters knows the cluster.
+        if (_electorate is not null && _now - _newsAt < PauseTime)
+        {
+            return 0;
+        }
+
+        // An older member whose metadata is late may hold the lease, so even a request for a run must wait beside it.
+        var factor = (Members.HasOlderStranger, _isHurried) switch
+        {
+            (true, false) => 3,
+            (false, true) => 0,
+            _ => 1,
+        };
+        return factor * settings.SettleTime.Ticks;
     }
 
     /// <summary>R22.5: whether this member has waited long enough for a quorum, and no member that it cannot ask may be the holder.</summary>

@@ -164,6 +164,23 @@ public sealed class LeasedRunTests
         Assert.True(reply!.Run is { Outcome: JobOutcome.Succeeded, Run.IsRequested: true });
     }
 
+    /// <summary>R22.5. Without a filter, the older member would count as one that runs the job without a lease (R22.7).</summary>
+    [Fact]
+    public void A_run_that_is_asked_for_waits_one_settle_time_beside_an_older_member_without_metadata()
+    {
+        var tags = new Dictionary<string, string> { ["role"] = "worker" };
+        _options.Filter = new MemberFilter { Tags = tags };
+        var stranger = _cluster.Start();
+        _cluster.Run(5);
+        var newcomer = _cluster.Add(Defaults with { Tags = tags }, stranger);
+        newcomer.Job = _job;
+        var turns = newcomer.Start().Process.Job!.Turns;
+
+        var waited = _cluster.Within(15, () => turns.WhyNotRunNow() is null);
+
+        Assert.InRange(waited, _options.SettleTime.TotalSeconds, 15);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
