@@ -10,21 +10,31 @@ namespace Swim.Web.Tests.SignalR;
 /// <summary>Instances that start and stop lose no message.</summary>
 public sealed class HubLifetimeTests : HubFarm
 {
-    [Fact]
-    public async Task A_tool_that_sends_while_it_starts_and_stops_at_once_reaches_the_clients()
+    [Theory]
+    [InlineData("is stopped")]
+    [InlineData("adds the backplane before the member")]
+    [InlineData("stops its services concurrently")]
+    [InlineData("is only disposed")]
+    public async Task A_tool_that_sends_while_it_starts_and_stops_at_once_reaches_the_clients(string how)
     {
         var first = await StartAsync();
         var client = await ConnectAsync(first);
-        var tool = Own(
-            new HubServer(signalR =>
+        await using var tool = new HubServer(signalR =>
+        {
+            if (how == "adds the backplane before the member")
             {
-                OnSwim(SeedOf(first))(signalR);
-                signalR.Services.AddHostedService<EarlySender>();
-            })
-        );
+                signalR.AddSwim();
+            }
+
+            OnSwim(SeedOf(first))(signalR);
+            signalR.Services.AddHostedService<EarlySender>();
+            signalR.Services.Configure<HostOptions>(host =>
+                host.ServicesStopConcurrently = how == "stops its services concurrently"
+            );
+        });
 
         await tool.StartAsync();
-        await tool.DisposeAsync();
+        await tool.EndAsync(stops: how != "is only disposed");
 
         await client.ExpectAsync("early 0", "early 1");
     }

@@ -1,16 +1,23 @@
 using Microsoft.Extensions.Hosting;
+using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
 /// <summary>Runs the <see cref="HubBackplane"/> for as long as the host. It outlasts the web server, because hubs send while their clients disconnect.</summary>
-internal sealed class HubBackplaneService(HubBackplane backplane, HubPeers peers)
+internal sealed class HubBackplaneService(HubBackplane backplane, HubPeers peers, SwimService member)
     : IHostedLifecycleService,
+        IAsyncDisposable,
         IDisposable
 {
     // It has no timer and no wait handle, so it needs no disposal.
     private readonly CancellationTokenSource _stop = new();
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        member.BeforeLeaving.Add(SendHeldBackAsync);
+        member.Dependents.Add(this);
+        return Task.CompletedTask;
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -20,16 +27,7 @@ internal sealed class HubBackplaneService(HubBackplane backplane, HubPeers peers
         return Task.CompletedTask;
     }
 
-    /// <summary>A tool may send while it starts and then stop at once. Its messages leave only when it has joined.</summary>
-    public async Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        if (backplane.HasHeldBackMessages)
-        {
-            await backplane
-                .Ready.WaitAsync(cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -40,9 +38,27 @@ internal sealed class HubBackplaneService(HubBackplane backplane, HubPeers peers
         return Task.CompletedTask;
     }
 
+    /// <summary>A host can be disposed without being stopped.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await SendHeldBackAsync(CancellationToken.None).ConfigureAwait(false);
+        Dispose();
+    }
+
     public void Dispose()
     {
         backplane.AbandonStart();
         _stop.Cancel();
+    }
+
+    /// <summary>A tool may send while it starts and then stop at once. Its messages leave only when it has joined.</summary>
+    private async Task SendHeldBackAsync(CancellationToken cancellationToken)
+    {
+        if (backplane.HasHeldBackMessages)
+        {
+            await backplane
+                .Ready.WaitAsync(cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 }

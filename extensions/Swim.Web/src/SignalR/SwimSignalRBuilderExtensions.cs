@@ -74,7 +74,8 @@ public static class SwimSignalRBuilderExtensions
         services.Replace(ServiceDescriptor.Singleton(provider => CreateTelemetry(provider, cluster)));
         services.Replace(ServiceDescriptor.Singleton(provider => CreatePeers(provider, cluster)));
         services.TryAddSingleton(CreateBackplane);
-        services.AddHostedService<HubBackplaneService>();
+        services.Replace(ServiceDescriptor.Singleton(provider => CreateService(provider, cluster)));
+        services.AddHostedService(provider => provider.GetRequiredService<HubBackplaneService>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
         services.Replace(
             ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>))
@@ -99,6 +100,13 @@ public static class SwimSignalRBuilderExtensions
             services.GetRequiredKeyedService<ISwimMessenger>(cluster),
             ClockOf(services),
             services.GetRequiredService<HubBackplaneTelemetry>()
+        );
+
+    private static HubBackplaneService CreateService(IServiceProvider services, string cluster) =>
+        new(
+            services.GetRequiredService<HubBackplane>(),
+            services.GetRequiredService<HubPeers>(),
+            services.GetRequiredKeyedService<SwimService>(cluster)
         );
 
     private static HubBackplane CreateBackplane(IServiceProvider services) =>

@@ -80,11 +80,14 @@ public sealed class HubServer : IAsyncDisposable
         return this;
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => EndAsync(stops: true);
+
+    /// <summary>Disposes the application, and by choice stops it first.</summary>
+    public async ValueTask EndAsync(bool stops)
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
-            await App.StopAsync(Deadline.Token);
+            await (stops ? App.StopAsync(Deadline.Token) : Task.CompletedTask);
             await App.DisposeAsync();
             _listener.Dispose();
         }
