@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Caching.Tests;
 
@@ -53,6 +54,29 @@ public sealed class ToolWithoutChannelsTests
                 Thread.Yield();
             }
         }
+    }
+
+    [Fact]
+    public async Task A_tool_that_ends_before_it_has_the_tags_of_the_others_warns()
+    {
+        await using var service = await Instance.StartAsync();
+
+        // The clock of the tool stands still, so its wait for the first sync does not end.
+        var setup = new Setup
+        {
+            Member = member => (member.Streams, member.LeaveTimeout) = (false, TimeSpan.FromSeconds(1)),
+            Before = swim =>
+                swim.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UtcNow)),
+        };
+        await using var tool = new Instance(service, setup);
+        await tool.Host.StartAsync(Deadline.Token);
+        await tool.Cache.ChangeAsync("key");
+        await tool.Cluster.WaitUntilActiveAsync(Deadline.Token);
+
+        // This is the first step of a stop, in which the member leaves. Later steps may take long enough to hide that it lacked the tags.
+        await ((IHostedLifecycleService)tool.Cluster).StoppingAsync(Deadline.Token);
+
+        await tool.WarnsAsync("it has not joined the cluster");
     }
 
     [Fact]

@@ -111,8 +111,10 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        // After it has left, a member no longer shows that it never joined.
-        if (_world.HasPublished && node.IsJoining)
+        // After it has left, a member no longer shows that it never joined. Without channels it also needs the tags of the others.
+        var lacksTags = !_world.HasChannels && !_ready.IsCompleted;
+
+        if (_world.HasPublished && (node.IsJoining || lacksTags))
         {
             _hasWarned = true;
             CacheLog.NotDelivered(_backplane.Logger, _backplane.Topic, "it has not joined the cluster");
