@@ -177,7 +177,10 @@ public sealed class EndpointTests : TwoMembers
         var left = await server.LeaveAsync(Control, ("Origin", own), ("Sec-Fetch-Site", "same-origin"));
         Assert.Equal(HttpStatusCode.OK, left.StatusCode);
         Assert.True(Nodes[0].Snapshot.HasLeft);
-        Assert.Equal("left", (await server.GetAsync("members"))[0].Text("status"));
+        await Deadline.PollAsync(
+            async () => (await server.GetAsync("members"))[0].Text("status") == "left",
+            () => "the dashboard shows that the member has left"
+        );
     }
 
     [Theory]
