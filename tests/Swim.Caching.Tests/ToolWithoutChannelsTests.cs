@@ -73,6 +73,13 @@ public sealed class ToolWithoutChannelsTests
         await tool.Cache.ChangeAsync("key");
         await tool.Cluster.WaitUntilActiveAsync(Deadline.Token);
 
+        // The member takes this request after the turn in which it became Active. Only that turn can have ended the wait.
+        await tool.Cluster.PublishAsync("later", "", Deadline.Token);
+        Assert.SkipWhen(
+            tool.Cluster.WaitWhileJoiningAsync(Deadline.Token).IsCompleted,
+            "The whole sync happened within one turn of the member."
+        );
+
         // This is the first step of a stop, in which the member leaves. Later steps may take long enough to hide that it lacked the tags.
         await ((IHostedLifecycleService)tool.Cluster).StoppingAsync(Deadline.Token);
 

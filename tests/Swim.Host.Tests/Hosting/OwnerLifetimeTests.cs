@@ -42,9 +42,13 @@ public sealed class OwnerLifetimeTests : NodeTests
         await using var byTags = ClusterOwnership.Start(node, new() { Filter = new() { Tags = tags } });
         await using var ofAll = ClusterOwnership.Start(node);
         await node.WaitUntilActiveAsync(Deadline.Token);
+
+        // The member takes this request after the turn in which it became Active. Only that turn can have ended the wait.
+        await node.PublishAsync("later", "", Deadline.Token);
+        var joined = node.WaitWhileJoiningAsync(Deadline.Token);
+        Assert.SkipWhen(joined.IsCompleted, "The whole sync happened within one turn of the member.");
         Assert.Equal((0, 2), (byTags.Current.Members.Count, ofAll.Current.Members.Count));
 
-        var joined = node.WaitWhileJoiningAsync(Deadline.Token);
         await Deadline.UntilAsync(HasJoinedAfterAMoment, () => "the wait for the tags ends");
         Assert.True(byTags.IsMine("key"));
 
