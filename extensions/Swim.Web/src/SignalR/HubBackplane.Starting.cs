@@ -10,8 +10,8 @@ internal sealed partial class HubBackplane
 {
     private const int MaxHeldBackBytes = 16 << 20;
 
-    // An instance whose seeds do not answer serves its own clients after this time.
-    private static readonly TimeSpan MaxStartWait = TimeSpan.FromSeconds(5);
+    /// <summary>An instance whose seeds do not answer serves its own clients after this time.</summary>
+    public static readonly TimeSpan MaxStartWait = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _starting = new();

@@ -56,8 +56,9 @@ internal sealed class HubBackplaneService(HubBackplane backplane, HubPeers peers
     {
         if (backplane.HasHeldBackMessages)
         {
+            // The real clock limits the wait too, because a test host with a fake clock would otherwise never end.
             await backplane
-                .Ready.WaitAsync(cancellationToken)
+                .Ready.WaitAsync(HubBackplane.MaxStartWait, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
