@@ -115,7 +115,7 @@ internal sealed partial class Messenger
         }
     }
 
-    /// <summary>A channel without a connection has got work, so ticks must look at it again.</summary>
+    /// <summary>Dials for a channel that has new work and no open connection. Ticks then watch it, so that a failed dial is repeated.</summary>
     private void Reconnect(PeerChannel channel)
     {
         if (channel.Presence == Presence.Present && !IsClosed)
