@@ -94,6 +94,6 @@ let tests =
                 let owner = Owner()
                 let vector = Vector.empty () |> Vector.push owner "kept" |> Vector.push owner "dropped"
                 let shorter = Vector.pop owner vector
-                let leaf = shorter.LeafOf 0
-                Expect.isTrue (isNull (box leaf[1])) "its place is empty"
+                // The indexer does not check the count, so it can read the place after the last value.
+                Expect.isTrue (isNull (box shorter[1])) "its place is empty"
         ]

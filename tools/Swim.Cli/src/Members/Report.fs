@@ -33,15 +33,19 @@ module internal Report =
 
     /// The columns for a terminal, which begin with the name. The protocol's two counters need a wide one.
     let private terminalColumns (width: int) : (string * (MemberView -> string)) list =
+        // The compiler of the oldest supported SDK does not infer the type of a lambda in a list that has an `if`.
+        let column (title: string) (text: MemberView -> string) : string * (MemberView -> string) =
+            title, text
+
         [
-            "NAME", (fun view -> string view.Name)
-            "ENDPOINT", _.EndPoint
-            "STATUS", _.Status
-            "LAST CHANGE", changed
+            column "NAME" (fun view -> string view.Name)
+            column "ENDPOINT" _.EndPoint
+            column "STATUS" _.Status
+            column "LAST CHANGE" changed
             if width >= 120 then
-                "GENERATION", (fun view -> string view.Generation)
-                "INCARNATION", (fun view -> string view.Incarnation)
-            "TAGS", tags " "
+                column "GENERATION" (fun view -> string view.Generation)
+                column "INCARNATION" (fun view -> string view.Incarnation)
+            column "TAGS" (tags " ")
         ]
 
     /// The columns to sort by, each with the text that it is sorted by. Those of one text are sorted by address.
