@@ -1,5 +1,7 @@
+#:sdk Microsoft.NET.Sdk.Web
+#:package Microsoft.Data.Sqlite
 #:package Swim.Foca
-#:package Swim.Partitioning
+#:package Swim.Web
 #:property RestoreAdditionalProjectSources=$(ReleasedPackages)
 #:property PublishAot=false
 
@@ -7,6 +9,10 @@
 
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Text.Json;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Data.Sqlite;
 using Swim;
 using Swim.Foca;
 using Swim.Host;
@@ -25,6 +31,8 @@ var plain = new SwimNodeOptions
 await RecordNodeAsync();
 await RecordWithBoundAsync();
 await RunJobAsync();
+await RegisterSeedsAsync();
+await ProtectAsync();
 await RecordShortlyAsync("signed.swimrec", plain with { KeyProvider = keys, Signing = SwimSigning.Required });
 await RecordShortlyAsync(
     "foca.swimrec",
@@ -135,6 +143,83 @@ async Task RunJobAsync()
 
     await stop.CancelAsync();
     await job;
+}
+
+// Two members write their rows. The table is copied while they run, because each deletes its row when it stops.
+async Task RegisterSeedsAsync()
+{
+    var database = $"Data Source={Path.GetTempFileName()}";
+    using var first = await StartServiceAsync(AddSeeds);
+    using var second = await StartServiceAsync(AddSeeds);
+    await second.Services.GetRequiredService<ISwimCluster>().WaitUntilActiveAsync();
+
+    await using var connection = new SqliteConnection(database);
+    await connection.OpenAsync();
+
+    // The name of this machine does not belong in the repository.
+    await using var copy = new SqliteCommand(
+        "UPDATE swim_seeds SET machine = 'web'; VACUUM INTO @path",
+        connection
+    );
+    copy.Parameters.AddWithValue("@path", Path.Combine(folder, "seeds.sqlite"));
+    await copy.ExecuteNonQueryAsync();
+    await second.StopAsync();
+    await first.StopAsync();
+
+    void AddSeeds(IServiceCollection services) =>
+        services
+            .AddSwim(options => options.ClusterName = "orders")
+            .AddDatabaseSeeds(
+                SqliteFactory.Instance,
+                database,
+                options => options.Lifetime = TimeSpan.FromHours(1)
+            );
+}
+
+// Each of four keys protects a text. Then one key is revoked and one is deleted, and the file of the deleted one is kept apart.
+async Task ProtectAsync()
+{
+    var directory = Directory.CreateDirectory(Path.Combine(folder, "key-ring"));
+    using var host = await StartServiceAsync(services =>
+        services.AddDataProtection().PersistKeysToSwim(directory)
+    );
+    var manager = (XmlKeyManager)host.Services.GetRequiredService<IKeyManager>();
+    var protector = host.Services.GetDataProtector("orders");
+    var payloads = new Dictionary<string, string>();
+    var keyIds = new Dictionary<string, Guid>();
+
+    foreach (var text in new[] { "earlier", "revoked", "deleted", "current" })
+    {
+        keyIds[text] = manager.CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90)).KeyId;
+
+        // A payload begins with four fixed bytes and the id of its key. A new key is used after a moment.
+        while (new Guid(protector.Protect([0]).AsSpan(4, 16)) != keyIds[text])
+        {
+            await Task.Delay(10);
+        }
+
+        payloads[text] = protector.Protect(text);
+    }
+
+    var deleted = directory.GetFiles($"*{keyIds["deleted"]}.xml").Single();
+    deleted.CopyTo(Path.Combine(folder, "deleted-key.xml"));
+    manager.RevokeKey(keyIds["revoked"], "It has leaked.");
+    manager.DeleteKeys(key => key.KeyId == keyIds["deleted"]);
+    await host.StopAsync();
+
+    var json = JsonSerializer.Serialize(payloads, new JsonSerializerOptions { WriteIndented = true });
+    await File.WriteAllTextAsync(Path.Combine(folder, "protected.json"), json + "\n");
+}
+
+static async Task<IHost> StartServiceAsync(Action<IServiceCollection> add)
+{
+    var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+        new() { ApplicationName = "Shop", Args = ["Swim:Bind=127.0.0.1:0"] }
+    );
+    add(builder.Services);
+    var host = builder.Build();
+    await host.StartAsync();
+    return host;
 }
 
 async Task RecordShortlyAsync(string name, SwimNodeOptions options)

@@ -5,6 +5,10 @@ namespace Swim.Compatibility.Tests;
 /// <summary>A release, with its folder in <c>tests/Released</c>. The name of the folder is the version.</summary>
 internal sealed class Release
 {
+    public const string V297 = "0.1.0-alpha.0.297";
+    public const string V459 = "0.1.0-alpha.0.459";
+    public const string V698 = "0.1.0-alpha.0.698";
+
     private readonly Lazy<ReleasedProgram> _updated;
 
     private Release(string version)
@@ -39,6 +43,14 @@ internal sealed class Release
     public ReleasedProgram WithLibrariesOfToday => _updated.Value;
 
     public static Release Of(string version) => All.Single(release => release.Version == version);
+
+    /// <summary>Returns the release that brought a feature, and all later ones.</summary>
+    public static IEnumerable<Release> From(string version) =>
+        All.SkipWhile(release => release != Of(version));
+
+    /// <summary>Returns the versions of <see cref="From"/>, for theories.</summary>
+    public static TheoryData<string> VersionsFrom(string version) =>
+        [.. From(version).Select(release => release.Version)];
 
     /// <summary>Returns the path of something in the folder of this release.</summary>
     public string PathOf(params string[] parts) =>

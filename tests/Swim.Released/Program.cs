@@ -6,6 +6,7 @@ using Swim.Released.User;
 return args switch
 {
     ["tour"] => await Tour.RunAsync(),
+    ["names"] => await FeatureNames.RunAsync(),
     ["settings", var libraries] => await Case.PlayAsync(SettingCases.All, libraries, atOnce: 4),
     ["clusters", var libraries] => await Case.PlayAsync(ClusterCases.All, libraries, atOnce: int.MaxValue),
     ["member", "prices", .. var rest] => await PriceService.RunAsync(rest),

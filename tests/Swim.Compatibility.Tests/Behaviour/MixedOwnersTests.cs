@@ -6,9 +6,6 @@ namespace Swim.Compatibility.Tests.Behaviour;
 [Collection(nameof(MixedClusters))]
 public sealed class MixedOwnersTests
 {
-    private const string V297 = "0.1.0-alpha.0.297";
-    private const string V459 = "0.1.0-alpha.0.459";
-
     // After this many probes, each member has long known all that the others say about themselves.
     private const int SettledProbes = 5;
 
@@ -24,7 +21,11 @@ public sealed class MixedOwnersTests
     [Fact]
     public async Task Named_members_of_release_459_disagree_with_an_unnamed_member_of_release_297() =>
         Assert.False(
-            await AgreeAsync(Release.Of(V297).WithOwnLibraries, null, Release.Of(V459).WithOwnLibraries)
+            await AgreeAsync(
+                Release.Of(Release.V297).WithOwnLibraries,
+                null,
+                Release.Of(Release.V459).WithOwnLibraries
+            )
         );
 
     private static async Task<bool> AgreeAsync(ReleasedProgram old, string? oldName, ReleasedProgram newer)

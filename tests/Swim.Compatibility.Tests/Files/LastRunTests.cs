@@ -1,36 +1,29 @@
-using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Partitioning;
 
 namespace Swim.Compatibility.Tests.Files;
 
-/// <summary>The file in which a release saved the last run of a scheduled job.</summary>
-public sealed class LastRunTests
+/// <summary>The file in which a release saved the last run of a scheduled job, and in later releases the schedule too.</summary>
+public sealed class LastRunTests : IDisposable
 {
-    public static TheoryData<string, string> LastRuns => ReleasedFiles.Matching("last-run");
+    // The schedule of the job in MakeFiles.cs.
+    private const string SavedSchedule = "1s";
+
+    private readonly Folder _folder = new();
+    private readonly ConcurrentQueue<JobRun> _runs = [];
+
+    public static TheoryData<string> Versions => Release.VersionsFrom(Release.V459);
+
+    /// <summary>The file of release 459 has no schedule.</summary>
+    public static TheoryData<string> VersionsWithSchedule => Release.VersionsFrom(Release.V698);
 
     [Theory]
-    [MemberData(nameof(LastRuns))]
-    public async Task A_job_continues_from_the_run_that_the_release_saved(string version, string name)
+    [MemberData(nameof(Versions))]
+    public async Task A_job_continues_from_the_run_that_the_release_saved(string version)
     {
-        using var folder = new Folder();
-        File.Copy(ReleasedFiles.PathOf(version, name), folder[name]);
-        var text = await File.ReadAllTextAsync(folder[name], Deadline.Token);
-        var saved = DateTimeOffset.Parse(text["ran ".Length..], CultureInfo.InvariantCulture);
-
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton<TimeProvider>(new ShiftedClock(saved - DateTimeOffset.UtcNow));
-        builder
-            .Services.AddSwim(options => options.Bind = "127.0.0.1:0")
-            .AddClusterJob<Report>(options =>
-            {
-                options.Schedule = "0 3 * * *";
-                options.SettleTime = TimeSpan.FromHours(1);
-                options.LastRunFile = folder[name];
-            });
-        using var host = builder.Build();
-        await host.StartAsync(Deadline.Token).Within("it starts");
+        var saved = Copy(version);
+        using var host = await StartAsync(saved, "0 3 * * *", settleTime: TimeSpan.FromHours(1));
 
         var cluster = host.Services.GetRequiredService<ISwimCluster>();
         await Deadline.UntilAsync(
@@ -41,14 +34,75 @@ public sealed class LastRunTests
         await host.StopAsync(Deadline.Token).Within("it stops");
     }
 
-    /// <summary>A job ignores a run in the future, so the test must not depend on the date of the machine.</summary>
-    private sealed class ShiftedClock(TimeSpan shift) : TimeProvider
+    [Theory]
+    [MemberData(nameof(VersionsWithSchedule))]
+    public async Task A_job_makes_up_for_missed_times_of_the_schedule_that_the_release_saved(string version)
     {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + shift;
+        var saved = Copy(version);
+        using var host = await StartAsync(saved.AddDays(1), SavedSchedule, TimeSpan.FromMilliseconds(1));
+
+        await Deadline.UntilAsync(() => !_runs.IsEmpty, () => "the job runs");
+        Assert.True(_runs.First().IsCatchUp);
+        await host.StopAsync(Deadline.Token).Within("it stops");
     }
 
-    private sealed class Report : IClusterJob
+    [Theory]
+    [MemberData(nameof(VersionsWithSchedule))]
+    public async Task A_job_makes_up_for_nothing_if_the_release_saved_another_schedule(string version)
     {
-        public Task RunAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+        var saved = Copy(version);
+        using var host = await StartAsync(saved.AddDays(1), "1h", TimeSpan.FromMilliseconds(1));
+
+        // The job has the turn for the first extra run, so a run that was due would begin before the second.
+        var cluster = host.Services.GetRequiredService<ISwimCluster>();
+        await ClusterJob.RunNowAsync(cluster, nameof(Report), Deadline.Token);
+        await ClusterJob.RunNowAsync(cluster, nameof(Report), Deadline.Token);
+        Assert.Equal([true, true], _runs.Select(run => run.IsRequested));
+        await host.StopAsync(Deadline.Token).Within("it stops");
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    /// <summary>Copies the file, because the job writes to it. Returns the time of its run.</summary>
+    private DateTimeOffset Copy(string version)
+    {
+        File.Copy(ReleasedFiles.PathOf(version, "last-run"), _folder["last-run"]);
+        return ReleasedFiles.LastRunOf(version);
+    }
+
+    private async Task<IHost> StartAsync(DateTimeOffset now, string schedule, TimeSpan settleTime)
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton<TimeProvider>(new FixedDate(now));
+        builder.Services.AddSingleton(_runs);
+        builder
+            .Services.AddSwim(options => options.Bind = "127.0.0.1:0")
+            .AddClusterJob<Report>(options =>
+            {
+                options.Schedule = schedule;
+                options.SettleTime = settleTime;
+                options.LastRunFile = _folder["last-run"];
+            });
+        var host = builder.Build();
+        await host.StartAsync(Deadline.Token).Within("it starts");
+        return host;
+    }
+
+    /// <summary>
+    /// The time of day stands still, and timers run. A job ignores a run in the future, so the test must not depend on the date of the
+    /// machine.
+    /// </summary>
+    private sealed class FixedDate(DateTimeOffset now) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => now;
+    }
+
+    private sealed class Report(JobRun run, ConcurrentQueue<JobRun> runs) : IClusterJob
+    {
+        public Task RunAsync(CancellationToken cancellationToken)
+        {
+            runs.Enqueue(run);
+            return Task.CompletedTask;
+        }
     }
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Swim.Compatibility.Tests.Files;
 
 /// <summary>The files that users of each release stored, and the tool of today that opens them.</summary>
@@ -7,6 +9,13 @@ internal static class ReleasedFiles
     public static string FolderOf(string version) => Release.Of(version).PathOf("files");
 
     public static string PathOf(string version, string name) => Path.Combine(FolderOf(version), name);
+
+    /// <summary>Returns the time in the first line of the file <c>last-run</c>, which is also about when the other files were made.</summary>
+    public static DateTimeOffset LastRunOf(string version)
+    {
+        var line = File.ReadLines(PathOf(version, "last-run")).First();
+        return DateTimeOffset.Parse(line["ran ".Length..], CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Returns the version and the name of each file that matches a pattern, for theories.</summary>
     public static TheoryData<string, string> Matching(string pattern) =>

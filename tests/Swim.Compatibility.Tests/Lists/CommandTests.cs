@@ -28,6 +28,11 @@ public sealed class CommandTests(SmallCluster cluster)
         ("keys install", "keys install --agent AGENT"),
         ("event", "event deploy 42 --agent AGENT"),
         ("query", "query ping --agent AGENT"),
+        ("tags", "tags --agent AGENT"),
+        ("tags set", "tags set zone=eu --agent AGENT"),
+        ("tags delete", "tags delete canary --agent AGENT"),
+        ("join", "join OTHER --agent AGENT"),
+        ("jobs", "jobs --agent AGENT"),
     ];
 
     // Without JSON: done, failed, and wrong.
@@ -56,6 +61,9 @@ public sealed class CommandTests(SmallCluster cluster)
         "simulate --runs 0",
         "replay missing.swimrec",
         "help nonsense",
+        "remove unknown --agent AGENT",
+        "page unknown --agent AGENT",
+        "jobs --agent CLOSED",
     ];
 
     private readonly ConcurrentBag<string> _fields = [];
@@ -113,6 +121,7 @@ public sealed class CommandTests(SmallCluster cluster)
 
         await ReadAsync("why without a member", "why --agent AGENT");
         await ReadAgentsAsync();
+        await ReadAsync("remove", "remove OTHER --agent AGENT");
     }
 
     /// <summary>The commands that run until they are stopped.</summary>

@@ -29,6 +29,9 @@ public sealed class DashboardListTests(SmallCluster cluster)
         ["POST query"] = DashboardJson.Default.IReadOnlyListAnswerView,
         ["POST keys"] = DashboardJson.Default.KeyStepView,
         ["POST leave"] = DashboardJson.Default.LeftView,
+        ["POST tags"] = DashboardJson.Default.TagsView,
+        ["POST join"] = DashboardJson.Default.JoinedView,
+        ["POST remove"] = DashboardJson.Default.RemovedView,
         [Refusal] = DashboardJson.Default.ErrorView,
     };
 

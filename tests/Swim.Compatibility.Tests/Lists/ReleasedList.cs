@@ -21,9 +21,10 @@ internal static class ReleasedList
     /// </summary>
     /// <param name="name">The name of the list.</param>
     /// <param name="today">The same, as the code of today has it.</param>
-    public static void AssertKept(string name, IEnumerable<string> today)
+    /// <param name="since">The first release that has this list.</param>
+    public static void AssertKept(string name, IEnumerable<string> today, string since = Release.V297)
     {
-        var files = Release.All.Select(release => release.PathOf("lists", $"{name}.txt")).ToList();
+        var files = Release.From(since).Select(release => release.PathOf("lists", $"{name}.txt")).ToList();
         var now = Read(today);
         Write(name, Read([.. files.Where(File.Exists).SelectMany(File.ReadLines), .. Lines(now)]));
 

@@ -7,7 +7,7 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
     private const int Instances = 3;
 
     private static readonly TimeSpan MaxStaleTime = TimeSpan.FromSeconds(5);
-    private static readonly Release Old = Release.Of("0.1.0-alpha.0.459");
+    private static readonly Release Old = Release.Of(Release.V459);
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly List<MemberProcess> _started = [];

@@ -6,7 +6,7 @@ public sealed class JobUpgradeTests : IAsyncDisposable
 {
     private const int Instances = 2;
 
-    private static readonly Release Old = Release.Of("0.1.0-alpha.0.459");
+    private static readonly Release Old = Release.Of(Release.V459);
 
     private readonly Folder _folder = new();
     private readonly List<MemberProcess> _started = [];

@@ -6,7 +6,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 [Collection(nameof(MixedClusters))]
 public sealed class MessagesBesideReleasesTests
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => [Release.V297, Release.V459];
 
     [Theory]
     [MemberData(nameof(Versions))]
