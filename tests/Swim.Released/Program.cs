@@ -10,7 +10,7 @@ return args switch
     ["settings", var libraries] => await Case.PlayAsync(SettingCases.All, libraries, atOnce: 4),
     ["clusters", var libraries] => await Case.PlayAsync(ClusterCases.All, libraries, atOnce: int.MaxValue),
     ["member", "prices", .. var rest] => await PriceService.RunAsync(rest),
-    ["member", "reports", .. var rest] => await ReportService.RunAsync(rest),
+    ["member", "shop", .. var rest] => await ShopService.RunAsync(rest),
     ["member", .. var rest] => await DrivenMember.RunAsync(rest),
     _ => 2,
 };

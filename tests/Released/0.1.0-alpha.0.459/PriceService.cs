@@ -46,7 +46,7 @@ internal static partial class PriceService
         return 0;
     }
 
-    private static async Task<string?> AnswerAsync(HybridCache cache, string[] words)
+    public static async Task<string?> AnswerAsync(HybridCache cache, string[] words)
     {
         switch (words)
         {

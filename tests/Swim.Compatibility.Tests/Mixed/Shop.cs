@@ -1,0 +1,100 @@
+using System.Buffers.Text;
+
+namespace Swim.Compatibility.Tests.Mixed;
+
+/// <summary>One process of <c>ShopService</c>, the web application of the released program.</summary>
+/// <param name="Name">The name of its member.</param>
+/// <param name="Program">The program and the libraries that it runs with.</param>
+/// <param name="Process">Its process.</param>
+/// <param name="Address">The address of its member.</param>
+/// <param name="Url">The address of its web server.</param>
+internal sealed record Shop(
+    string Name,
+    ShopProgram Program,
+    MemberProcess Process,
+    IPEndPoint Address,
+    Uri Url
+)
+{
+    public const string Anonymous = "anonymous";
+
+    // Each request names its own cookie, and all requests to one shop come from one port.
+    private static readonly HttpClient Http = new(
+        new SocketsHttpHandler
+        {
+            UseCookies = false,
+            UseProxy = false,
+            MaxConnectionsPerServer = 1,
+        }
+    );
+
+    /// <summary>Has it carry out a command whose reply is a text or null.</summary>
+    public async Task<string?> AskAsync(string line) => (await Process.AskAsync(line)).GetString();
+
+    /// <summary>Repeats a command whose reply is a list of names, until it has exactly these.</summary>
+    public Task UntilNamesAsync(string command, IEnumerable<Shop> expected) =>
+        Deadline.PollAsync(
+            async () =>
+            {
+                var names = (await Process.AskAsync(command)).Deserialize<string?[]>()!;
+                return names.Order().SequenceEqual(expected.Select(shop => shop.Name).Order());
+            },
+            () => $"the {command} at {this} are {string.Join(", ", expected.Select(shop => shop.Name))}",
+            MemberProcess.LookPause
+        );
+
+    /// <summary>Makes a Data Protection key here, and logs a user in with it. The others can have that key only from this instance.</summary>
+    public async Task<Login> LogInWithNewKeyAsync(string user)
+    {
+        var key = Guid.Parse((await AskAsync("new-key"))!);
+        var cookie = "";
+
+        // ASP.NET Core begins to use a new key after a moment.
+        await Deadline.PollAsync(
+            async () =>
+            {
+                using var response = await Http.GetAsync(new Uri(Url, $"/login/{user}"), Deadline.Token);
+                cookie = response.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
+                return KeyOf(cookie) == key;
+            },
+            () => $"{this} uses its new key"
+        );
+        return new Login(user, cookie, key);
+    }
+
+    /// <summary>Returns the user that this instance takes the login for, or <see cref="Anonymous"/>.</summary>
+    public Task<string> UserOfAsync(Login login) => RequestAsync(HttpMethod.Get, "/me", login);
+
+    public async Task<string> RequestAsync(HttpMethod method, string path, Login login, string? body = null)
+    {
+        using var request = new HttpRequestMessage(method, new Uri(Url, path));
+        request.Headers.Add("Cookie", login.Cookie);
+        request.Content = body is null ? null : new StringContent(body);
+        using var response = await Http.SendAsync(request, Deadline.Token);
+        Assert.True(response.IsSuccessStatusCode, $"{path} gives {response.StatusCode} at {this}");
+        return await response.Content.ReadAsStringAsync(Deadline.Token);
+    }
+
+    public override string ToString() => $"{Name} ({Process})";
+
+    /// <summary>A protected payload begins with four fixed bytes and the id of its key.</summary>
+    private static Guid KeyOf(string cookie) =>
+        new(Base64Url.DecodeFromChars(cookie.Split('=')[1]).AsSpan(4, 16));
+}
+
+/// <summary>The cookie of a user, with the id of the key that protects it.</summary>
+internal sealed record Login(string User, string Cookie, Guid Key);
+
+/// <summary>The shop of a release, with that release's libraries or with today's.</summary>
+internal sealed record ShopProgram(Release Release, bool IsUpdated = false)
+{
+    /// <summary>The shop of each release with its own libraries, the oldest first, and then the newest shop with today's.</summary>
+    public static IReadOnlyList<ShopProgram> All { get; } =
+    [.. Release.All.Select(release => new ShopProgram(release)), new(Release.All[^1], IsUpdated: true)];
+
+    public ReleasedProgram Program => IsUpdated ? Release.WithLibrariesOfToday : Release.WithOwnLibraries;
+
+    public bool HasSchedulesAndCaches => Release.From(Release.V459).Contains(Release);
+
+    public bool HasMessagesAndWeb => Release.From(Release.V698).Contains(Release);
+}
