@@ -13,6 +13,15 @@ namespace Swim.AspNetCore;
 /// <summary>One mapped dashboard: its endpoints, and the monitor behind them.</summary>
 internal sealed class Dashboard
 {
+    // The first words of the paths that release 0.1.0-alpha.0.459 had. These routes keep their rank, and all others are a YieldingRoute.
+    private static readonly string[] EstablishedWords =
+    [
+        "",
+        .. "status members events probes messages counters stream keys why beliefs leave publish query".Split(),
+        .. "alarms.js app.js cluster.js link.js member.js members.js plots.js polling.js route.js".Split(),
+        .. "svg.js tags.js timeline.js trouble.js words.js pages.css parts.css swim.css icon.svg".Split(),
+    ];
+
     private readonly SwimDashboardOptions _options;
     private readonly Lazy<DashboardMonitor> _monitor;
     private readonly CancellationToken _stopping;
@@ -144,26 +153,44 @@ internal sealed class Dashboard
         services.GetService<TimeProvider>() ?? TimeProvider.System;
 
     private void Get(IEndpointRouteBuilder endpoints, string path, RequestDelegate handle) =>
-        endpoints.MapMethods(path, [HttpMethods.Get], Guarded(handle));
+        MapRoute(endpoints, path, [HttpMethods.Get], handle);
 
     // Load balancers and monitors ask for a page with HEAD.
     private void GetFile(IEndpointRouteBuilder endpoints, string path, RequestDelegate handle) =>
-        endpoints.MapMethods(path, [HttpMethods.Get, HttpMethods.Head], Guarded(handle));
+        MapRoute(endpoints, path, [HttpMethods.Get, HttpMethods.Head], handle);
 
     private void Post(
         IEndpointRouteBuilder endpoints,
         string path,
         Func<HttpContext, ISwimCluster, Task> handle
     ) =>
-        endpoints.MapPost(
+        MapRoute(
+            endpoints,
             path,
-            Guarded(context =>
+            [HttpMethods.Post],
+            context =>
                 WithMonitorAsync(
                     context,
                     (_, monitor) => _control.HandleAsync(context, monitor.Cluster, handle)
                 )
-            )
         );
+
+    private void MapRoute(
+        IEndpointRouteBuilder endpoints,
+        string path,
+        string[] methods,
+        RequestDelegate handle
+    )
+    {
+        if (EstablishedWords.Contains(path.Split('/')[0]))
+        {
+            endpoints.MapMethods(path, methods, Guarded(handle));
+        }
+        else
+        {
+            YieldingRoute.Map(endpoints, path, methods, Guarded(handle));
+        }
+    }
 
     private void GetJson<T>(
         IEndpointRouteBuilder endpoints,

@@ -42,7 +42,8 @@ internal sealed class DashboardServer : IAsyncDisposable
         ISwimCluster cluster,
         SwimDashboardOptions? options = null,
         string pattern = "/swim",
-        TimeProvider? clock = null
+        TimeProvider? clock = null,
+        Action<WebApplication>? mapOwnRoutes = null
     )
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -57,6 +58,7 @@ internal sealed class DashboardServer : IAsyncDisposable
 
         var app = builder.Build();
         app.MapSwim(pattern, options);
+        mapOwnRoutes?.Invoke(app);
         await app.StartAsync(Deadline.Token);
         return new DashboardServer(app, pattern.TrimEnd('/') + "/");
     }
