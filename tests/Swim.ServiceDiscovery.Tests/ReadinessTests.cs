@@ -123,6 +123,99 @@ public sealed class ReadinessTests
     }
 
     [Theory]
+    [InlineData("not-ready", "no")]
+    [InlineData("not-ready", "False")]
+    [InlineData("standby.region", "eu-2")]
+    [InlineData("standby.catalog", "http://10.0.0.9:80")]
+    public async Task An_own_tag_with_a_name_of_readiness_is_kept_and_does_not_decide(
+        string key,
+        string value
+    )
+    {
+        await using var peers = new Peers();
+        peers.Start(("service.catalog", "http://10.0.0.1:80"));
+        var health = new Health();
+        await using var server = await StartAsync(peers, health);
+        await using var caller = await Caller.StartAsync(peers);
+        await server.Cluster.UpdateTagsAsync(Peers.ToTags((key, value)), Deadline.Token);
+        await Deadline.UntilAsync(
+            () => caller.Cluster.GetMetadata(server.Cluster.Identity).Tags.ContainsKey(key),
+            () => "the caller has the tag"
+        );
+        await caller.FindsAsync("http://catalog", "http://10.0.0.1/", server.Address);
+
+        health.Status = HealthStatus.Unhealthy;
+        await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
+        Assert.Equal(value, server.Tags[key]);
+        await server.Cluster.UpdateTagsAsync(server.Tags, Deadline.Token);
+
+        health.Status = HealthStatus.Healthy;
+        await caller.FindsAsync("http://catalog", "http://10.0.0.1/", server.Address);
+        await server.HasTagsAsync("service.catalog", key);
+        Assert.Equal(value, server.Tags[key]);
+    }
+
+    [Fact]
+    public async Task An_own_standby_tag_does_not_replace_the_addresses_of_an_unready_instance()
+    {
+        await using var peers = new Peers();
+        peers.Start(
+            ("service.catalog", "http://10.0.0.1:80"),
+            ("standby.catalog", "http://10.0.0.9:80"),
+            ("not-ready", "warm")
+        );
+        await using var caller = await Caller.StartAsync(peers);
+
+        await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
+    }
+
+    [Fact]
+    public async Task An_operator_cannot_overwrite_that_an_instance_is_not_ready()
+    {
+        await using var peers = new Peers();
+        await using var server = await StartAsync(peers, new Health { Status = HealthStatus.Unhealthy });
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            ((ISwimControl)server.Cluster).ChangeTagsAsync(
+                Peers.ToTags(("not-ready", "no")),
+                [],
+                Deadline.Token
+            )
+        );
+    }
+
+    [Theory]
+    [InlineData("other", false, true)]
+    [InlineData("other", true, false)]
+    [InlineData("ready", false, false)]
+    public async Task Checks_that_decide_without_being_chosen_are_logged_with_the_setting_that_turns_them_off(
+        string tag,
+        bool hasPredicate,
+        bool isLogged
+    )
+    {
+        await using var peers = new Peers();
+        await using var server = await Server.StartAsync(
+            peers,
+            (builder, swim) =>
+            {
+                swim.AnnounceService("catalog")
+                    .ConfigureReadiness(options => options.Predicate = hasPredicate ? _ => true : null);
+                builder
+                    .Services.AddHealthChecks()
+                    .AddCheck("disk", () => HealthCheckResult.Unhealthy(), [tag]);
+            }
+        );
+
+        // The log keeps its order, and this entry comes later.
+        await server.LogsAsync(20);
+        var entries = server
+            .Entries(24)
+            .Where(entry => entry.Message.Contains("disk. To run none, call Conf"));
+        Assert.Equal(isLogged ? 1 : 0, entries.Count());
+    }
+
+    [Theory]
     [InlineData("other", false, "a, b")]
     [InlineData("ready", false, "a")]
     [InlineData("readiness", false, "a")]

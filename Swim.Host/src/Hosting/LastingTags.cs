@@ -104,6 +104,9 @@ internal sealed class LastingTags(IEnumerable<KeyValuePair<string, string>> last
                 var kept = Given(node).Where(tag => !deleted.Contains(tag.Key));
                 given = LastOfEach(kept.Concat(added!));
                 RequireNotOwned(added!.Keys.Concat(deleted), given);
+
+                // An editor may yield to a tag that is added, but the change is applied without it.
+                RequireNotOwned(added.Keys, Given(node));
                 _given = given;
                 change = node.ChangeTagsAsync(added, deleted, cancellationToken);
             }
@@ -138,7 +141,7 @@ internal sealed class LastingTags(IEnumerable<KeyValuePair<string, string>> last
         tags.GroupBy(tag => tag.Key, tag => tag.Value).ToDictionary(same => same.Key, same => same.Last());
 
     /// <summary>Refuses the tags that last and those that the editor decides, because features at other members rely on them.</summary>
-    private void RequireNotOwned(IEnumerable<string> keys, Dictionary<string, string> given)
+    private void RequireNotOwned(IEnumerable<string> keys, IReadOnlyDictionary<string, string> given)
     {
         var edited = With(given);
 

@@ -31,6 +31,9 @@ internal sealed class ReadinessCheck(
     /// <summary>Why the check keeps the instance from being ready, as the end of a sentence; null if it does not.</summary>
     public string? Failure => _failure;
 
+    /// <summary>Whether it has turned out to be the check of a member, which never counts.</summary>
+    public bool IsOfMember { get; private set; }
+
     public Task FirstResult => _firstResult.Task;
 
     /// <summary>Runs the check until the token is cancelled, and calls back after each result.</summary>
@@ -76,6 +79,7 @@ internal sealed class ReadinessCheck(
             // Callers know the state of the member already, and the check of another cluster says nothing about this one.
             if (check is SwimHealthCheck)
             {
+                IsOfMember = true;
                 return null;
             }
 

@@ -22,6 +22,7 @@ internal sealed partial class ReadinessService(
 
     private readonly SwimService _member = services.GetRequiredKeyedService<SwimService>(cluster);
     private readonly TimeProvider _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
+    private readonly ReadinessEditor _editor = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly Channel<bool> _changes = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
@@ -32,6 +33,7 @@ internal sealed partial class ReadinessService(
     private Task _running = Task.CompletedTask;
     private volatile bool _hasJoined;
     private bool _wasReady;
+    private bool _areChecksChosen;
 
     /// <summary>Starts the checks, and returns the editor of the member's first tags, so that no caller sees it ready too early.</summary>
     public async Task<TagEditor?> StartAsync(CancellationToken cancellationToken)
@@ -52,10 +54,11 @@ internal sealed partial class ReadinessService(
         await Task.WhenAll(_checks.Select(check => check.FirstResult))
             .WaitAsync(MaxStartDelay, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        ReportUnchosenChecks();
         var first = Decide();
         NotePublished(first);
         _running = Task.WhenAll([.. runs, WatchAsync(stop), JoinAsync(stop), PublishAsync(stop)]);
-        return first.Failing is null ? null : first.Edit;
+        return first.Failing is null ? null : _editor.For(first);
     }
 
     public async ValueTask DisposeAsync()
@@ -76,16 +79,29 @@ internal sealed partial class ReadinessService(
             .GetRequiredService<IOptions<HealthCheckPublisherOptions>>()
             .Value.Period;
         var period = options.Period ?? (publisherPeriod < DefaultPeriod ? publisherPeriod : DefaultPeriod);
-        var decides = options.Predicate ?? (all.Any(IsTaggedForReadiness) ? IsTaggedForReadiness : _ => true);
+        var decides = options.Predicate ?? (all.Any(IsTaggedForReadiness) ? IsTaggedForReadiness : null);
+        _areChecksChosen = decides is not null;
 
         return
         [
-            .. all.Where(decides)
+            .. all.Where(decides ?? (_ => true))
                 .Select(check => new ReadinessCheck(check, PeriodOf(check), services, _clock)),
         ];
 
         TimeSpan PeriodOf(HealthCheckRegistration check) =>
             check.Period is { TotalDays: > 0 and <= 1 } own ? own : period;
+    }
+
+    /// <summary>Names the checks that decide only because none was chosen. They may have been written for another purpose.</summary>
+    private void ReportUnchosenChecks()
+    {
+        var names = _checks.Where(check => !check.IsOfMember).Select(check => check.Name).ToList();
+
+        if (!_areChecksChosen && names.Count > 0)
+        {
+            var checks = string.Join(", ", names);
+            LogAllChecksDecide(logger, checks);
+        }
     }
 
     private void Wake() => _changes.Writer.TryWrite(true);
@@ -121,7 +137,7 @@ internal sealed partial class ReadinessService(
             try
             {
                 wasRefused = false;
-                await _member.EditTagsAsync(tags.Edit, stop).ConfigureAwait(false);
+                await _member.EditTagsAsync(_editor.For(tags), stop).ConfigureAwait(false);
                 NotePublished(tags);
             }
             catch (SwimException exception) when (exception.Error == SwimError.NotConnected)
@@ -182,4 +198,11 @@ internal sealed partial class ReadinessService(
 
     [LoggerMessage(23, LogLevel.Warning, "Callers cannot be told whether this instance is ready. {Reason}")]
     private static partial void LogNotPublished(ILogger logger, string reason);
+
+    [LoggerMessage(
+        24,
+        LogLevel.Information,
+        "No health check has the tag ready, so all of them run regularly, and one that fails withdraws calls by name from this instance: {Checks}. To run none, call ConfigureReadiness(options => options.Predicate = _ => false)"
+    )]
+    private static partial void LogAllChecksDecide(ILogger logger, string checks);
 }

@@ -16,12 +16,48 @@ internal sealed record ReadinessTags(string? Failing, IReadOnlyList<string> Stan
 {
     public const string NotReadyTag = "not-ready";
 
+    /// <summary>Stands for <see cref="NotReadyTag"/> at a member whose application has a tag of that name.</summary>
+    public const string ReservedNotReadyTag = SharedItem.ReservedPrefix + NotReadyTag;
+
     private const int MaxFailingLength = 200;
+
+    // Applications had a tag not-ready before it meant anything to Swim. With one of these values it must not withdraw calls.
+    private static readonly string[] Denials = ["false", "no", "off", "0", "none", "never"];
 
     public static ReadinessTags Ready { get; } = new(null, []);
 
-    public static bool IsReady(MemberMetadata metadata) =>
-        metadata.Tags.GetValueOrDefault(NotReadyTag, "false") == "false";
+    public static bool IsReady(MemberMetadata metadata) => FailingOf(metadata) is null;
+
+    /// <summary>The names of the checks that fail at a member; null if it is ready.</summary>
+    public static string? FailingOf(MemberMetadata metadata)
+    {
+        if (metadata.Tags.TryGetValue(ReservedNotReadyTag, out var failing))
+        {
+            return failing;
+        }
+
+        failing = metadata.Tags.GetValueOrDefault(NotReadyTag);
+        return IsDenial(failing) ? null : failing;
+    }
+
+    /// <summary>Whether callers take this value of <see cref="NotReadyTag"/> to mean that the member is ready.</summary>
+    public static bool IsDenial(string? value) => Denials.Contains(value, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The service whose addresses are in a tag of a member; null if the tag is about something else.</summary>
+    public static string? ServiceIn(string key, MemberMetadata metadata)
+    {
+        if (ServiceName.FromStandbyTag(key) is not { } name)
+        {
+            return ServiceName.FromTag(key);
+        }
+
+        // An application can have a tag such as standby.region of its own.
+        var isMoved =
+            !IsReady(metadata)
+            && !metadata.Tags.ContainsKey(ServiceName.ToTag(name))
+            && metadata.Tags[key].Contains("://", StringComparison.Ordinal);
+        return isMoved ? name : null;
+    }
 
     /// <summary>Decides the tags of this member.</summary>
     /// <param name="failing">The names of its checks that fail.</param>
@@ -47,30 +83,6 @@ internal sealed record ReadinessTags(string? Failing, IReadOnlyList<string> Stan
 
     public bool IsSameAs(ReadinessTags other) =>
         Failing == other.Failing && Standby.SequenceEqual(other.Standby);
-
-    /// <summary>Edits the tags. They may have the result of an earlier edit, because a service can hand back the tags that it has read.</summary>
-    public void Edit(Dictionary<string, string> tags)
-    {
-        tags.Remove(NotReadyTag);
-
-        foreach (var key in tags.Keys.Where(key => ServiceName.FromStandbyTag(key) is not null).ToList())
-        {
-            tags.Remove(key);
-        }
-
-        if (Failing is not null)
-        {
-            tags[NotReadyTag] = Failing;
-        }
-
-        foreach (var service in Standby)
-        {
-            if (tags.Remove(ServiceName.ToTag(service), out var addresses))
-            {
-                tags[ServiceName.ToStandbyTag(service)] = addresses;
-            }
-        }
-    }
 
     private static bool IsServedByOthers(string service, SwimSnapshot<NodeIdentity> snapshot)
     {

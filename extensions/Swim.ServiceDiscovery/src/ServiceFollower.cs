@@ -81,10 +81,7 @@ internal sealed partial class ServiceFollower(ServiceTable table, ILogger logger
 
         foreach (var (key, value) in metadata.IsDraining ? MemberMetadata.None.Tags : metadata.Tags)
         {
-            if (
-                (ServiceName.FromTag(key) ?? (isReady ? null : ServiceName.FromStandbyTag(key)))
-                is not { } name
-            )
+            if (ReadinessTags.ServiceIn(key, metadata) is not { } name)
             {
                 continue;
             }

@@ -115,14 +115,11 @@ internal sealed class ServicesPage : IDashboardPage
         )
         {
             var metadata = snapshot.GetMetadata(identity);
-            var failing = ReadinessTags.IsReady(metadata) ? null : metadata.Tags[ReadinessTags.NotReadyTag];
+            var failing = ReadinessTags.FailingOf(metadata);
 
             foreach (var (key, value) in metadata.Tags)
             {
-                if (
-                    (ServiceName.FromTag(key) ?? (failing is null ? null : ServiceName.FromStandbyTag(key)))
-                    is not { } name
-                )
+                if (ReadinessTags.ServiceIn(key, metadata) is not { } name)
                 {
                     continue;
                 }
