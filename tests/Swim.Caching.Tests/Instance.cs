@@ -14,6 +14,8 @@ internal sealed record Setup
 
     public bool WaitsForAll { get; init; }
 
+    public bool IncludesKeyedCaches { get; init; } = true;
+
     /// <summary>By default no time clears a cache, so only removals can make a test pass.</summary>
     public TimeSpan MaxStaleTime { get; init; } = TimeSpan.FromHours(1);
 
@@ -28,6 +30,7 @@ internal sealed record Setup
     {
         options.MaxStaleTime = MaxStaleTime;
         options.WaitForAllInstances = WaitsForAll;
+        options.IncludeKeyedCaches = IncludesKeyedCaches;
     }
 }
 

@@ -78,6 +78,50 @@ public sealed class RegistrationTests
     }
 
     [Fact]
+    public async Task A_keyed_cache_stays_local_without_a_warning_if_keyed_caches_are_not_included()
+    {
+        var setup = new Setup
+        {
+            IncludesKeyedCaches = false,
+            WaitsForAll = true,
+            Before = swim => swim.Services.AddKeyedHybridCache("local"),
+            After = swim => swim.AddKeyedClusterCache("named", new Setup().Configure),
+        };
+        await using var first = await Instance.StartAsync(null, setup);
+        await using var second = await Instance.StartAsync(first, setup);
+        await second.Keyed("local").GetAsync("a1", "own");
+        await second.Keyed("named").GetAsync("a1", "old");
+
+        await first.Keyed("local").ChangeAsync("key");
+        await first.Keyed("named").ChangeAsync("key");
+
+        await second.Keyed("named").LoadsAsync("a1", "new");
+        Assert.Equal("own", await second.Keyed("local").GetAsync("a1", "new"));
+        Assert.Empty(second.Warnings);
+    }
+
+    [Fact]
+    public async Task A_keyed_cache_that_is_included_unasked_is_logged_with_the_setting_that_keeps_it_local()
+    {
+        var setup = new Setup
+        {
+            Before = swim =>
+            {
+                swim.Services.AddKeyedHybridCache("unasked");
+                swim.Services.AddKeyedHybridCache("named");
+            },
+            After = swim => swim.AddKeyedClusterCache("named"),
+        };
+        await using var only = await Instance.StartAsync(null, setup);
+
+        var entries = only
+            .Log.GetSnapshot()
+            .Where(entry => entry.Category == typeof(BackplaneService).FullName);
+        var included = Assert.Single(entries, entry => entry.Id.Id == 11);
+        Assert.Matches("the key unasked .* IncludeKeyedCaches", included.Message);
+    }
+
+    [Fact]
     public void A_key_cannot_be_given_the_name_of_another_cache()
     {
         var swim = new ServiceCollection().AddSwim().AddKeyedClusterCache(1);

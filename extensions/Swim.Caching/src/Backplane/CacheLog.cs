@@ -66,4 +66,11 @@ internal static partial class CacheLog
         "Changes of {Cache} reach no other instance, because its default entry options have SkipBackplaneNotifications. Set that on each GetOrSet only"
     )]
     public static partial void StaysLocal(ILogger logger, string cache);
+
+    [LoggerMessage(
+        11,
+        LogLevel.Information,
+        "Changes of the HybridCache with the key {Key} remove its entries at the other instances too, because AddClusterCache includes keyed caches. To keep it local, set IncludeKeyedCaches to false"
+    )]
+    public static partial void TakenUnasked(ILogger logger, object key);
 }

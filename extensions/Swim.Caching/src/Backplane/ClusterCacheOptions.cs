@@ -45,6 +45,16 @@ public sealed class ClusterCacheOptions
     /// </remarks>
     public bool WaitForAllInstances { get; set; }
 
+    /// <summary>
+    /// Whether <c>AddClusterCache</c> also shares the removals of the keyed caches that
+    /// <c>AddKeyedHybridCache</c> registered before it. The default is true.
+    /// </summary>
+    /// <remarks>
+    /// With false, a keyed cache stays local unless <c>AddKeyedClusterCache</c> names it. Only
+    /// <c>AddClusterCache</c> reads this option.
+    /// </remarks>
+    public bool IncludeKeyedCaches { get; set; } = true;
+
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal void Validate()
     {

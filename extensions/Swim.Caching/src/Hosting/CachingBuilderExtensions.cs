@@ -17,7 +17,8 @@ public static class CachingBuilderExtensions
     /// </summary>
     /// <remarks>
     /// Set options and serializers with <c>AddHybridCache</c> as usual, before or after this call. The method
-    /// also applies to each cache that <c>AddKeyedHybridCache</c> registered before it.
+    /// also applies to each cache that <c>AddKeyedHybridCache</c> registered before it, unless
+    /// <see cref="ClusterCacheOptions.IncludeKeyedCaches"/> is false.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>

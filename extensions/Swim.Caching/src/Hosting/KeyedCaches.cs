@@ -15,6 +15,8 @@ internal sealed class KeyedCaches
 
     private readonly IServiceCollection _services;
     private readonly Dictionary<object, CacheRegistration> _taken = [];
+    private readonly HashSet<object> _takenUnasked = [];
+    private bool _areOthersMeantToBeLocal;
 
     private KeyedCaches(IServiceCollection services) => _services = services;
 
@@ -26,7 +28,7 @@ internal sealed class KeyedCaches
         {
             caches = new KeyedCaches(services);
             services.AddSingleton(caches);
-            services.AddSingleton<IHostedService>(provider => new LeftOutCheck(caches, provider));
+            services.AddSingleton<IHostedService>(provider => new StartReport(caches, provider));
         }
 
         return caches;
@@ -35,11 +37,18 @@ internal sealed class KeyedCaches
     /// <summary>Takes over those that are registered so far, each under a name that has its key.</summary>
     public void AddAll(ISwimBuilder builder, ClusterCacheOptions options)
     {
+        if (!options.IncludeKeyedCaches)
+        {
+            _areOthersMeantToBeLocal = true;
+            return;
+        }
+
         foreach (var key in LeftOut().Where(key => key != KeyedService.AnyKey).Take(MaxTakenUnasked).ToList())
         {
             if (!_taken.ContainsKey(key) && !CacheRegistration.IsTaken(builder, TopicOf(options, key)))
             {
                 Add(builder, key, options);
+                _takenUnasked.Add(key);
             }
         }
     }
@@ -49,6 +58,7 @@ internal sealed class KeyedCaches
     public void Add(ISwimBuilder builder, object key, ClusterCacheOptions options)
     {
         var topic = TopicOf(options, key);
+        _takenUnasked.Remove(key);
 
         if (_taken.TryGetValue(key, out var registration))
         {
@@ -129,15 +139,27 @@ internal sealed class KeyedCaches
             .Distinct()
             .Where(key => IsMicrosofts(Last(key)!));
 
-    /// <summary>Warns of those that were registered too late, which only the start of the host can know.</summary>
-    private sealed class LeftOutCheck(KeyedCaches caches, IServiceProvider services) : IHostedService
+    /// <summary>Names those that were taken unasked, and warns of those that were registered too late. Only the start of the host knows both.</summary>
+    private sealed class StartReport(KeyedCaches caches, IServiceProvider services) : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken)
         {
+            var logger = CacheRegistration.LoggerOf(services);
+
+            foreach (var key in caches._takenUnasked)
+            {
+                CacheLog.TakenUnasked(logger, key);
+            }
+
+            if (caches._areOthersMeantToBeLocal)
+            {
+                return Task.CompletedTask;
+            }
+
             foreach (var key in caches.LeftOut())
             {
                 CacheLog.LeftOut(
-                    CacheRegistration.LoggerOf(services),
+                    logger,
                     $"{key}",
                     key == KeyedService.AnyKey
                         ? "Call AddKeyedClusterCache for each key that is used"
