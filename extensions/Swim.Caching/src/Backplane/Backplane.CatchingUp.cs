@@ -28,6 +28,9 @@ internal sealed partial class Backplane
     private readonly Dictionary<NodeIdentity, long> _ended = [];
     private bool _isCatchUpDue = true;
     private string _lastReturn = "";
+
+    // Whether this instance is alone because it has taken the others for gone. Their silence is then no reason for doubt any more.
+    private bool _isSoleSurvivor;
     private bool _isCatchingUp;
     private bool _hasCaughtUp;
 
@@ -141,6 +144,7 @@ internal sealed partial class Backplane
         _journal.AddGap(instance, Now);
         _ended[instance] = Now;
         var isBack = World.Snapshot!.TryGetMember(instance, out var record) && record.IsActive;
+        _isSoleSurvivor = World.Snapshot.Members.Count == 0 && !record.HasLeft;
         _lastReturn =
             $"{NameOf(instance)} {(isBack ? "is back" : "is now taken for gone")}, and its removals may have been missed";
     }

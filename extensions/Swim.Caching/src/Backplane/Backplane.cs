@@ -49,6 +49,8 @@ internal sealed partial class Backplane(
 
     private Absences Absences => field ??= new Absences(options, AbsenceEnded);
 
+    private bool MayBeCutOff => World.MayBeCutOff && !_isSoleSurvivor;
+
     private IBackplaneWorld World => _world!;
 
     /// <summary>The other instances that messages reach. A member that only listens to the topic is none, because it answers no call.</summary>
@@ -116,6 +118,8 @@ internal sealed partial class Backplane(
                 return;
             }
 
+            _isSoleSurvivor &= snapshot.Members.Count == 0;
+
             if (Absences.Review(snapshot, () => Others.Count + _eventPeers.Count + 1, Now))
             {
                 RequireCatchUp();
@@ -178,7 +182,7 @@ internal sealed partial class Backplane(
             return;
         }
 
-        if (_isCatchingUp || !Absences.IsEmpty || _joinDoubtUntil is not null || World.MayBeCutOff)
+        if (_isCatchingUp || !Absences.IsEmpty || _joinDoubtUntil is not null || MayBeCutOff)
         {
             return;
         }
@@ -268,7 +272,7 @@ internal sealed partial class Backplane(
             _ when !Absences.IsEmpty =>
                 $"{NameOf(Absences.Instances.First())} cannot be heard, and may still be running",
             { Members.Count: 0 } when !_isReady => "its member has not joined yet",
-            _ when World.MayBeCutOff => "this instance reaches no other member",
+            _ when MayBeCutOff => "this instance reaches no other member",
             _ when _joinDoubtUntil is not null => "removals that travel as events may have been missed",
             { HasLeft: true } when World.UnconfirmedTime.Ticks <= StallTime =>
                 "its member has left the cluster",
