@@ -13,6 +13,8 @@ internal abstract record Case(string Name, string Expected)
 
     private ImmutableDictionary<string, string> Exceptions { get; init; } = [];
 
+    private ImmutableHashSet<string> Unpredictable { get; init; } = [];
+
     /// <summary>
     /// States that a release had another outcome, because it had a fault or lacked the feature. The tests require that outcome of
     /// the release, which shows that the case can fail.
@@ -23,6 +25,9 @@ internal abstract record Case(string Name, string Expected)
             Exceptions = Exceptions.Add(version, outcome),
         };
 
+    /// <summary>States that a release shows its fault so rarely that neither outcome can be required of it. It does not play the case.</summary>
+    public Case LeftToChanceBy(string version) => this with { Unpredictable = Unpredictable.Add(version) };
+
     /// <summary>Plays cases side by side, and prints a line of JSON for each with its expected and its actual outcome.</summary>
     /// <param name="cases">The table.</param>
     /// <param name="libraries">The version of the libraries beside this program, or "today".</param>
@@ -30,7 +35,7 @@ internal abstract record Case(string Name, string Expected)
     public static async Task<int> PlayAsync(IReadOnlyList<Case> cases, string libraries, int atOnce)
     {
         await Parallel.ForEachAsync(
-            cases,
+            cases.Where(each => !each.Unpredictable.Contains(libraries)),
             new ParallelOptions { MaxDegreeOfParallelism = Math.Min(atOnce, cases.Count) },
             async (each, _) =>
                 Console.WriteLine(JsonSerializer.Serialize(await each.PlayWithAsync(libraries)))

@@ -16,8 +16,8 @@ internal static class Restarts
         .. Enumerable.Range(0, 200).Select(key => KeyHash.Of($"user:{key}")),
     ];
 
-    /// <summary>Crashes and restarts one of four named members again and again, and watches the keys that the others had before.</summary>
-    public static async Task<string> RestartOwnerAsync(bool keepsAddress, CancellationToken stop)
+    /// <summary>Restarts one of four named members again and again, and watches the keys that the others had before.</summary>
+    public static async Task<string> RestartOwnerAsync(bool keepsAddress, bool leaves, CancellationToken stop)
     {
         await using var nodes = new LocalNodes();
         var seed = nodes.Start(LocalNodes.Options with { Name = "web-1" });
@@ -27,7 +27,7 @@ internal static class Restarts
             nodes.Start(LocalNodes.Options with { Name = "web-2" }, seed.LocalEndPoint),
             nodes.Start(LocalNodes.Options with { Name = "web-3" }, seed.LocalEndPoint),
         ];
-        var options = LocalNodes.Options with { Name = "web-4", LeaveOnDispose = false };
+        var options = LocalNodes.Options with { Name = "web-4", LeaveOnDispose = leaves };
         var restarting = nodes.Start(options, seed.LocalEndPoint);
         options = keepsAddress ? options with { BindEndPoint = restarting.LocalEndPoint } : options;
         await LocalNodes.MeetAsync([.. others, restarting], stop);
@@ -37,7 +37,7 @@ internal static class Restarts
 
         // One restart can miss keys that move only until the name of the new process is known. A crashed member with another
         // address gets fewer restarts, because each of them takes seconds until the old process is declared Down.
-        var restarts = keepsAddress ? 15 : 3;
+        var restarts = keepsAddress || leaves ? 15 : 3;
 
         for (var restart = 0; restart < restarts && !loss.IsCompleted; restart++)
         {
