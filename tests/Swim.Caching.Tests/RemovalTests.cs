@@ -31,14 +31,15 @@ public sealed class RemovalTests
     }
 
     [Fact]
-    public Task A_removal_of_5000_keys_drops_nothing_else() => RemoveInBulkAsync(5_000, isOneCall: true);
+    public Task A_removal_of_5000_keys_drops_nothing_else() =>
+        RemoveInBulkAsync(5_000, isOneCall: true, mayBeSkipped: false);
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Tier", "Long")]
-    public Task A_removal_of_200000_keys_drops_nothing_else(bool isOneCall) =>
-        RemoveInBulkAsync(200_000, isOneCall);
+    public Task A_removal_of_200000_keys_drops_nothing_else_unless_the_instance_is_skipped(bool isOneCall) =>
+        RemoveInBulkAsync(200_000, isOneCall, mayBeSkipped: true);
 
     [Fact]
     public async Task A_key_arrives_as_it_is_even_if_it_is_no_valid_text()
@@ -125,14 +126,9 @@ public sealed class RemovalTests
         Assert.Empty(first.Warnings.Concat(second.Warnings));
     }
 
-    private static async Task RemoveInBulkAsync(int count, bool isOneCall)
+    private static async Task RemoveInBulkAsync(int count, bool isOneCall, bool mayBeSkipped)
     {
-        // A publisher skips a subscriber that makes no room for a second, and on a busy machine a reader can be that slow.
-        var patient = new Setup
-        {
-            Before = swim => swim.ConfigureMessaging(options => options.MaxPublishWait = Deadline.Longest),
-        };
-        await using var first = await Instance.StartAsync(setup: patient);
+        await using var first = await Instance.StartAsync();
         await using var second = await Instance.StartAsync(first);
         var keys = Enumerable.Range(0, count).Select(number => $"a{number}".PadRight(100, '.')).ToList();
         var cached = keys.Where((_, index) => index % 100 == 99).ToList();
@@ -145,9 +141,23 @@ public sealed class RemovalTests
             await first.Cache.RemoveAsync(part, token);
         }
 
-        await second.AppliesAsync(count);
-        Assert.DoesNotContain("old", await Task.WhenAll(cached.Select(key => second.GetAsync(key, "new"))));
+        await Deadline.UntilAsync(
+            () => second.Meters.Sum("swim.cache.removals.applied") >= count || WasSkipped(),
+            () => "all removals are applied, or the instance is skipped"
+        );
+        await Task.WhenAll(cached.Select(key => second.LoadsAsync(key, "new")));
         Assert.Equal("old", await first.GetAsync("kept", "new"));
-        Assert.Equal("old", await second.GetAsync("kept", "new"));
+
+        // On a busy machine an instance can stand still for so long that it is skipped. Only then may it clear its memory.
+        if (await second.GetAsync("kept", "new") != "old")
+        {
+            Assert.True(mayBeSkipped, "The memory was cleared, although all removals fit into the buffers.");
+            await Deadline.UntilAsync(
+                WasSkipped,
+                () => "the publisher says that it has skipped the instance"
+            );
+        }
+
+        bool WasSkipped() => first.Log.GetSnapshot().Any(entry => entry.Id.Name == "SubscriberSkipped");
     }
 }

@@ -59,9 +59,13 @@ public sealed class ToolWithoutChannelsTests
     [Fact]
     public async Task A_tool_that_ends_before_it_has_the_tags_of_the_others_warns()
     {
-        await using var service = await Instance.StartAsync();
-
-        // The clock of the tool stands still, so its wait for the first sync does not end.
+        // The service answers no sync and the clock of the tool stands still, so the tool's wait for the first sync does not end.
+        var withoutSyncs = new Setup
+        {
+            Member = member =>
+                member.ConfigureNode = node => node with { Config = node.Config with { Syncs = false } },
+        };
+        await using var service = await Instance.StartAsync(setup: withoutSyncs);
         var setup = new Setup
         {
             Member = member => (member.Streams, member.LeaveTimeout) = (false, TimeSpan.FromSeconds(1)),
@@ -75,10 +79,7 @@ public sealed class ToolWithoutChannelsTests
 
         // The member takes this request after the turn in which it became Active. Only that turn can have ended the wait.
         await tool.Cluster.PublishAsync("later", "", Deadline.Token);
-        Assert.SkipWhen(
-            tool.Cluster.WaitWhileJoiningAsync(Deadline.Token).IsCompleted,
-            "The whole sync happened within one turn of the member."
-        );
+        Assert.False(tool.Cluster.WaitWhileJoiningAsync(Deadline.Token).IsCompleted);
 
         // This is the first step of a stop, in which the member leaves. Later steps may take long enough to hide that it lacked the tags.
         await ((IHostedLifecycleService)tool.Cluster).StoppingAsync(Deadline.Token);

@@ -28,17 +28,16 @@ public sealed class OwnerLifetimeTests : NodeTests
     [Fact]
     public async Task A_newcomer_owns_nothing_by_tags_while_those_of_another_member_may_still_arrive()
     {
-        // The clock stands still, so the wait for the first sync does not end.
-        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        var tags = new Dictionary<string, string> { ["role"] = "shard" };
-        var node = Cluster.Start(
+        // The seed answers no sync and the clock stands still, so the wait for the first sync does not end.
+        var seed = Cluster.Start(
             TestCluster.Options with
             {
-                TimeProvider = clock,
-                Tags = tags,
-            },
-            Cluster.Start()
+                Config = TestCluster.Options.Config with { Syncs = false },
+            }
         );
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var tags = new Dictionary<string, string> { ["role"] = "shard" };
+        var node = Cluster.Start(TestCluster.Options with { TimeProvider = clock, Tags = tags }, seed);
         await using var byTags = ClusterOwnership.Start(node, new() { Filter = new() { Tags = tags } });
         await using var ofAll = ClusterOwnership.Start(node);
         await node.WaitUntilActiveAsync(Deadline.Token);
@@ -46,7 +45,7 @@ public sealed class OwnerLifetimeTests : NodeTests
         // The member takes this request after the turn in which it became Active. Only that turn can have ended the wait.
         await node.PublishAsync("later", "", Deadline.Token);
         var joined = node.WaitWhileJoiningAsync(Deadline.Token);
-        Assert.SkipWhen(joined.IsCompleted, "The whole sync happened within one turn of the member.");
+        Assert.False(joined.IsCompleted);
         Assert.Equal((0, 2), (byTags.Current.Members.Count, ofAll.Current.Members.Count));
 
         await Deadline.UntilAsync(HasJoinedAfterAMoment, () => "the wait for the tags ends");
