@@ -29,6 +29,36 @@ public sealed class MessengerTests : NodeTests
             () => $"the receivers of {name} are known"
         );
 
+    [Fact]
+    public async Task A_call_and_a_send_give_up_after_the_timeouts_of_the_options()
+    {
+        var messaging = new MessagingOptions
+        {
+            CallTimeout = TimeSpan.FromMilliseconds(20),
+            SendTimeout = TimeSpan.FromMilliseconds(30),
+        };
+        var node = Cluster.Start(Options with { Messaging = messaging });
+        using var unread = node.Messenger.Subscribe("unread");
+        await node.WaitWhileJoiningAsync(Deadline.Token);
+        await KnowsAsync(node.Messenger, "unread");
+
+        var call = await Assert.ThrowsAsync<SwimMessageException>(() =>
+            node.Messenger.CallAsync(node.Identity, "unread", new byte[1], null, Deadline.Token)
+        );
+        var send = await Assert.ThrowsAsync<SwimMessageException>(SendUntilFullAsync);
+
+        Assert.Contains("within 0.02 s", call.Message);
+        Assert.Contains("within 0.03 s", send.Message);
+
+        async Task SendUntilFullAsync()
+        {
+            for (var count = 0; count < 20; count++)
+            {
+                await node.Messenger.SendAsync(node.Identity, "unread", new byte[1 << 20], Deadline.Token);
+            }
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -146,6 +146,24 @@ public sealed class KeyRingLogicTests
     }
 
     [Fact]
+    public async Task Lookups_that_have_ended_leave_room_for_later_ones()
+    {
+        var (one, two) = Pair("127.0.0.1");
+
+        for (var lookup = 0; lookup <= LookupBudget.MaxWaiting; lookup++)
+        {
+            await Task.Run(() => one.Waits.ForKey(Guid.NewGuid()), Deadline.Token).Within("a vain lookup");
+            one.Clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        var id = Guid.NewGuid();
+        two.Store.Add([Key(id)]);
+        await Task.Run(() => one.Waits.ForKey(id), Deadline.Token).Within("the lookup");
+
+        Assert.True(one.Store.Replica.Knows(id));
+    }
+
+    [Fact]
     public async Task Only_just_after_its_start_an_instance_waits_for_the_key_of_one_that_it_does_not_know()
     {
         var (one, _) = Pair("127.0.0.1");

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Hosting;
@@ -127,6 +128,44 @@ public sealed class SharedLoginTests
         Assert.Equal("anonymous", await two.UserOfAsync(login));
         Assert.Equal("bob", await two.UserOfAsync(await one.LogInAsync("bob")));
         Assert.Equal(2, two.KeyIds.Length);
+    }
+
+    /// <summary>An instance that confirms at once can win the race against a change that does not wait, so one here never confirms.</summary>
+    [Fact]
+    public async Task Each_kind_of_change_waits_for_the_slowest_instance_and_then_gives_up()
+    {
+        await using var one = await LoginSite.StartAsync();
+        var old = one.CreateKey();
+        await using var two = await LoginSite.StartAsync(new() { Seed = one });
+        await using var silent = await LoginSite.StartAsync(new() { Seed = one, Application = "Silent" });
+        using var unread = silent
+            .App.Services.GetRequiredService<ISwimMessenger>()
+            .Subscribe("data-protection.Shop");
+        await Deadline.UntilAsync(() => ReceiversAt(one) == 3, () => "the instances know each other");
+        Action[] changes =
+        [
+            () => one.CreateKey(),
+            () => one.Keys.RevokeAllKeys(DateTimeOffset.UtcNow.AddDays(-1)),
+            () => one.Keys.DeleteKeys(key => key.KeyId == old),
+        ];
+
+        var times = await Task.WhenAll(changes.Select(TimeAsync)).Within("the changes return");
+
+        // The limit is two seconds, and a timer can be a little early.
+        Assert.All(times, time => Assert.InRange(time, TimeSpan.FromSeconds(1.9), TimeSpan.MaxValue));
+
+        static Task<TimeSpan> TimeAsync(Action change) =>
+            Task.Factory.StartNew(
+                () =>
+                {
+                    var watch = Stopwatch.StartNew();
+                    change();
+                    return watch.Elapsed;
+                },
+                Deadline.Token,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
     }
 
     [Fact]

@@ -134,6 +134,25 @@ public sealed class HubRoutingTests : HubFarm
         await Task.WhenAll(both.Select(client => client.ExpectAsync("hello")));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("ann")]
+    public async Task A_second_connection_waits_until_every_instance_knows_its_id(string user)
+    {
+        var (tap, sender, owner) = await StartTappedAsync();
+        await new HeldConnection(user).ConnectAsync(owner).Within("the first connection");
+        var second = new HeldConnection(user);
+
+        tap.Pause();
+        var connecting = second.ConnectAsync(owner);
+        Assert.False(connecting.IsCompleted);
+        tap.Resume();
+        await connecting.Within("the second connection");
+
+        await sender.Clients.Client(second.ConnectionId).SendAsync("Text", "hello", Deadline.Token);
+        await second.ReadAsync(1);
+    }
+
     [Fact]
     [Trait("Tier", "Long")]
     public async Task An_instance_that_was_too_slow_to_confirm_a_group_still_reaches_it()

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
@@ -32,6 +33,36 @@ public sealed class RouteTableTests
         Assert.True(copy.MayContain(7));
         own.Remove([7]);
         Assert.False(copy.MayContain(7));
+    }
+
+    [Fact]
+    public async Task A_peer_confirms_the_highest_version_that_is_waited_for_and_only_that()
+    {
+        var asked = Channel.CreateUnbounded<(ulong Version, TaskCompletionSource<bool> Reply)>();
+        var peer = new HubPeer(default, (_, version) => Ask(version));
+        var first = peer.ConfirmAsync(1);
+        var later = Task.WhenAll(peer.ConfirmAsync(3), peer.ConfirmAsync(2));
+
+        Assert.Equal(1UL, await ConfirmNextAsync());
+        await first.Within("the first confirmation");
+        Assert.False(peer.ConfirmAsync(2).IsCompleted);
+
+        Assert.Equal(3UL, await ConfirmNextAsync());
+        await later.Within("the later confirmations");
+
+        Task<bool> Ask(ulong version)
+        {
+            var reply = new TaskCompletionSource<bool>();
+            asked.Writer.TryWrite((version, reply));
+            return reply.Task;
+        }
+
+        async Task<ulong> ConfirmNextAsync()
+        {
+            var (version, reply) = await asked.Reader.ReadAsync(Deadline.Token).AsTask().Within("a request");
+            reply.SetResult(true);
+            return version;
+        }
     }
 
     [Theory]

@@ -37,8 +37,10 @@ internal sealed class Shard(string name, WebApplication app) : IAsyncDisposable
 
     public int Requests(string outcome) => Count(_requests, outcome);
 
+    public int Retries(string reason) => Count(_retries, reason);
+
     public Task RetriesAsync(string reason) =>
-        Deadline.UntilAsync(() => Count(_retries, reason) > 0, () => $"{name} retries because of {reason}");
+        Deadline.UntilAsync(() => Retries(reason) > 0, () => $"{name} retries because of {reason}");
 
     public IEnumerable<string> Logged(int id) =>
         from entry in app.Services.GetFakeLogCollector().GetSnapshot()

@@ -47,6 +47,9 @@ public sealed class HubServer : IAsyncDisposable
 
     public IGroupManager Groups => App.Services.GetRequiredService<IHubContext<ChatHub>>().Groups;
 
+    public HubLifetimeManager<ChatHub> Manager =>
+        App.Services.GetRequiredService<HubLifetimeManager<ChatHub>>();
+
     public ISwimCluster Cluster => App.Services.GetRequiredService<ISwimCluster>();
 
     /// <summary>The entries that the backplane has logged.</summary>
