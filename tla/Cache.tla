@@ -19,7 +19,7 @@ CONSTANTS
     IsNewcomer,   \* whether the reader has only just started
     IsTimely,     \* whether a tick waits until all work is done; otherwise any instance may pause
     HasSlowLoads,
-    HasFirewall,  \* whether a partition may look like the end of a process (R20.6)
+    HasFirewall,  \* whether a partition may look like the end of a process (R20.11)
     Waits,        \* WaitForAllInstances
     MaxStale,
     StallTime,

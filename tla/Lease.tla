@@ -13,7 +13,10 @@ CONSTANTS
     Claims,
     Mortal,     \* the voters that may leave or crash
     Restarts,   \* whether a new process then answers at their address
-    Rejected,   \* the voters that a firewall makes look ended
+    Reset,      \* the voters whose connections are reset and refused, while their datagrams pass
+    Walled,     \* the voters behind a firewall that also rejects datagrams, and lets no request through
+    Rejected,   \* the voters that look ended to all others in spite of R20.11, and do not notice it
+    Evidence,   \* the parts of R20.11 and R22.9 that are on: "port", "witness" and "revival"
     Leaving,    \* the voters that are known to have left, although their run may not have ended
     ClocksAgree \* whether the time of day puts each claim's number above all earlier ones
 
@@ -24,9 +27,10 @@ VARIABLES
     tenure,     \* a member's latest claim, and what has become of it
     claims,
     lastNumber, \* of the latest holder
-    hasNumberFallen
+    hasNumberFallen,
+    hearers     \* the voters that have got a datagram of those in Rejected
 
-vars == <<gone, promise, highest, tenure, claims, lastNumber, hasNumberFallen>>
+vars == <<gone, promise, highest, tenure, claims, lastNumber, hasNumberFallen, hearers>>
 
 Voters == 1..Size
 Electorate == Side(Voters, Tiebreaker)
@@ -38,7 +42,22 @@ Idle(n) == [phase |-> "idle", number |-> n, grants |-> {}, knownGone |-> {}, bou
 Holding(n, voters) == [Idle(n) EXCEPT !.phase = "holding", !.grants = voters]
 
 Holders == {m \in Voters : tenure[m].phase = "holding"}
-SeemGone(observer) == gone \cup (Rejected \ {observer})
+
+(* R20.11: the signs that firewalls and sidecars forge for a process that runs. *)
+IsBetween(victims, one, other) == one # other /\ (one \in victims \/ other \in victims)
+Reaches(one, other) == ~IsBetween(Walled, one, other)
+
+HasWitness(observer, subject) ==
+    LET thirds == Running \ {observer, subject}
+    IN  thirds = {} \/ \E third \in thirds : Reaches(observer, third)
+
+SeemsEnded(observer, subject) ==
+    /\ IsBetween(Reset \cup Walled, observer, subject)
+    /\ "port" \in Evidence => IsBetween(Walled, observer, subject)
+    /\ "witness" \in Evidence => HasWitness(observer, subject)
+
+SeemGone(observer) ==
+    gone \cup {v \in Voters : SeemsEnded(observer, v)} \cup (IF observer \in hearers THEN {} ELSE Rejected \ {observer})
 
 Init ==
     /\ gone = {}
@@ -48,6 +67,7 @@ Init ==
     /\ claims = 0
     /\ lastNumber = 1
     /\ hasNumberFallen = FALSE
+    /\ hearers = {}
 
 -----------------------------------------------------------------------------
 (* Promises (R22.1) *)
@@ -78,7 +98,7 @@ LearnHolderEnded(v) == v \in Running /\ promise[v].to \in SeemGone(v) /\ EndProm
 
 Renew(h, granters) ==
     /\ h \in Holders /\ h \in granters
-    /\ \A v \in granters : IsFreeFor(v, h)
+    /\ \A v \in granters : IsFreeFor(v, h) /\ Reaches(v, h)
     /\ \E known \in SUBSET SeemGone(h) : IsQuorum(Electorate, known, granters)
     /\ Promise(granters, h, tenure[h].number)
     /\ tenure' = [tenure EXCEPT ![h].grants = granters]
@@ -112,7 +132,7 @@ Claim(m) ==
 
 GrantClaim(v, m) ==
     /\ tenure[m].phase = "claiming" /\ v \notin tenure[m].grants
-    /\ IsFreeFor(v, m)
+    /\ IsFreeFor(v, m) /\ Reaches(v, m)
     /\ tenure[m].number > highest[v]
     /\ Promise({v}, m, tenure[m].number)
     /\ tenure' = [tenure EXCEPT ![m].grants = @ \cup {v}]
@@ -139,7 +159,18 @@ Go(m) ==
     /\ tenure' = [tenure EXCEPT ![m] = Idle(@.number)]
     /\ UNCHANGED <<promise, highest, claims, lastNumber, hasNumberFallen>>
 
-Next ==
+(* R22.9: a voter hears the first holder, which it took for ended.  If that lease still rests on its *)
+(* promise, the promise binds again, and the voter gives up what it has claimed or won meanwhile.    *)
+Revive(v) ==
+    /\ 1 \in Rejected /\ v \in Running \ (Rejected \cup hearers)
+    /\ hearers' = hearers \cup {v}
+    /\ IF "revival" \in Evidence /\ v \in tenure[1].grants
+       THEN /\ promise' = [promise EXCEPT ![v] = [to |-> 1, number |-> tenure[1].number]]
+            /\ tenure' = [tenure EXCEPT ![v] = Idle(@.number)]
+       ELSE UNCHANGED <<promise, tenure>>
+    /\ UNCHANGED <<gone, highest, claims, lastNumber, hasNumberFallen>>
+
+Step ==
     \/ \E v \in Voters : PromiseExpires(v) \/ TakeRelease(v) \/ LearnHolderEnded(v)
     \/ \E h \in Holders : \E granters \in SUBSET Voters : Renew(h, granters)
     \/ \E m \in Claimants : Claim(m) \/ Win(m)
@@ -147,14 +178,19 @@ Next ==
     \/ \E m \in Voters : GiveUp(m)
     \/ \E m \in Mortal : Go(m)
 
+Next == (Step /\ UNCHANGED hearers) \/ \E v \in Voters : Revive(v)
+
 Spec == Init /\ [][Next]_vars
 
-NextWithLateRequests == Next \/ \E v \in Voters, m \in Voters : GrantInVain(v, m)
+NextWithLateRequests == Next \/ \E v \in Voters, m \in Voters : GrantInVain(v, m) /\ UNCHANGED hearers
 
 SpecWithLateRequests == Init /\ [][NextWithLateRequests]_vars
 
 -----------------------------------------------------------------------------
 AtMostOneHolds == Cardinality(Holders) <= 1
+
+(* Even where the signs of an end are forged, no voter leads beside a holder that it has heard and that counts on it. *)
+HeardHolderHasNoRival == 1 \in Holders => hearers \cap tenure[1].grants \cap Holders = {}
 
 NumbersGrow == ~hasNumberFallen
 

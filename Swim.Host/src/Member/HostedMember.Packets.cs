@@ -27,7 +27,8 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         SetTime(now);
 
-        if (!Admits(source, OutsiderRole.Sender))
+        // An empty datagram is another member's check whether this port is open (R20.11), and no packet.
+        if (!Admits(source, OutsiderRole.Sender) || envelope.IsEmpty)
         {
             return;
         }

@@ -1,5 +1,10 @@
 namespace Swim.Host;
 
+/// <summary>R20.1: the tags leave no room for the offer that the member wants to publish.</summary>
+/// <param name="Reason">The limit that is exceeded.</param>
+/// <param name="IsWithdrawn">Whether the member has no offer at all. Otherwise an earlier one still stands.</param>
+internal sealed record OfferRefusal(string Reason, bool IsWithdrawn);
+
 /// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
 internal sealed class OwnMetadata(HostedMember member)
 {
@@ -9,7 +14,9 @@ internal sealed class OwnMetadata(HostedMember member)
     private Dictionary<string, string> _tags = member.Options.Tags.ToDictionary();
     private KeyClaim _keys = member.Guard.Credentials.Keys.Claim;
     private MemberTraits? _saidTraits;
-    private string? _offer;
+    private MemberOffer? _wantedOffer;
+    private MemberOffer? _saidOffer;
+    private volatile OfferRefusal? _offerRefusal;
 
     // Whether it has ever published more than its traits.
     private bool _hasSaidMore;
@@ -18,6 +25,9 @@ internal sealed class OwnMetadata(HostedMember member)
 
     /// <summary>A change is told with the next metadata, or by <see cref="SayTraits"/>.</summary>
     public MemberTraits Traits { get; set; } = new();
+
+    /// <summary>Null while the others can know the whole offer of this member. Any thread may read it.</summary>
+    public OfferRefusal? OfferRefusal => _offerRefusal;
 
     /// <summary>Says all, if there is anything to say.</summary>
     public void Begin()
@@ -55,21 +65,11 @@ internal sealed class OwnMetadata(HostedMember member)
         }
     }
 
-    /// <exception cref="ArgumentException">The metadata has no room for the offer, and stays as it was.</exception>
+    /// <summary>Publishes the offer now, or as soon as the tags leave room for it.</summary>
     public void SetOffer(MemberOffer offer)
     {
-        var previous = _offer;
-        _offer = offer.ToTag();
-
-        try
-        {
-            Say(_tags, _keys);
-        }
-        catch (ArgumentException)
-        {
-            _offer = previous;
-            throw;
-        }
+        _wantedOffer = offer;
+        Say(_tags, _keys);
     }
 
     public void SayTraits()
@@ -97,21 +97,63 @@ internal sealed class OwnMetadata(HostedMember member)
     private bool HasMoreThanTraits(Dictionary<string, string> tags, KeyClaim keys) =>
         member.Options.Name is not null || tags.Count + keys.Accepted.Count + PublicKey.Length > 0;
 
+    /// <summary>
+    /// R20.1: an offer that does not fit beside the tags yields. If its features work without one, it is withdrawn as a whole, because
+    /// the others would take a part of it for all that this member has. Otherwise the earlier offer stays.
+    /// </summary>
     private void Say(Dictionary<string, string> tags, KeyClaim keys, string field = "Tags")
     {
-        // Without an instance id, a member that only answers a request for traits still counts as one that says nothing of itself.
-        var saysMore = _hasSaidMore || _offer is not null || HasMoreThanTraits(tags, keys);
-        var said = MetadataFormat.Encode(
+        var offer = _wantedOffer;
+        OfferRefusal? refusal = null;
+        ReadOnlyMemory<byte> said;
+
+        try
+        {
+            said = Encode(tags, keys, offer, field);
+        }
+        catch (ArgumentException exception) when (offer is not null)
+        {
+            offer = offer.IsDispensable ? null : _saidOffer;
+            said = Encode(tags, keys, offer, field);
+            refusal = new OfferRefusal(exception.Message, IsWithdrawn: offer is null);
+        }
+
+        var wasRefused = _offerRefusal is not null;
+
+        // It is set first, because the readers of the event that follows look at it.
+        _offerRefusal = member.IsDefunct ? _offerRefusal : refusal;
+        member.Instance.SetMetadata(said, member.Runtime);
+        _hasSaidMore = SaysMore(tags, keys);
+        _tags = tags;
+        _keys = keys;
+        _saidTraits = Traits;
+        _saidOffer = offer;
+
+        if (refusal is not null && !wasRefused)
+        {
+            Log.OfferRefused(member.Logger, refusal.Reason);
+        }
+    }
+
+    /// <summary>Without an instance id, a member that only answers a request for traits still counts as one that says nothing of itself.</summary>
+    private bool SaysMore(Dictionary<string, string> tags, KeyClaim keys) =>
+        _hasSaidMore || _wantedOffer is not null || HasMoreThanTraits(tags, keys);
+
+    private ReadOnlyMemory<byte> Encode(
+        Dictionary<string, string> tags,
+        KeyClaim keys,
+        MemberOffer? offer,
+        string field
+    ) =>
+        MetadataFormat.Encode(
             member.Options.Name,
-            _offer is null ? tags : new Dictionary<string, string>(tags) { [MemberOffer.TagKey] = _offer },
-            saysMore ? _instanceId : Guid.Empty,
+            offer is null
+                ? tags
+                : new Dictionary<string, string>(tags) { [MemberOffer.TagKey] = offer.ToTag() },
+            SaysMore(tags, keys) ? _instanceId : Guid.Empty,
             keys,
             PublicKey.Span,
             field,
             Traits
         );
-        member.Instance.SetMetadata(said, member.Runtime);
-        (_tags, _keys, _saidTraits) = (tags, keys, Traits);
-        _hasSaidMore = saysMore;
-    }
 }

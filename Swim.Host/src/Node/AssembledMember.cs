@@ -51,6 +51,7 @@ internal sealed class AssembledMember
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local));
         FirstSync = new FirstSync(Member, Joiner is not null);
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
+        EndWatch = new EndWatch(Member, world.PostToMessenger);
         Arrival = new Arrival(
             Member,
             Joiner is not null,
@@ -82,6 +83,7 @@ internal sealed class AssembledMember
                 : null,
             options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
             MessengerFeed,
+            EndWatch,
             world.Watcher,
         ]);
         var form = Member.Guard.Credentials.Sending is null ? "plain" : "encrypted";
@@ -100,6 +102,7 @@ internal sealed class AssembledMember
     public Diagnosis Diagnosis { get; }
 
     public MessengerFeed MessengerFeed { get; }
+    public EndWatch EndWatch { get; }
     public Arrival Arrival { get; }
     public FirstSync FirstSync { get; }
     public JoinRequests JoinRequests { get; }

@@ -4,10 +4,20 @@ namespace Swim.Host;
 internal sealed partial class NodeMessenger
 {
     /// <inheritdoc cref="Subscribe"/>
-    public ISwimSubscription SubscribeReserved(string name)
+    public ISwimSubscription SubscribeReserved(string name) => SubscribeAs(name, NameOwners.Of(name));
+
+    /// <summary>Subscribes a feature to its name. A messenger that wraps the member's own treats the feature like the application.</summary>
+    public static ISwimSubscription SubscribeFeature(ISwimMessenger messenger, string name, NameOwner owner)
     {
-        Activate();
-        return new NodeSubscription(this, name);
+        MessageBounds.RequireMessageName(name, nameof(name));
+        return messenger is NodeMessenger own ? own.SubscribeAs(name, owner) : messenger.Subscribe(name);
+    }
+
+    /// <inheritdoc cref="Messenger.FateOf"/>
+    public Fate FateOf(NodeIdentity process)
+    {
+        using var turn = Driver.Enter();
+        return turn.Messenger.FateOf(process);
     }
 
     /// <inheritdoc cref="AddCapability"/>
@@ -28,4 +38,10 @@ internal sealed partial class NodeMessenger
     ) => TransmitAsync(RecordKind.Call, target, name, payload, timeout, cancellationToken);
 
     public static bool IsReserved(string name) => name.StartsWith("swim:", StringComparison.Ordinal);
+
+    private NodeSubscription SubscribeAs(string name, NameOwner owner)
+    {
+        Activate();
+        return new NodeSubscription(this, name, owner);
+    }
 }

@@ -52,12 +52,18 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
         );
 
     /// <summary>Gives it the member that has just started.</summary>
-    public void Attach(NodeLoop loop, MessengerFeed feed, SwimInstance<NodeIdentity> instance)
+    public void Attach(NodeLoop loop, AssembledMember parts)
     {
+        var feed = parts.MessengerFeed;
+        var instance = parts.Member.Instance;
         _feed = feed;
         _instance = instance;
         Logger.Names = () => new KnownNames(instance.Snapshot);
-        Driver.Attach(loop.Streams, offer => loop.Post(() => feed.Declare(offer)));
+        Driver.Attach(
+            loop.Streams,
+            offer => loop.Post(() => feed.Declare(offer)),
+            closure => loop.Post(() => parts.EndWatch.Examine(closure))
+        );
 
         lock (_activation)
         {
@@ -152,7 +158,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     public ISwimSubscription Subscribe(string name)
     {
         MessageBounds.RequireMessageName(name, nameof(name));
-        return SubscribeReserved(name);
+        return SubscribeAs(name, NameOwners.Of(name));
     }
 
     public void AddPublication(string topic)

@@ -11,12 +11,12 @@ internal sealed class NodeSubscription : ISwimSubscription
     private TaskCompletionSource? _arrival;
     private int _readers;
 
-    public NodeSubscription(NodeMessenger messenger, string name)
+    public NodeSubscription(NodeMessenger messenger, string name, NameOwner owner)
     {
         _messenger = messenger;
         _replySender = Reply;
         using var turn = messenger.Driver.Enter();
-        _subscriber = turn.Messenger.Subscribe(name, () => _arrival?.TrySetResult());
+        _subscriber = turn.Messenger.Subscribe(name, owner, () => _arrival?.TrySetResult());
     }
 
     public TimeSpan UnconfirmedTime

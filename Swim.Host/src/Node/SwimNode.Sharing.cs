@@ -135,8 +135,7 @@ public sealed partial class SwimNode
     {
         RequireOwnName(key, nameof(key));
         RequireContent(value, nameof(value));
-        await WriteStateAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken)
-            .ConfigureAwait(false);
+        await SetAnyStateAsync(key, value, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Gets the value of a key from the local copy of the cluster's shared state.</summary>
@@ -191,6 +190,13 @@ public sealed partial class SwimNode
         // What is too long is refused by this call, and not by the first read.
         return AskAsync(query.Encode(), cancellationToken);
     }
+
+    /// <summary>Sets a state whose key may be a reserved one.</summary>
+    internal Task SetAnyStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        CancellationToken cancellationToken
+    ) => WriteStateAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken);
 
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
         StateWrites.RunAsync(_loop, _parts, write, cancellationToken);

@@ -61,7 +61,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
             _parts = new AssembledMember(options, world, create);
             options.KeyProvider?.KeysChanged += OnKeysChanged;
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
-            _messenger.Attach(_loop, _parts.MessengerFeed, Instance);
+            _messenger.Attach(_loop, _parts);
             _loop.Start(Member, Failed);
         }
         catch
@@ -72,6 +72,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
         }
 
         Keys = new NodeKeys(_loop, _parts, _readers.Joined.Task);
+        RunningNodes.Add(this);
 
         if (_parts.Joiner is not null)
         {
@@ -212,6 +213,9 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <inheritdoc cref="Diagnosis.MayBeUnheard"/>
     internal bool MayBeUnheard => _parts.Diagnosis.MayBeUnheard;
 
+    /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>
+    internal OfferRefusal? OfferRefusal => Member.Metadata.OfferRefusal;
+
     /// <inheritdoc cref="JoinHints.Misconfiguration"/>
     internal string? Misconfiguration => _parts.Diagnosis.Joining.Misconfiguration ?? SeedsMisconfiguration;
 
@@ -219,6 +223,9 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     internal string? SeedsMisconfiguration { get; set; }
 
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
+
+    /// <summary>Is awaited when a node that is disposed has left, and can still send messages. The token ends the wait.</summary>
+    internal Func<CancellationToken, Task>? BeforeFarewell { get; set; }
 
     /// <summary>The log of this node, which knows the names of members.</summary>
     internal NamingLog Logger => Member.Logger;
@@ -267,6 +274,14 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
         catch (Exception exception)
         {
             Log.LeaveFailed(Member.Logger, exception);
+        }
+
+        if (Snapshot.HasLeft && BeforeFarewell is { } finish)
+        {
+            // The other half of the time is for the farewell.
+            using var half = new CancellationTokenSource(options.LeaveTimeout / 2);
+            using var first = CancellationTokenSource.CreateLinkedTokenSource(half.Token, limit.Token);
+            await finish(first.Token).ConfigureAwait(false);
         }
 
         // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.

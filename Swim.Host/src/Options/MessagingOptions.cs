@@ -14,6 +14,8 @@ public sealed record MessagingOptions
     /// </summary>
     public const int MaxNames = 256;
 
+    internal const int DefaultMaxCallsInFlight = 4096;
+
     // A receiver acknowledges after half as many bytes, so a smaller buffer would wait for heartbeats.
     private const int MinBytes = 256 << 10;
     private const int MaxBytes = 1 << 30;
@@ -49,7 +51,8 @@ public sealed record MessagingOptions
     /// The maximum number of outgoing calls that may wait for a reply, and of incoming calls that are handled
     /// concurrently, from 1 to 1,048,576. The default is 4,096.
     /// </summary>
-    public int MaxCallsInFlight { get; set; } = 4096;
+    /// <remarks>The calls of Swim's own features, such as jobs and caches, are counted separately.</remarks>
+    public int MaxCallsInFlight { get; set; } = DefaultMaxCallsInFlight;
 
     /// <summary>
     /// The maximum number of members to which the local member may have messaging connections, from 1 to

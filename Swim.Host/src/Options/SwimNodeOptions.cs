@@ -157,8 +157,13 @@ public sealed partial record SwimNodeOptions
     /// How long a member waits for a seed to answer before it acts as a cluster of one, from zero to one day.
     /// The default is 30 seconds.
     /// </summary>
-    /// <remarks>The member keeps trying its seeds afterwards. See <see cref="SwimNode.IsJoining"/>.</remarks>
-    public TimeSpan AloneAfter { get; init; } = TimeSpan.FromSeconds(30);
+    /// <remarks>
+    /// The member keeps trying its seeds afterwards. See <see cref="SwimNode.IsJoining"/>. With the default, jobs wait longer for
+    /// a silent seed, because they may be running there. Any other value applies to jobs too.
+    /// </remarks>
+    public TimeSpan AloneAfter { get; init; } = DefaultAloneAfter;
+
+    internal static TimeSpan DefaultAloneAfter => TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The interval at which a member that has joined contacts the seeds that are not in its cluster: more

@@ -61,6 +61,21 @@ internal sealed class ChannelSocket(MessengerDriver driver) : IChannelSocket, IT
         _socket?.Dispose();
     }
 
+    /// <param name="fault">The error of the socket; null at the end of its stream.</param>
+    public static SocketEnd EndOf(Exception? fault) =>
+        fault switch
+        {
+            null => SocketEnd.Closed,
+            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => SocketEnd.Refused,
+            SocketException
+            {
+                SocketErrorCode: SocketError.ConnectionReset
+                    or SocketError.ConnectionAborted
+                    or SocketError.Shutdown
+            } => SocketEnd.Reset,
+            _ => SocketEnd.Failed,
+        };
+
     void IThreadPoolWorkItem.Execute() => _ = WriteAsync();
 
     private static bool IsFault(Exception exception) =>
@@ -127,6 +142,10 @@ internal sealed class ChannelSocket(MessengerDriver driver) : IChannelSocket, IT
                     return;
                 }
             }
+
+            // The system reports a reset once. If a write has got that report, the read sees only the end of the stream. An empty write
+            // fails in that case, and succeeds after an orderly close.
+            await _socket.SendAsync(ReadOnlyMemory<byte>.Empty).ConfigureAwait(false);
         }
         catch (Exception exception) when (IsFault(exception))
         {
@@ -162,8 +181,7 @@ internal sealed class ChannelSocket(MessengerDriver driver) : IChannelSocket, IT
 
     private void Fail(Exception? exception)
     {
-        var wasRefused = exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
         using var turn = driver.Enter();
-        turn.Messenger.Disconnected(_connection, wasRefused);
+        turn.Messenger.Disconnected(_connection, EndOf(exception));
     }
 }

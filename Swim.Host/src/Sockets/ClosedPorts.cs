@@ -12,23 +12,30 @@ internal static class ClosedPorts
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>True if the machine of each endpoint says that the port is closed; false if any is silent.</summary>
-    public static async Task<bool> AreAllClosedAsync(
-        IReadOnlyList<IPEndPoint> endPoints,
-        CancellationToken stop
-    )
+    public static async Task<bool> AreAllClosedAsync(CheckPortsClosed check, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(AnswerTimeout);
-        var checks = endPoints.Select(endPoint => IsClosedAsync(endPoint, timeout.Token));
+        var checks = check.EndPoints.Select(endPoint => IsClosedAsync(endPoint, check.Source, timeout.Token));
         var results = await Task.WhenAll(checks).ConfigureAwait(false);
         return !results.Contains(false);
     }
 
-    private static async Task<bool> IsClosedAsync(IPEndPoint endPoint, CancellationToken timeout)
+    private static async Task<bool> IsClosedAsync(
+        IPEndPoint endPoint,
+        IPAddress? source,
+        CancellationToken timeout
+    )
     {
         try
         {
             using var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+
+            if (source?.AddressFamily == endPoint.AddressFamily)
+            {
+                socket.Bind(new IPEndPoint(source, 0));
+            }
+
             socket.Connect(endPoint);
             await socket.SendAsync(ReadOnlyMemory<byte>.Empty, timeout).ConfigureAwait(false);
             await socket.ReceiveAsync(new byte[1], timeout).ConfigureAwait(false);

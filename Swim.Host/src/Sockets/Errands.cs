@@ -33,7 +33,7 @@ internal static class Errands
             case ListAddresses list:
                 return (options.ListAddresses ?? MachineAddresses.List)(list.Seeds);
             case CheckPortsClosed check:
-                return await ClosedPorts.AreAllClosedAsync(check.EndPoints, stop).ConfigureAwait(false);
+                return await ClosedPorts.AreAllClosedAsync(check, stop).ConfigureAwait(false);
             case ReadSeeds { Provider: FileSeedProvider file }:
                 return file.Read();
             case ReadSeeds read:

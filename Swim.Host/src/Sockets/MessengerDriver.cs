@@ -20,6 +20,7 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
     private long _armedFor = MemberClock.Never;
     private StreamTransport? _streams;
     private Action<MemberOffer>? _declare;
+    private Action<Closure>? _examine;
     private MemberOffer? _offer;
 
     public MessengerDriver(
@@ -36,11 +37,12 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
     }
 
     /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
-    public void Attach(StreamTransport? streams, Action<MemberOffer> declare)
+    public void Attach(StreamTransport? streams, Action<MemberOffer> declare, Action<Closure> examine)
     {
         using var turn = Enter();
         _streams = streams;
         _declare = declare;
+        _examine = examine;
         streams?.ChannelArrived = Adopt;
 
         if (_offer is not null)
@@ -86,6 +88,8 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
         _offer = offer;
         _declare?.Invoke(offer);
     }
+
+    void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
 
     private void Adopt(Socket socket, byte[] firstFrame) =>
         Post(messenger => new ChannelSocket(this).Accept(messenger, socket, firstFrame));

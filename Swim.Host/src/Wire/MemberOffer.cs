@@ -29,6 +29,9 @@ internal sealed record MemberOffer(
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
 
+    /// <summary>Whether all its names are those of features that also work without an offer. It is not part of the tag.</summary>
+    public bool IsDispensable { get; init; }
+
     public bool SpeaksChannels => Capabilities.Contains(Channels);
 
     public string ToTag()

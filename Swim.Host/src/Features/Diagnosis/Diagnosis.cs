@@ -38,20 +38,22 @@ internal sealed class Diagnosis : Feature
     private NodeIdentity Self => _member.Identity;
 
     /// <summary>Whether this member hears no other, although others may be running. Any thread may read it.</summary>
-    public bool MayBeCutOff =>
-        Joining.HasSilentSeeds
-        || Hints.Read().Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
+    public bool MayBeCutOff => Joining.HasSilentSeeds || HasLostAll;
 
     /// <summary>
     /// Whether other members may be running that do not hear this one: it is cut off, or it knows of others and none has answered a probe. It
-    /// is false if the options say not to wait for others. Any thread may read it.
+    /// is false if the options say not to wait for others. Seeds do not count if the options say how long to wait for them. Any thread may read it.
     /// </summary>
     public bool MayBeUnheard =>
         _member.Options.AloneAfter > TimeSpan.Zero
         && (
-            MayBeCutOff
+            (Joining.HasSilentSeeds && _member.Options.AloneAfter == SwimNodeOptions.DefaultAloneAfter)
+            || HasLostAll
             || (KnowsOfOthers && _member.Telemetry.RecentProbes().All(probe => probe.RoundTrip is null))
         );
+
+    private bool HasLostAll =>
+        Hints.Read().Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
 
     private bool KnowsOfOthers =>
         _member.Snapshot is var now

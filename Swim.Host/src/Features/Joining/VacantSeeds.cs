@@ -1,9 +1,4 @@
-using System.Net;
-
 namespace Swim.Host;
-
-/// <summary>Asks the machines of these endpoints whether their UDP ports are closed. The result is true if all of them are.</summary>
-internal sealed record CheckPortsClosed(IReadOnlyList<IPEndPoint> EndPoints) : Errand<bool>;
 
 /// <summary>
 /// Finds out that this member is the first instance, so that it does not wait for <see cref="SwimNodeOptions.AloneAfter"/>. The machine

@@ -17,6 +17,23 @@ internal interface IMessengerEffects
 
     /// <summary>Has the member publish this offer in its metadata.</summary>
     void Declare(MemberOffer offer);
+
+    /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="Messenger.Examined"/>.</summary>
+    void Examine(Closure closure);
+}
+
+/// <summary>How a socket has ended.</summary>
+internal enum SocketEnd
+{
+    /// <summary>The other end has closed the connection in order.</summary>
+    Closed,
+    Reset,
+
+    /// <summary>The other machine has refused to connect.</summary>
+    Refused,
+
+    /// <summary>Any other error, such as an unreachable machine. It says nothing about the other process.</summary>
+    Failed,
 }
 
 /// <summary>The steps of the handshake (R20.2).</summary>

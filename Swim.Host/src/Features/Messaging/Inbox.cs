@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>The subscribers of one name at this member, and the processes that send to them.</summary>
-internal sealed class Inbox(string name, uint serial, MemberClock clock)
+internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance allowance, MemberClock clock)
 {
     // Each queued message needs the time of the last confirmation, which takes a look at all publishers. An older value is safe.
     private const long RecomputeAfter = 100 * TimeSpan.TicksPerMillisecond;
@@ -10,6 +10,10 @@ internal sealed class Inbox(string name, uint serial, MemberClock clock)
     private long _recomputeAt;
 
     public string Name => name;
+    public NameOwner Owner => owner;
+
+    /// <summary>Counts the calls of this name, in both directions.</summary>
+    public Allowance Allowance => allowance;
 
     /// <summary>Tells this subscription from earlier ones of the same name, for which a publisher may still answer.</summary>
     public uint Serial => serial;

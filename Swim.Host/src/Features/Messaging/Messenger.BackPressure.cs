@@ -6,7 +6,14 @@ internal sealed partial class Messenger
     // After a publish has waited in vain, the subscriber is not waited for during this many times that wait.
     private const int SkipFactor = 10;
 
-    private long _waitingBytes;
+    /// <summary>R20.12: the call of a feature does not wait for the outbox, because the application can keep that full without end.</summary>
+    private bool HasRoom(PeerChannel channel, string name, Transmission? transmission)
+    {
+        var hasRoomInOutbox =
+            !channel.IsOutboxFull
+            || (transmission is { Allowance.IsOfFeature: true } && channel.Outbox.Bytes < FeatureLimit);
+        return hasRoomInOutbox && channel.HasRoomInQueue(name, transmission?.Kind ?? RecordKind.Published);
+    }
 
     /// <summary>Puts a message into a channel, or into its lane. A publish that must not wait skips the channel.</summary>
     private void Offer(PeerChannel channel, Transmission transmission)
@@ -14,7 +21,7 @@ internal sealed partial class Messenger
         var name = transmission.Name;
         var lane = channel.Lanes.Count == 0 ? null : channel.Lanes.GetValueOrDefault(name);
 
-        if (channel.HasRoomFor(name, transmission.Kind) && lane is not { Waiters.Count: > 0 })
+        if (HasRoom(channel, name, transmission) && lane is not { Waiters.Count: > 0 })
         {
             Admit(channel, lane, transmission);
             return;
@@ -83,14 +90,14 @@ internal sealed partial class Messenger
 
         while (lanes.TryDequeue(out var lane))
         {
-            var kind = lane.Waiters.First?.Value.Transmission.Kind ?? RecordKind.Published;
+            var next = lane.Waiters.First?.Value.Transmission;
 
-            if (!channel.HasRoomFor(lane.Name, kind))
+            if (!HasRoom(channel, lane.Name, next))
             {
                 continue;
             }
 
-            if (kind == RecordKind.Published)
+            if (next is null or { Kind: RecordKind.Published })
             {
                 lane.IsStalled = false;
                 lane.BlockedSince = Now;
@@ -219,22 +226,23 @@ internal sealed partial class Messenger
     private bool TryReserve(Transmission transmission)
     {
         var bytes = transmission.Record.Length + 4 * MessageBounds.Overhead;
+        var allowance = transmission.Allowance;
 
         if (
             transmission.WaitingBytes == 0
-            && (_waitingBytes == 0 || _waitingBytes + bytes <= options.MaxWaitingBytes)
+            && (allowance.WaitingBytes == 0 || allowance.WaitingBytes + bytes <= options.MaxWaitingBytes)
         )
         {
             transmission.WaitingBytes = bytes;
-            _waitingBytes += bytes;
+            allowance.WaitingBytes += bytes;
         }
 
         return transmission.WaitingBytes > 0;
     }
 
-    private void Release(Transmission transmission)
+    private static void Release(Transmission transmission)
     {
-        _waitingBytes -= transmission.WaitingBytes;
+        transmission.Allowance.WaitingBytes -= transmission.WaitingBytes;
         transmission.WaitingBytes = 0;
     }
 

@@ -5,12 +5,17 @@ namespace Swim.Host;
 /// <content>Matches replies with calls, and tells a handler when its caller no longer waits (R20.10).</content>
 internal sealed partial class Messenger
 {
-    private int _ownCalls;
-    private int _incomingCalls;
+    private readonly Allowance _application = new(options.MaxCallsInFlight, isOfFeature: false);
+
+    // It is for the calls of features that this member only asks, such as the dashboard pages of others.
+    private readonly Allowance _otherFeatures = Allowance.ForFeature(options);
 
     // Replies do not wait for room, because their callers may be what holds up the channel. Beyond this they are replaced by an error.
     private long ReplyLimit =>
         (long)options.BufferBytes + options.MaxWaitingBytes + MessagingOptions.MaxPayloadBytes;
+
+    // R20.12: the calls and replies of features may fill an outbox further than those of the application.
+    private long FeatureLimit => ReplyLimit + MessagingOptions.MaxPayloadBytes;
 
     /// <summary>Sends the reply to a call, unless the call has ended.</summary>
     public void Reply(IncomingCall call, byte[] record)
@@ -22,7 +27,8 @@ internal sealed partial class Messenger
 
         var channel = call.Channel;
         EndIncoming(call);
-        var isTooMuch = channel.Outbox.Bytes + record.Length > ReplyLimit;
+        var isTooMuch =
+            channel.Outbox.Bytes + record.Length > (call.Allowance.IsOfFeature ? FeatureLimit : ReplyLimit);
         Append(channel, isTooMuch ? DroppedReply(call.Id) : record);
 
         if (_isStopping)
@@ -39,16 +45,22 @@ internal sealed partial class Messenger
             "It has run, but its reply was dropped, because the caller did not take the replies before it in time."u8
         );
 
-    private void UncountCall(Transmission transmission)
+    private Allowance AllowanceOf(Transmission transmission) =>
+        transmission.Kind != RecordKind.Call ? _application
+        : _inboxes.TryGetValue(transmission.Name, out var inbox) ? inbox.Allowance
+        : NameOwners.Of(transmission.Name) == NameOwner.Application ? _application
+        : _otherFeatures;
+
+    private static void UncountCall(Transmission transmission)
     {
         if (transmission.Kind == RecordKind.Call)
         {
-            _ownCalls--;
+            transmission.Allowance.OwnCalls--;
             transmission.Sent?.Channel.OwnCalls.Remove(transmission.CallId);
         }
     }
 
-    private void RegisterCall(PeerChannel channel, Transmission call)
+    private static void RegisterCall(PeerChannel channel, Transmission call)
     {
         call.Sent = (channel, channel.Outbox.End);
         call.Record = [];
@@ -123,7 +135,7 @@ internal sealed partial class Messenger
 
         if (
             inbox is null
-            || _incomingCalls >= options.MaxCallsInFlight
+            || inbox.Allowance.IncomingCalls >= inbox.Allowance.MaxCalls
             || IsOverflowing(inbox.Subscribers[0])
         )
         {
@@ -134,9 +146,9 @@ internal sealed partial class Messenger
             return true;
         }
 
-        var call = new IncomingCall(channel, id);
+        var call = new IncomingCall(channel, id, inbox.Allowance);
         channel.IncomingCalls[id] = call;
-        _incomingCalls++;
+        call.Allowance.IncomingCalls++;
 
         // A call has one reply, so only the oldest subscription gets it.
         inbox
@@ -196,10 +208,10 @@ internal sealed partial class Messenger
         }
     }
 
-    private void EndIncoming(IncomingCall call)
+    private static void EndIncoming(IncomingCall call)
     {
         call.HasEnded = true;
         call.Channel.IncomingCalls.Remove(call.Id);
-        _incomingCalls--;
+        call.Allowance.IncomingCalls--;
     }
 }

@@ -72,26 +72,6 @@ internal sealed partial class Messenger
         }
     }
 
-    /// <summary>The socket failed, or the other end closed it.</summary>
-    /// <param name="connection">Its connection.</param>
-    /// <param name="wasRefused">Whether the other machine refused to connect, which it does when no process listens.</param>
-    public void Disconnected(ChannelConnection connection, bool wasRefused)
-    {
-        connection.Channel?.WasClosedByPeer |= connection.Stage == ConnectionStage.Open;
-
-        if (wasRefused && connection is { Stage: not ConnectionStage.Closed, Channel: { } channel })
-        {
-            channel.WasRefused = true;
-            FailCalls(channel, "refuses connections");
-
-            // A member that has left is told of no further changes, so it would wait for this process until its time is up.
-            channel.HasPeerStopped |= _isStopping;
-        }
-
-        Close(connection);
-        CheckStopped();
-    }
-
     /// <summary>Closes connections. Their channels connect again, and lose nothing.</summary>
     public void CloseConnections(Func<ChannelConnection, bool> which)
     {
@@ -253,7 +233,8 @@ internal sealed partial class Messenger
         connection.Stage = ConnectionStage.Open;
         channel.Outbox.Rewind();
         channel.FailedDials = 0;
-        channel.WasClosedByPeer = false;
+        channel.Closure = null;
+        channel.Verdict = Fate.Unknown;
         channel.WasRefused = false;
         channel.UsedAt = Now;
         channel.IsStatusDue = true;
@@ -286,7 +267,7 @@ internal sealed partial class Messenger
         // Only members are dialled, so that a stranger cannot have this one connect to a victim.
         if (
             channel.Connection is not null
-            || !channel.NeedsConnection
+            || !(channel.NeedsConnection || IsClosureUnexplained(channel))
             || channel.Peer.Standing != Standing.Active
         )
         {

@@ -92,7 +92,10 @@ internal sealed partial class Messenger
             _capabilities.ToHashSet(StringComparer.Ordinal),
             _inboxes.ToDictionary(entry => entry.Key, entry => entry.Value.Serial, StringComparer.Ordinal),
             _publications.Keys.ToHashSet(StringComparer.Ordinal)
-        );
+        )
+        {
+            IsDispensable = _capabilities.Concat(_inboxes.Keys).Concat(_publications.Keys).All(HasFallback),
+        };
         effects.Declare(_offer);
 
         if (_self is not null)
@@ -102,6 +105,9 @@ internal sealed partial class Messenger
             RouteWaiting();
         }
     }
+
+    private bool HasFallback(string name) =>
+        (_inboxes.GetValueOrDefault(name)?.Owner ?? NameOwners.Of(name)) == NameOwner.FeatureWithFallback;
 
     /// <summary>Brings what goes to a process and what is expected from it in line with its offer.</summary>
     private void MatchTopics(Peer peer)

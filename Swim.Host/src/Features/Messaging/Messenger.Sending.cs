@@ -17,6 +17,7 @@ internal sealed partial class Messenger
     public void Begin(Transmission transmission, TimeSpan timeout)
     {
         transmission.Timeout = timeout;
+        transmission.Allowance = AllowanceOf(transmission);
         var waitsForJoin = !_hasJoined && transmission.Kind != RecordKind.Call;
         transmission.Deadline = _clock.After(waitsForJoin && timeout < JoinWait ? JoinWait : timeout);
 
@@ -26,7 +27,7 @@ internal sealed partial class Messenger
             return;
         }
 
-        _ownCalls += transmission.Kind == RecordKind.Call ? 1 : 0;
+        transmission.Allowance.OwnCalls += transmission.Kind == RecordKind.Call ? 1 : 0;
 
         if (!TryRoute(transmission))
         {
@@ -58,10 +59,8 @@ internal sealed partial class Messenger
         transmission.Kind switch
         {
             _ when _isStopping => StoppedError(),
-            RecordKind.Call when _ownCalls >= options.MaxCallsInFlight => MessageErrors.Limit(
-                nameof(options.MaxCallsInFlight),
-                options.MaxCallsInFlight
-            ),
+            RecordKind.Call when transmission.Allowance.OwnCalls >= transmission.Allowance.MaxCalls =>
+                MessageErrors.Limit(nameof(options.MaxCallsInFlight), transmission.Allowance.MaxCalls),
             RecordKind.Published => TryAddPublication(transmission.Name),
             _ => null,
         };

@@ -12,9 +12,10 @@ internal sealed partial class Messenger
     private uint _lastSerial;
 
     /// <param name="name">The name or topic.</param>
+    /// <param name="owner">Who uses it.</param>
     /// <param name="wake">Wakes the reader. It must not block, nor run the reader.</param>
     /// <exception cref="SwimMessageException">The offer has no room for another name.</exception>
-    public Subscriber Subscribe(string name, Action wake)
+    public Subscriber Subscribe(string name, NameOwner owner, Action wake)
     {
         if (_isStopping)
         {
@@ -30,7 +31,8 @@ internal sealed partial class Messenger
                 throw lack;
             }
 
-            inbox = _inboxes[name] = new Inbox(name, ++_lastSerial, _clock);
+            var allowance = owner == NameOwner.Application ? _application : Allowance.ForFeature(options);
+            inbox = _inboxes[name] = new Inbox(name, ++_lastSerial, owner, allowance, _clock);
         }
 
         var subscriber = new Subscriber(inbox, options.QueueBytes, wake);

@@ -94,17 +94,8 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             return;
         }
 
-        try
-        {
-            member.Metadata.SetOffer(offer);
-            _undeclared = null;
-        }
-        catch (ArgumentException exception)
-        {
-            // The tags may become shorter.
-            Log.OfferRefused(member.Repeats, exception.Message);
-            DueAt = member.Clock.After(TimeSpan.FromSeconds(1));
-        }
+        member.Metadata.SetOffer(offer);
+        _undeclared = null;
     }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)

@@ -47,20 +47,23 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     /// <summary>Whether the other process is known to have stopped, whatever membership says.</summary>
     public bool HasPeerStopped { get; set; }
 
-    /// <summary>Whether the last open connection was closed by the other machine, and not by a timeout here.</summary>
-    public bool WasClosedByPeer { get; set; }
+    /// <summary>How the other machine has closed the last open connection; null if it has not, or a timeout here has.</summary>
+    public Closure? Closure { get; set; }
+
+    /// <summary>What <see cref="EndWatch"/> has found out since the closure.</summary>
+    public Fate Verdict { get; set; }
 
     /// <summary>Whether the other machine has refused a connection since the last open one.</summary>
     public bool WasRefused { get; set; }
 
     /// <summary>
-    /// R20.6: whether the other process is known to have ended. A refusal alone is no proof, because a firewall may reject connections. But
-    /// the system of a process that ends also closes the connection that is open.
+    /// R20.11: whether the other process is known to have ended. One that has left has announced its end, so a sign of TCP is enough.
     /// </summary>
     public bool HasPeerEnded =>
         HasPeerStopped
         || peer.Standing == Standing.Replaced
-        || (peer.Standing == Standing.Left ? WasClosedByPeer || WasRefused : WasClosedByPeer && WasRefused);
+        || Verdict == Fate.Ended
+        || (peer.Standing == Standing.Left && (Closure is not null || WasRefused));
 
     public Outbox Outbox { get; } = new();
 
@@ -109,9 +112,8 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
         !Outbox.IsEmpty || Feeds.Count > 0 || OwnCalls.Count > 0 || Lanes.Count > 0;
 
     /// <summary>A publish takes no credit, because a subscriber that reads slowly must not set the pace for all others.</summary>
-    public bool HasRoomFor(string name, RecordKind kind) =>
-        !IsOutboxFull
-        && (!FullThere.TryGetValue(name, out var credit) || (credit > 0 && kind != RecordKind.Published));
+    public bool HasRoomInQueue(string name, RecordKind kind) =>
+        !FullThere.TryGetValue(name, out var credit) || (credit > 0 && kind != RecordKind.Published);
 }
 
 /// <summary>The messages of one name that wait for room in a channel, and the count of those that have skipped it (R20.5).</summary>

@@ -20,6 +20,9 @@ internal sealed class Transmission(
     /// <summary>Its bytes. They are released once it is in an outbox.</summary>
     public byte[] Record { get; set; } = record;
 
+    /// <summary>The limits that it counts against. They are set when it begins.</summary>
+    public Allowance Allowance { get; set; } = null!;
+
     public TimeSpan Timeout { get; set; }
     public long Deadline { get; set; }
 
@@ -81,9 +84,10 @@ internal sealed class Transmission(
 internal delegate void ReplySender(IncomingCall call, byte[] record);
 
 /// <summary>A call of another member, or of this one, that has no reply yet.</summary>
-internal sealed class IncomingCall(PeerChannel channel, ulong id)
+internal sealed class IncomingCall(PeerChannel channel, ulong id, Allowance allowance)
 {
     public PeerChannel Channel => channel;
+    public Allowance Allowance => allowance;
     public ulong Id => id;
 
     /// <summary>Whether it was replied to, or its caller no longer waits.</summary>

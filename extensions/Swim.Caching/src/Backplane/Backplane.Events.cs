@@ -31,7 +31,8 @@ internal sealed partial class Backplane
             // A step may have seen a later snapshot than that of the event.
             var snapshot = World.Snapshot!;
 
-            if (watched.Event is not { } change)
+            // A change of its own metadata may have taken this instance's offer, and with it the messages of all others.
+            if (watched.Event is not { } change || change.Identity == snapshot.Identity)
             {
                 ClassifyAll(snapshot);
                 return;

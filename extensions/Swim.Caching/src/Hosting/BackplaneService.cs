@@ -28,7 +28,11 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
     {
         _backplane = backplane;
         _cluster = cluster;
-        _subscription = messenger.Subscribe(backplane.Topic);
+        _subscription = NodeMessenger.SubscribeFeature(
+            messenger,
+            backplane.Topic,
+            NameOwner.FeatureWithFallback
+        );
         messenger.AddPublication(backplane.Topic);
         _world = new BackplaneWorld(backplane.Topic, cluster, messenger, _subscription, backplane.Clock);
         backplane.Start(_world);
@@ -186,11 +190,14 @@ internal sealed class BackplaneService : IHostedLifecycleService, IAsyncDisposab
     private async Task StepWhenReadyAsync(Task followed, CancellationToken stop)
     {
         await followed.WaitAsync(stop).ConfigureAwait(false);
-        var ready = _world.HasChannels
-            ? _subscription.WaitUntilReadyAsync(stop)
-            : _cluster.WaitWhileJoiningAsync(stop);
-        await ready.WaitAsync(stop).ConfigureAwait(false);
+        await _cluster.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
         _world.Joined();
+
+        if (_world.HasChannels)
+        {
+            await _subscription.WaitUntilReadyAsync(stop).ConfigureAwait(false);
+        }
+
         _backplane.Step();
     }
 

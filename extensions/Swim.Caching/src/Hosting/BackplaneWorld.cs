@@ -19,7 +19,9 @@ internal sealed class BackplaneWorld(
     /// <summary>Whether this instance has ever tried to send a removal.</summary>
     public bool HasPublished { get; private set; }
 
-    public bool HasChannels => (cluster as ITraitsRequester)?.NodeOptions.Streams == true;
+    // The others send no messages to a member whose tags leave no room for its offer.
+    public bool HasChannels =>
+        (cluster as ITraitsRequester)?.NodeOptions.Streams == true && Node?.OfferRefusal?.IsWithdrawn != true;
 
     public bool MayBeCutOff => Node?.MayBeCutOff == true;
 

@@ -74,7 +74,7 @@ public static class ClusterJob
     /// <summary>The recent runs in the state of a job. A run at a member that is gone has an unknown outcome.</summary>
     internal static JobRunRecord[] RunsIn(SwimSnapshot<NodeIdentity> snapshot, string keyName)
     {
-        snapshot.TryGetState(JobState.KeyOf(keyName), out var state);
+        var state = JobState.BytesIn(snapshot, keyName);
 
         return Array.ConvertAll(
             JobState.Read(state.Span)?.Runs ?? [],

@@ -149,6 +149,17 @@ public sealed class ClusterJobOptions
     /// </remarks>
     public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 
+    /// <summary>
+    /// A voter waits a quarter longer than the lease lasts, for the drift of clocks and the end of the run. A settle time above the default
+    /// says that the run needs longer.
+    /// </summary>
+    internal LeaseSettings LeaseSettingsOf(JobIdentity job)
+    {
+        var isSlowToEnd = SettleTime > new ClusterJobOptions().SettleTime && SettleTime > LeaseTime / 4;
+        var promiseTime = LeaseTime + (isSlowToEnd ? SettleTime : LeaseTime / 4);
+        return new(job.LeaseName, Filter, LeaseTime, promiseTime, SettleTime, MaxPartitionTime);
+    }
+
     /// <summary>Makes a copy for an isolated test host, which begins its jobs soon and leaves the files of production alone.</summary>
     internal ClusterJobOptions ForTestHost()
     {

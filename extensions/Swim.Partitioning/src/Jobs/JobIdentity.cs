@@ -34,15 +34,22 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     /// The name of a function may differ between two builds or two members, which must still run it only once. So all functions without a name
     /// and with one filter share a lease.
     /// </summary>
-    public static JobIdentity OfFunction(string method, MemberFilter filter)
+    public static JobIdentity OfFunction(string method, MemberFilter filter) =>
+        new(method, HashOf("\0function"), HashOf(TextOf(filter)));
+
+    /// <summary>A text that is equal for filters that choose the same members.</summary>
+    public static string TextOf(MemberFilter filter)
     {
         var parts = filter.Names.Concat(filter.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
-        return new(
-            method,
-            HashOf("\0function"),
-            HashOf(string.Join('\0', parts.Order(StringComparer.Ordinal)))
-        );
+        return string.Join('\0', parts.Order(StringComparer.Ordinal));
     }
+
+    /// <summary>The identity of a further job of this name, which has a lease of its own because its filter differs.</summary>
+    public JobIdentity For(MemberFilter filter) =>
+        this with
+        {
+            Family = HashOf($"{Family} {TextOf(filter)}"),
+        };
 
     public static JobIdentity OfLeader(string name) =>
         new(name, HashOf($"\0leader {name}"), HashOf("")) { IsLeader = true };
@@ -71,5 +78,5 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public bool MayRunAt(MemberMetadata member) =>
         member.Offer.Subscriptions.ContainsKey(LeaseName) || RunsWithoutLeaseAt(member);
 
-    private static string HashOf(string text) => $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
+    public static string HashOf(string text) => $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
 }

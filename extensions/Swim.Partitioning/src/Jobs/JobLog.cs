@@ -96,6 +96,20 @@ internal static partial class JobLog
     )]
     public static partial void ContinuesWithoutRemoved(ILogger logger, string job, string members);
 
+    [LoggerMessage(
+        31,
+        LogLevel.Warning,
+        "The job {Job} has no lease, so it runs at the oldest member, and at each side of a partition. {Reason}"
+    )]
+    public static partial void HasNoLease(ILogger logger, string job, string reason);
+
+    [LoggerMessage(
+        32,
+        LogLevel.Information,
+        "The job {Job} has moved to this member, which is not the oldest. To keep it at the oldest, set RunOnEachSide"
+    )]
+    public static partial void NotAtOldest(ILogger logger, string job);
+
     [LoggerMessage(18, LogLevel.Warning, "The job {Job} may not do what was meant. {Reason}")]
     public static partial void Doubtful(ILogger logger, string job, string reason);
 

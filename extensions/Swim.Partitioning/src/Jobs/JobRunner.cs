@@ -21,10 +21,7 @@ internal sealed class JobRunner(
     // Holds a token while a step may be needed.
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
 
-    // The questions of members that want a run. Each step answers them, because only it may use the turns.
-    private readonly Channel<(bool Runs, TaskCompletionSource<RunNowReply> Reply)> _questions =
-        Channel.CreateUnbounded<(bool, TaskCompletionSource<RunNowReply>)>();
-
+    private readonly RunQuestions _questions = new();
     private readonly ConcurrentDictionary<SwimHintKind, string?> _hints = [];
 
     private ISwimCluster _cluster = null!;
@@ -34,6 +31,8 @@ internal sealed class JobRunner(
     private LeaseRunner? _lease;
     private volatile Running? _run;
     private long _startedAt;
+    private string? _obstacle;
+    private bool _hasWarnedOfSeeds;
     private Task _sharing = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
 
@@ -46,31 +45,102 @@ internal sealed class JobRunner(
 
     public TimeZoneInfo TimeZone => options.TimeZone;
 
-    /// <summary>
-    /// A voter waits a quarter longer than the lease lasts, for the drift of clocks and the end of the run. A settle time above the default
-    /// says that the run needs longer.
-    /// </summary>
-    public static LeaseSettings LeaseSettingsOf(JobIdentity job, ClusterJobOptions options)
-    {
-        var isSlowToEnd =
-            options.SettleTime > new ClusterJobOptions().SettleTime
-            && options.SettleTime > options.LeaseTime / 4;
-        var promiseTime = options.LeaseTime + (isSlowToEnd ? options.SettleTime : options.LeaseTime / 4);
-        return new(
-            job.LeaseName,
-            options.Filter,
-            options.LeaseTime,
-            promiseTime,
-            options.SettleTime,
-            options.MaxPartitionTime
-        );
-    }
-
     /// <summary>Ends, after the job did, when it is cancelled or the member ends.</summary>
     public async Task RunAsync(ISwimCluster cluster, CancellationToken stop)
     {
         _cluster = cluster;
 
+        // This comes before the first wait, because the order in which the jobs start decides their names.
+        identity = JobFilters.Of(cluster).Add(identity, options.Filter);
+
+        try
+        {
+            await RunUntilStoppedAsync(stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            JobFilters.Of(cluster).Remove(identity);
+        }
+    }
+
+    /// <summary>What this member knows of the job, for the dashboard. Any thread may call it.</summary>
+    public JobReport Report() =>
+        new(
+            identity.Name,
+            KeyName,
+            identity.IsLeader,
+            _metrics!.HasTurn,
+            Schedule?.Describe(),
+            Schedule is null ? null : TimeZone.Id,
+            Schedule?.NextAfter(clock.GetUtcNow(), TimeZone),
+            _hints.GetValueOrDefault(SwimHintKind.JobWaits),
+            _hints.GetValueOrDefault(SwimHintKind.JobOverdue)
+        );
+
+    /// <summary>Asks whether this member could run the job now, or has it run the job.</summary>
+    public Task<RunNowReply> AskAsync(bool runs)
+    {
+        var reply = _questions.AskAsync(runs);
+        Wake();
+        return reply;
+    }
+
+    public void Begin(JobRun run)
+    {
+        // Code of the job that blocks before its first await must not hold up the end of its turn.
+        var cancellation = new CancellationTokenSource();
+        var start = new Task<Task>(
+            () => RunOnceAsync(run, cancellation.Token),
+            TaskCreationOptions.DenyChildAttach
+        );
+        var work = start.Unwrap();
+        _run = new Running(work, cancellation, _turns.UsesLease ? run.HolderNumber : null);
+        WarnIfSeedsAreSilent();
+        start.Start(TaskScheduler.Default);
+        _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
+        cancellation.Token.Register(() => _ = ExpectEndAsync(work));
+    }
+
+    public void Cancel() => _ = _run?.Cancellation.CancelAsync();
+
+    public void Count(JobRunRecord run) => _metrics!.Ended(run);
+
+    public void Hint(SwimHintKind kind, string? text)
+    {
+        _hints[kind] = text;
+        _cluster.SetHint(kind, identity.Name, text);
+    }
+
+    // The mark of a file must not replace a later one that has not arrived yet.
+    public void Share(string key, RunMark mark, bool isOwn) =>
+        _sharing = isOwn || _joining.IsCompleted ? ShareAsync(key, mark, isOwn) : Task.CompletedTask;
+
+    public void Publish(string key, byte[] state)
+    {
+        var writing =
+            key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal) && _jobs.Node is { } node
+                ? node.SetAnyStateAsync(key, state, CancellationToken.None)
+                : _cluster.SetStateAsync(key, state);
+        _sharing = Task.WhenAll(_sharing, FaultOfAsync(writing));
+    }
+
+    public void Save(RunMark mark, ScheduleMark? schedule) => _file?.Save(mark, schedule?.ToString());
+
+    private static async Task<Exception?> FaultOfAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception exception)
+        {
+            return exception;
+        }
+    }
+
+    private async Task RunUntilStoppedAsync(CancellationToken stop)
+    {
         // A step may wait for the disk, or for the member.
         using var stopping = stop.Register(Cancel);
         var following = FollowAsync(stop);
@@ -109,103 +179,38 @@ internal sealed class JobRunner(
         await following.ConfigureAwait(false);
     }
 
-    /// <summary>What this member knows of the job, for the dashboard. Any thread may call it.</summary>
-    public JobReport Report() =>
-        new(
-            identity.Name,
-            KeyName,
-            identity.IsLeader,
-            _metrics!.HasTurn,
-            Schedule?.Describe(),
-            Schedule is null ? null : TimeZone.Id,
-            Schedule?.NextAfter(clock.GetUtcNow(), TimeZone),
-            _hints.GetValueOrDefault(SwimHintKind.JobWaits),
-            _hints.GetValueOrDefault(SwimHintKind.JobOverdue)
-        );
-
-    /// <summary>Asks whether this member could run the job now, or has it run the job.</summary>
-    public Task<RunNowReply> AskAsync(bool runs)
-    {
-        var reply = new TaskCompletionSource<RunNowReply>(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        if (!_questions.Writer.TryWrite((runs, reply)))
-        {
-            reply.SetResult(new RunNowReply("this member stops", null));
-        }
-
-        Wake();
-        return reply.Task;
-    }
-
-    public void Begin(JobRun run)
-    {
-        // Code of the job that blocks before its first await must not hold up the end of its turn.
-        var cancellation = new CancellationTokenSource();
-        var start = new Task<Task>(
-            () => RunOnceAsync(run, cancellation.Token),
-            TaskCreationOptions.DenyChildAttach
-        );
-        var work = start.Unwrap();
-        _run = new Running(work, cancellation, run.HolderNumber);
-        start.Start(TaskScheduler.Default);
-        _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
-        cancellation.Token.Register(() => _ = ExpectEndAsync(work));
-    }
-
-    public void Cancel() => _ = _run?.Cancellation.CancelAsync();
-
-    public void Count(JobRunRecord run) => _metrics!.Ended(run);
-
-    public void Hint(SwimHintKind kind, string? text)
-    {
-        _hints[kind] = text;
-        _cluster.SetHint(kind, identity.Name, text);
-    }
-
-    // The mark of a file must not replace a later one that has not arrived yet.
-    public void Share(string key, RunMark mark, bool isOwn) =>
-        _sharing = isOwn || _joining.IsCompleted ? ShareAsync(key, mark, isOwn) : Task.CompletedTask;
-
-    public void Publish(string key, byte[] state) =>
-        _sharing = Task.WhenAll(_sharing, FaultOfAsync(_cluster.SetStateAsync(key, state)));
-
-    public void Save(RunMark mark, ScheduleMark? schedule) => _file?.Save(mark, schedule?.ToString());
-
-    private static async Task<Exception?> FaultOfAsync(Task work)
-    {
-        try
-        {
-            await work.ConfigureAwait(false);
-            return null;
-        }
-        catch (Exception exception)
-        {
-            return exception;
-        }
-    }
-
     private void Start()
     {
         var saved = (_file?.Load(), ScheduleMark.Parse(_file?.Schedule));
         _startedAt = clock.GetTimestamp();
-        _metrics = new JobMetrics((_cluster as ITraitsRequester)?.NodeOptions, identity.Name);
         _jobs = MemberJobs.Of(_cluster);
+        var member = _jobs.Node ?? _cluster;
+        _metrics = new JobMetrics((member as ITraitsRequester)?.NodeOptions, identity.Name);
 
         try
         {
-            _jobs.Add(this, options.RunOnEachSide ? null : LeaseSettingsOf(identity, options), clock, Use);
+            _obstacle = _jobs.Add(
+                this,
+                options.RunOnEachSide ? null : options.LeaseSettingsOf(identity),
+                clock,
+                Use
+            );
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {
-            JobLog.Doubtful(
-                logger,
-                identity.Name,
-                $"It has no lease, so each side of a partition runs it. {exception.Message}"
-            );
-            _jobs.Add(this, settings: null, clock, Use);
+            _obstacle = _jobs.Add(this, settings: null, clock, Use);
+
+            if (_obstacle is null)
+            {
+                JobLog.Doubtful(
+                    logger,
+                    identity.Name,
+                    $"It has no lease, so each side of a partition runs it. {exception.Message}"
+                );
+            }
         }
 
-        _cluster.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(_cluster, _jobs));
+        member.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(member, _jobs));
 
         void Use(LeaseRunner? lease)
         {
@@ -220,7 +225,7 @@ internal sealed class JobRunner(
     /// <summary>Waits for the run, tells the others of it, and hands the lease over.</summary>
     private async Task EndAsync(ITimer alarm, CancellationToken stop)
     {
-        _questions.Writer.Complete();
+        _questions.Close();
         _turns.Stop();
         await StepAsync(alarm, awaitsRun: true, stop).ConfigureAwait(false);
 
@@ -259,7 +264,7 @@ internal sealed class JobRunner(
 
         var wait = _turns.Step(View());
 
-        if (AnswerQuestions())
+        if (_questions.Answer(_turns))
         {
             wait = _turns.Step(View());
         }
@@ -275,41 +280,36 @@ internal sealed class JobRunner(
             _cluster.Snapshot,
             _cluster.Hints,
             _jobs.Misconfiguration,
+            _obstacle ?? _jobs.Node?.OfferRefusal?.Reason,
             clock.GetElapsedTime(_startedAt),
             clock.GetUtcNow()
         );
 
-    private bool AnswerQuestions()
-    {
-        var wasAsked = false;
-
-        while (_questions.Reader.TryRead(out var question))
-        {
-            wasAsked = true;
-
-            if (question.Runs)
-            {
-                _turns.RunNow(question.Reply.SetResult);
-            }
-            else
-            {
-                question.Reply.SetResult(new RunNowReply(_turns.WhyNotRunNow(), null));
-            }
-        }
-
-        return wasAsked;
-    }
-
     /// <summary>The run is cancelled here and not in the next step, which may be waiting for a disk.</summary>
     private void LeaseChanged(LeaseStatus status)
     {
-        if (_run is { Work.IsCompleted: false } run && status.Number != run.Number)
+        if (_run is { Work.IsCompleted: false, Number: not null } run && status.Number != run.Number)
         {
             run.HasLostLease = true;
             _ = run.Cancellation.CancelAsync();
         }
 
         Wake();
+    }
+
+    private void WarnIfSeedsAreSilent()
+    {
+        if (
+            !_hasWarnedOfSeeds && _jobs.Node is { IsUnanswered: true, MayBeCutOff: true, MayBeUnheard: false }
+        )
+        {
+            _hasWarnedOfSeeds = true;
+            JobLog.Doubtful(
+                logger,
+                identity.Name,
+                "No seed has answered within AloneAfter, so it may be running there too"
+            );
+        }
     }
 
     private void WentOnAlone(int members) => JobLog.ContinuesAlone(logger, identity.Name, members);
@@ -383,7 +383,8 @@ internal sealed class JobRunner(
         }
     }
 
-    private sealed record Running(Task Work, CancellationTokenSource Cancellation, long Number)
+    /// <summary>A run in progress, with the number of its lease if it has one.</summary>
+    private sealed record Running(Task Work, CancellationTokenSource Cancellation, long? Number)
     {
         public bool HasLostLease { get; set; }
     }

@@ -7,6 +7,26 @@ internal sealed partial class JobTurns
 {
     private LatestRun? _loggedDoubt;
 
+    /// <summary>Programs that were written before jobs had leases may expect the job at the oldest member.</summary>
+    private void LogIfNotOldest(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (!HasTurn || _lease is null || _job.IsLeader)
+        {
+            return;
+        }
+
+        var members = _choice.From(snapshot).Select(member => member.Identity);
+        var oldest = Oldest(
+            [.. members.Where(one => one == snapshot.Identity || MayRunAt(one, snapshot))],
+            snapshot
+        );
+
+        if (oldest != snapshot.Identity)
+        {
+            JobLog.NotAtOldest(_logger, _job.Name);
+        }
+    }
+
     private void LogBegin(JobRun run)
     {
         if (_job.IsLeader)

@@ -20,10 +20,7 @@ internal sealed partial class JobTurns
         var snapshot = view.Snapshot;
         var self = snapshot.Identity;
         var oldest = Oldest(
-            Array.FindAll(
-                candidates,
-                member => member == self || _job.MayRunAt(snapshot.GetMetadata(member))
-            ),
+            Array.FindAll(candidates, member => member == self || MayRunAt(member, snapshot)),
             snapshot
         );
 
@@ -45,14 +42,28 @@ internal sealed partial class JobTurns
         return oldest;
     }
 
-    /// <summary>A member whose offer has only arrived late, or that has gone before it did, has not run the job without a lease.</summary>
+    /// <summary>Members without an offer cannot tell each other of a leader, so each of them may have it.</summary>
+    private bool MayRunAt(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var metadata = snapshot.GetMetadata(member);
+        return _job.MayRunAt(metadata)
+            || (_election is Election.ByAge { Obstacle: not null } && !metadata.Offer.SpeaksChannels);
+    }
+
+    /// <summary>
+    /// A member whose offer has only arrived late, or that has gone before it did, has not run the job without a lease. One that was
+    /// without an offer for the whole settle time may have.
+    /// </summary>
     private void NoteOldestWithoutLease(NodeIdentity? oldest, JobView view)
     {
         if (
             _lease is not null
             && _oldestWithoutLease is var (former, since)
             && view.Elapsed - since >= YieldTime
-            && _job.RunsWithoutLeaseAt(view.Snapshot.GetMetadata(former))
+            && (
+                _job.RunsWithoutLeaseAt(view.Snapshot.GetMetadata(former))
+                || view.Elapsed - since >= _options.SettleTime
+            )
         )
         {
             _othersEndAt = view.Elapsed + _options.SettleTime;

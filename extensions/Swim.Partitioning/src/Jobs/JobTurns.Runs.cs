@@ -90,7 +90,7 @@ internal sealed partial class JobTurns
         _history.Add(record);
         _effects.Count(record);
         _effects.Hint(SwimHintKind.JobOverdue, null);
-        Conclude(run, record, failure, wasCancelled, now);
+        Conclude(run, record, failure, wasCancelled, elapsed, now);
         run.Requests?.ForEach(ended => ended(new RunNowReply(null, record)));
         _lease?.EndRun();
     }
@@ -114,6 +114,7 @@ internal sealed partial class JobTurns
         JobRunRecord record,
         Exception? failure,
         bool wasCancelled,
+        TimeSpan elapsed,
         DateTimeOffset now
     )
     {
@@ -139,7 +140,7 @@ internal sealed partial class JobTurns
         }
         else
         {
-            Fail(record, failure, failures, wasCancelled, now);
+            Fail(record, failure, failures, wasCancelled, elapsed, now);
         }
 
         if (run.Planned is { } planned)
@@ -158,6 +159,7 @@ internal sealed partial class JobTurns
         Exception failure,
         int failures,
         bool wasCancelled,
+        TimeSpan elapsed,
         DateTimeOffset now
     )
     {
@@ -168,7 +170,7 @@ internal sealed partial class JobTurns
         }
         else
         {
-            _schedule.Failed(failure, failures, now);
+            _schedule.Failed(failure, failures, elapsed, now);
         }
 
         if (wasCancelled)
@@ -228,7 +230,7 @@ internal sealed partial class JobTurns
             var isInDoubt =
                 latest is { IsOpen: true } && latest.Member != self && !_lease!.IsWrittenOff(latest.Member);
             LogDoubt(isInDoubt ? latest : null, view);
-            var (due, wait) = _schedule.Plan(self, latest, isInDoubt, view.Now);
+            var (due, wait) = _schedule.Plan(self, latest, isInDoubt);
 
             if (due is null)
             {

@@ -32,6 +32,7 @@ internal interface IJobEffects
 /// <param name="Snapshot">What the member knows.</param>
 /// <param name="Hints">The problems that the member notices.</param>
 /// <param name="Misconfiguration">Why its address can reach none of its seeds; null if it may.</param>
+/// <param name="Obstacle">Why it cannot tell the others all of its jobs, or this one; null if it can.</param>
 /// <param name="Elapsed">The time by a clock that never jumps.</param>
 /// <param name="Now">The time of day.</param>
 internal readonly record struct JobView(
@@ -39,6 +40,7 @@ internal readonly record struct JobView(
     SwimSnapshot<NodeIdentity> Snapshot,
     IReadOnlyList<SwimHint> Hints,
     string? Misconfiguration,
+    string? Obstacle,
     TimeSpan Elapsed,
     DateTimeOffset Now
 );
@@ -51,13 +53,17 @@ internal sealed partial class JobTurns
 {
     private readonly JobIdentity _job;
     private readonly ClusterJobOptions _options;
-    private readonly Lease? _lease;
+    private readonly Lease? _ownLease;
     private readonly IJobEffects _effects;
     private readonly ILogger _logger;
     private readonly MemberChoice _choice;
     private readonly RunHistory _history;
     private readonly ScheduledRuns? _schedule;
     private readonly BlackoutGuard _blackout = new();
+    private Election? _election;
+
+    // The lease while it decides the turn; otherwise null.
+    private Lease? _lease;
     private int _candidates;
 
     // Null while it is not the turn of this member. Younger members that come and go do not move it.
@@ -94,6 +100,7 @@ internal sealed partial class JobTurns
     {
         _job = job;
         _options = options;
+        _ownLease = lease;
         _lease = lease;
         _effects = effects;
         _logger = logger;
@@ -122,6 +129,9 @@ internal sealed partial class JobTurns
     /// <summary>Whether it is the turn of this member.</summary>
     public bool HasTurn => _number is not null;
 
+    /// <summary>Whether the lease decides the turn.</summary>
+    public bool UsesLease => _lease is not null;
+
     /// <summary>The name of the job in the keys of its states.</summary>
     public string KeyName => _hasNamesake ? _job.OwnKeyName : JobIdentity.KeyNameOf(_job.Name);
 
@@ -134,21 +144,24 @@ internal sealed partial class JobTurns
     /// </summary>
     public TimeSpan? Step(JobView view)
     {
-        var (_, snapshot, hints, _, elapsed, now) = view;
+        var (_, snapshot, hints, _, _, elapsed, now) = view;
+        var canElect = !_isStopping && TryFollowElection(view);
+        var isAlone = _lease is null && HasLostOlderBySilence(snapshot);
         var areOthersGone = hints.Any(hint => hint.Kind == SwimHintKind.OthersGone);
 
-        if (_lease is null && _blackout.Update(HasLostOlderBySilence(snapshot), areOthersGone, elapsed))
+        if (_blackout.Update(isAlone, areOthersGone, elapsed))
         {
             // After a blackout the members come back one by one, and the oldest may be the last.
             _settledAt = null;
         }
 
-        var number = _isStopping ? null : Follow(view);
+        var number = canElect ? Follow(view) : null;
 
         if (number != _number)
         {
             LoseTurn();
             _number = number;
+            LogIfNotOldest(snapshot);
         }
         else if (_lease is null && now > _expectedBy && _phase is Phase.Waiting or Phase.InTurn)
         {
@@ -159,7 +172,7 @@ internal sealed partial class JobTurns
         // After a run was cancelled, as the disk may be slow.
         _history.Read(snapshot, KeyName);
         _progress = _lease?.Progress;
-        _schedule?.Remember(snapshot, KeyName, _progress?.Mark, now);
+        _schedule?.Remember(view, KeyName, _progress?.Mark);
         var wait = HasTurn ? (_yieldsAt - elapsed) ?? TakeTurn(view) : null;
         RefuseRequestsIfIdle();
 
@@ -196,6 +209,45 @@ internal sealed partial class JobTurns
         _ownFailures = 0;
         _schedule?.ForgetFailures();
         _effects.Hint(SwimHintKind.JobFails, null);
+    }
+
+    /// <summary>R22.10: returns false if the job cannot run here, or a run under the former kind of election has yet to end.</summary>
+    private bool TryFollowElection(JobView view)
+    {
+        var election = Election.Of(_job, _ownLease is not null, view);
+        var lease = election is Election.ByLease ? _ownLease : null;
+
+        if (lease != _lease)
+        {
+            _reason = "this member changes how it is elected";
+            LoseTurn();
+
+            if (_run is not null)
+            {
+                return false;
+            }
+
+            _lease?.RemoveJob();
+            _lease = lease;
+            _lease?.AddJob();
+        }
+
+        if (
+            election is Election.ByAge { Obstacle: { } why }
+            && _election is not Election.ByAge
+            && !_options.RunOnEachSide
+        )
+        {
+            JobLog.HasNoLease(_logger, _job.Name, why);
+        }
+        else if (election is Election.None { Obstacle: var obstacle })
+        {
+            var reason = $"this member cannot tell the others that it has the job. {obstacle.TrimEnd('.')}";
+            Explain(reason, isStuck: true, isLogged: true);
+        }
+
+        _election = election;
+        return election is not Election.None;
     }
 
     /// <summary>Begins a run if it is time. Otherwise returns how long until it may be.</summary>

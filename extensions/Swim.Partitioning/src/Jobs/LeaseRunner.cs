@@ -46,12 +46,10 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
 
     public bool MayBeUnheard => _node.MayBeUnheard;
 
-    public void Send(
-        NodeIdentity to,
-        LeaseRequest request,
-        TimeSpan timeout,
-        Action<LeaseReply?, bool> ended
-    ) => _ = CallAsync(to, request, timeout, ended);
+    public void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?> ended) =>
+        _ = CallAsync(to, request, timeout, ended);
+
+    public Fate FateOf(NodeIdentity process) => _messenger.FateOf(process);
 
     public void StepAfter(TimeSpan wait) => _timer.RingAfter(wait);
 
@@ -61,18 +59,14 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
     public async Task WaitForReleaseAsync()
     {
         using var limit = new CancellationTokenSource(MaxReleaseTime);
-        using var changed = new SemaphoreSlim(0);
-        Action<LeaseStatus> wake = _ => changed.Release();
-        StatusChanged += wake;
+        await WaitWhileAsync(() => Lease.IsReleasing, limit.Token).ConfigureAwait(false);
+    }
 
-        while (Lease.IsReleasing && !limit.IsCancellationRequested)
-        {
-            await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        // The lease raises the event under its lock, so none is under way once it has been asked again.
-        StatusChanged -= wake;
-        Lease.Step();
+    /// <summary>The member has left, which cancels the run. If that ends in time, the successor need not wait for the settle time.</summary>
+    public Task HandOverAsync(CancellationToken limit)
+    {
+        Lease.Follow(_node.Snapshot);
+        return WaitWhileAsync(() => Lease.IsUnreleased, limit);
     }
 
     public void Dispose()
@@ -82,11 +76,27 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
         _timer.Dispose();
     }
 
+    private async Task WaitWhileAsync(Func<bool> isPending, CancellationToken limit)
+    {
+        using var changed = new SemaphoreSlim(0);
+        Action<LeaseStatus> wake = _ => changed.Release();
+        StatusChanged += wake;
+
+        while (isPending() && !limit.IsCancellationRequested)
+        {
+            await changed.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // The lease raises the event under its lock, so none is under way once it has been asked again.
+        StatusChanged -= wake;
+        Lease.Step();
+    }
+
     private async Task CallAsync(
         NodeIdentity to,
         LeaseRequest request,
         TimeSpan timeout,
-        Action<LeaseReply?, bool> ended
+        Action<LeaseReply?> ended
     )
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, LeaseJson.Default.LeaseRequest);
@@ -102,8 +112,7 @@ internal sealed class LeaseRunner : ILeaseEffects, IDisposable
         ended(
             call.IsCompletedSuccessfully
                 ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply)
-                : null,
-            call.Exception?.InnerException is SwimMessageException { HasReceiverEnded: true }
+                : null
         );
     }
 

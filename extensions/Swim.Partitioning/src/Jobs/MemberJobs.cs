@@ -27,6 +27,9 @@ internal sealed class MemberJobs
     /// <summary>Why the member's address can reach none of its seeds; null if it may.</summary>
     public string? Misconfiguration => _node?.Misconfiguration;
 
+    /// <summary>The member itself, also if the job was given a wrapper of it; null for a cluster that has no node.</summary>
+    public SwimNode? Node => _node;
+
     public JobRunner[] Runners
     {
         get
@@ -41,7 +44,9 @@ internal sealed class MemberJobs
     /// <summary>Those of a member that has started.</summary>
     public static MemberJobs Of(ISwimCluster cluster)
     {
-        var node = SwimService.NodeOf(cluster);
+        var node = cluster is SwimNode or SwimService
+            ? SwimService.NodeOf(cluster)
+            : RunningNodes.Find(cluster.Identity);
         return OfCluster.GetValue(node ?? cluster, _ => new MemberJobs(node));
     }
 
@@ -53,26 +58,35 @@ internal sealed class MemberJobs
     /// <param name="settings">The settings of its lease; null if it wants none.</param>
     /// <param name="clock">Its clock.</param>
     /// <param name="use">Is called with the lease, or with null if the job has none. It must make it used before another job can drop it.</param>
+    /// <returns>Why the member cannot tell the others that it runs the job without a lease; null if it can, or need not.</returns>
     /// <exception cref="SwimMessageException">The member has too many names for another lease. <paramref name="use"/> has not been called.</exception>
-    public void Add(JobRunner runner, LeaseSettings? settings, TimeProvider clock, Action<LeaseRunner?> use)
+    public string? Add(
+        JobRunner runner,
+        LeaseSettings? settings,
+        TimeProvider clock,
+        Action<LeaseRunner?> use
+    )
     {
         lock (_lock)
         {
             DropUnusedLeases();
             LeaseRunner? lease = null;
+            var refusal = Messenger is null ? "This member has no channels. Turn Streams on." : null;
 
             if (Messenger is { } messenger)
             {
-                if (settings is not null && !_leases.TryGetValue(settings.Name, out lease))
-                {
-                    lease = _leases[settings.Name] = new LeaseRunner(_node!, settings, clock);
-                }
+                lease = settings is null ? null : LeaseWith(settings, clock);
+                refusal = lease is null
+                    ? Refusal(() => messenger.AddReservedCapability(runner.Job.TurnName))
+                    : null;
 
-                Announce(messenger, runner, hasLease: lease is not null);
+                // If this is refused, the job still runs, but other members cannot ask for a run.
+                Refusal(() => AnswerCalls(messenger));
             }
 
             use(lease);
             _runners.Add(runner);
+            return refusal;
         }
     }
 
@@ -98,25 +112,48 @@ internal sealed class MemberJobs
             ? await runner.AskAsync(request.Runs).WaitAsync(stop).ConfigureAwait(false)
             : null;
 
-    private void Announce(NodeMessenger messenger, JobRunner runner, bool hasLease)
+    private static string? Refusal(Action addName)
     {
         try
         {
-            if (!hasLease)
-            {
-                messenger.AddReservedCapability(runner.Job.TurnName);
-            }
-
-            if (!_answersCalls)
-            {
-                _ = AnswerCallsAsync(messenger.SubscribeReserved(CallName));
-                _answersCalls = true;
-                _ = _node!.Completion.ContinueWith(_ => DropLeases(), TaskScheduler.Default);
-            }
+            addName();
+            return null;
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {
-            // The job still runs. A member with so many names has been warned about its leases.
+            return exception.Message;
+        }
+    }
+
+    private LeaseRunner LeaseWith(LeaseSettings settings, TimeProvider clock)
+    {
+        if (_leases.TryGetValue(settings.Name, out var lease))
+        {
+            lease.Lease.Reconfigure(settings);
+            return lease;
+        }
+
+        lease = new LeaseRunner(_node!, settings, clock);
+        _leases[settings.Name] = lease;
+        _node!.BeforeFarewell ??= HandOverAsync;
+        return lease;
+    }
+
+    private Task HandOverAsync(CancellationToken limit)
+    {
+        lock (_lock)
+        {
+            return Task.WhenAll(_leases.Values.Select(lease => lease.HandOverAsync(limit)));
+        }
+    }
+
+    private void AnswerCalls(NodeMessenger messenger)
+    {
+        if (!_answersCalls)
+        {
+            _ = AnswerCallsAsync(messenger.SubscribeReserved(CallName));
+            _answersCalls = true;
+            _ = _node!.Completion.ContinueWith(_ => DropLeases(), TaskScheduler.Default);
         }
     }
 

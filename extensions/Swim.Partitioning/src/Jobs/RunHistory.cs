@@ -18,12 +18,22 @@ internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
         $"schedule {(Since is { } time ? $"{time.UtcDateTime:O}" : "-")} {Text}";
 }
 
-/// <summary>The schedule and the recent runs of a job, which all members share in the state <c>run/NAME</c>.</summary>
+/// <summary>The schedule and the recent runs of a job, which all members share in a state.</summary>
 /// <param name="Schedule">The schedule of the member that has written it.</param>
 /// <param name="Runs">The recent runs, the latest last.</param>
 internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)
 {
     public static string KeyOf(string job) => $"run/{job}";
+
+    /// <summary>The key that takes the place of <see cref="KeyOf"/> once the application has used that for a value of its own.</summary>
+    public static string ReservedKeyOf(string job) =>
+        $"{SharedItem.ReservedPrefix}run/{JobIdentity.HashOf(job)}";
+
+    /// <summary>The bytes of a job's state, under whichever key it has.</summary>
+    public static ReadOnlyMemory<byte> BytesIn(SwimSnapshot<NodeIdentity> snapshot, string job) =>
+        snapshot.TryGetState(ReservedKeyOf(job), out var bytes) || snapshot.TryGetState(KeyOf(job), out bytes)
+            ? bytes
+            : default;
 
     /// <summary>Returns null for a state that is missing or unreadable.</summary>
     public static JobState? Read(ReadOnlySpan<byte> bytes) =>
@@ -45,12 +55,18 @@ internal sealed class RunHistory(IJobEffects effects)
     private TimeSpan _writeAt;
     private bool _hasNews;
 
+    // What the plain key held in the last step, and whether that was a value of the application.
+    private ReadOnlyMemory<byte> _plain;
+    private bool _isPlainForeign;
+    private bool _usesReservedKey;
+
     /// <summary>The schedule in the state, or the one that this member has set.</summary>
     public ScheduleMark? Schedule { get; private set; }
 
     public void Read(SwimSnapshot<NodeIdentity> snapshot, string keyName)
     {
-        snapshot.TryGetState(JobState.KeyOf(keyName), out var bytes);
+        YieldToApplication(snapshot, keyName);
+        var bytes = JobState.BytesIn(snapshot, keyName);
 
         if (bytes.Span.SequenceEqual(_seen.Span))
         {
@@ -88,12 +104,38 @@ internal sealed class RunHistory(IJobEffects effects)
             _writeAt = elapsed + WritePause;
             var state = new JobState(Schedule, [.. _runs]);
             effects.Publish(
-                JobState.KeyOf(keyName),
+                _usesReservedKey ? JobState.ReservedKeyOf(keyName) : JobState.KeyOf(keyName),
                 JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState)
             );
         }
 
         return _hasNews ? _writeAt - elapsed : null;
+    }
+
+    /// <summary>
+    /// The plain key is in the application's space, and stays in use only because released members read it. A value of the application
+    /// moves the history to a reserved key. If a member that did not know of the value yet has overwritten it, it is written again.
+    /// </summary>
+    private void YieldToApplication(SwimSnapshot<NodeIdentity> snapshot, string keyName)
+    {
+        var exists = snapshot.TryGetState(JobState.KeyOf(keyName), out var plain);
+        _usesReservedKey |= snapshot.TryGetState(JobState.ReservedKeyOf(keyName), out _);
+
+        if (plain.Span.SequenceEqual(_plain.Span))
+        {
+            return;
+        }
+
+        var isHistory = JobState.Read(plain.Span) is not null;
+
+        if (isHistory && _isPlainForeign)
+        {
+            effects.Publish(JobState.KeyOf(keyName), _plain.ToArray());
+        }
+
+        _plain = plain;
+        _isPlainForeign = exists && !isHistory;
+        _usesReservedKey |= _isPlainForeign;
     }
 
     private void Merge(JobRunRecord[] runs)

@@ -25,6 +25,7 @@ internal sealed class ScheduledRuns(
     // A run that begins later than this after its time makes up for it.
     private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(5);
 
+    private readonly SteadyTime _time = new(UsualSkew);
     private RunMark? _known;
     private RunMark? _reported;
     private RunMark? _shared;
@@ -40,18 +41,14 @@ internal sealed class ScheduledRuns(
     public RunMark? Known => _ended ?? _known;
 
     /// <summary>What every member does in each step, whether it is its turn or not.</summary>
-    /// <param name="snapshot">What the member knows.</param>
+    /// <param name="view">What the member knows.</param>
     /// <param name="keyName">The name of the job in the key of its state.</param>
     /// <param name="reported">The last run as the lease has it, which arrives sooner than the state.</param>
-    /// <param name="now">The time of day.</param>
-    public void Remember(
-        SwimSnapshot<NodeIdentity> snapshot,
-        string keyName,
-        string? reported,
-        DateTimeOffset now
-    )
+    public void Remember(JobView view, string keyName, string? reported)
     {
-        snapshot.TryGetState(RunMark.KeyOf(keyName), out var state);
+        _time.Advance(view.Now, view.Elapsed);
+        var now = _time.Now;
+        view.Snapshot.TryGetState(RunMark.KeyOf(keyName), out var state);
         _keyName = keyName;
         _shared = RunMark.Parse(Encoding.UTF8.GetString(state.Span));
         _reported = RunMark.Parse(reported);
@@ -64,14 +61,9 @@ internal sealed class ScheduledRuns(
     /// <param name="self">This member.</param>
     /// <param name="latest">The latest run at any member.</param>
     /// <param name="isInDoubt">Whether that run may have succeeded at a member that is silent.</param>
-    /// <param name="now">The time of day.</param>
-    public (LatestRun? Run, TimeSpan Wait) Plan(
-        NodeIdentity self,
-        LatestRun? latest,
-        bool isInDoubt,
-        DateTimeOffset now
-    )
+    public (LatestRun? Run, TimeSpan Wait) Plan(NodeIdentity self, LatestRun? latest, bool isInDoubt)
     {
+        var now = _time.Now;
         var since = ScheduleSince(now);
 
         if (_known is null)
@@ -93,7 +85,7 @@ internal sealed class ScheduledRuns(
                 JobLog.Due(logger, name, _loggedDue = due);
             }
 
-            return (null, due - now);
+            return (null, _time.Until(due));
         }
 
         var scheduledAt = options.Schedule!.LatestFrom(next, now, options.TimeZone);
@@ -114,9 +106,12 @@ internal sealed class ScheduledRuns(
 
     /// <param name="fault">What the run has thrown.</param>
     /// <param name="failures">The runs in a row that have failed, also at other members.</param>
-    /// <param name="now">The time of day.</param>
-    public void Failed(Exception fault, int failures, DateTimeOffset now)
+    /// <param name="elapsed">The time by a clock that never jumps.</param>
+    /// <param name="clock">The time of day.</param>
+    public void Failed(Exception fault, int failures, TimeSpan elapsed, DateTimeOffset clock)
     {
+        _time.Advance(clock, elapsed);
+        var now = _time.Now;
         var doubled = options.SettleTime * Math.Pow(2, Math.Min(failures - 1, 20));
         var wait = failures == 1 ? options.SettleTime : Min(doubled, MaxRetryWait);
         _loggedDue = _retryAt = Min(now + wait, NextAfter(now));

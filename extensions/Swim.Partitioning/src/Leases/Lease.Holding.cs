@@ -45,6 +45,15 @@ internal sealed partial class Lease
             return;
         }
 
+        // R22.9: behind a firewall that rejects packets, this member looks ended to the others, who then do not wait for its lease.
+        if (
+            holding.Peers.Values.Any(peer => peer.IsRejected) && !HasQuorum(holding, peer => !peer.IsRejected)
+        )
+        {
+            Lose("the machines of the other members reject its packets");
+            return;
+        }
+
         holding.IsYielding |= !IsCandidate || holding.Successor is not null;
 
         if (holding.IsYielding && _runs == 0)
@@ -113,6 +122,7 @@ internal sealed partial class Lease
         void Answered(LeaseReply? reply)
         {
             peer.IsAsked = false;
+            peer.IsRejected = reply is null && effects.FateOf(member) == Fate.Rejected;
 
             if (reply is { IsGranted: true } && _holding == holding)
             {
@@ -252,6 +262,7 @@ internal sealed partial class Lease
     private sealed class Peer
     {
         public bool IsAsked { get; set; }
+        public bool IsRejected { get; set; }
         public Renewal? Sent { get; set; }
         public Renewal? Granted { get; set; }
         public long? GrantedAt { get; set; }

@@ -18,7 +18,7 @@ internal sealed partial class Lease
         var then =
             settings.MaxPartitionTime == Timeout.InfiniteTimeSpan
                 ? "It waits until they answer, or an operator removes them (swim remove)"
-                : $"It continues without them after {settings.MaxPartitionTime.TotalSeconds} s (MaxPartitionTime)";
+                : $"It continues without them after {settings.MaxPartitionTime.TotalSeconds} s (MaxPartitionTime). A job with RunOnEachSide would not wait for a majority";
 
         if (poll.Replies.Any(one => one.Value is { IsGranted: false } && !IsGone(one.Key)))
         {

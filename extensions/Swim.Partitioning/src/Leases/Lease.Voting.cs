@@ -3,17 +3,10 @@ namespace Swim.Partitioning;
 /// <content>What this member knows of the electorate, and what it promises to others (R22.1 to R22.3).</content>
 internal sealed partial class Lease
 {
-    // A farewell can come a moment before the cancelled run of its process has ended.
-    private const long TimeAfterEnd = Second;
-
-    // No clock gives such a number or time, and counting on from it could overflow.
-    private const long MaxNumber = long.MaxValue / 2;
+    // Numbers are times of day in milliseconds, and no clock is wrong by a thousand years.
+    private const long MaxLead = 1000 * 365 * TimeSpan.MillisecondsPerDay;
 
     private static readonly TimeSpan MaxPromiseTime = TimeSpan.FromDays(3);
-
-    // When this member learned that of each voter, and of the member that has its promise.
-    private readonly Dictionary<NodeIdentity, long> _left = [];
-    private readonly Dictionary<NodeIdentity, long> _ended = [];
 
     // The members that have said that they no longer run the job.
     private readonly HashSet<NodeIdentity> _stopping = [];
@@ -36,16 +29,20 @@ internal sealed partial class Lease
     /// <summary>Answers the request of another member. It returns null if this one cannot take part yet, or the request is absurd.</summary>
     public LeaseReply? Answer(NodeIdentity sender, LeaseRequest request) =>
         Use(() =>
-            _members is not null && request.Number < MaxNumber && request.PromiseTime <= MaxPromiseTime
-                ? Decide(sender, request)
-                : null
+            _members is not null && request.PromiseTime <= MaxPromiseTime ? Decide(sender, request) : null
         );
+
+    /// <summary>R22.4: the limit moves with the clock, so a claim above the highest number that was accepted is accepted too.</summary>
+    private bool IsPlausible(long number) => number <= clock.GetUtcNow().ToUnixTimeMilliseconds() + MaxLead;
+
+    private void NoteNumber(long number) =>
+        _highest = IsPlausible(number) ? Math.Max(_highest, number) : _highest;
 
     private LeaseReply Decide(NodeIdentity sender, LeaseRequest request)
     {
         var isOutdated = _electorate?.IsNewerThan(request.News.Electorate) == true;
         TakeNews(sender, request.News);
-        _highest = Math.Max(_highest, request.Number);
+        NoteNumber(request.Kind == LeaseRequestKind.Poll ? 0 : request.Number);
         _longestPromise = Math.Max(_longestPromise, request.PromiseTime.Ticks);
         EndPromiseIfReleased(request.Released);
 
@@ -53,6 +50,7 @@ internal sealed partial class Lease
         var isFree = (PromisedTo() is not { } bound || bound == sender) && (sender == Self || !IsGone(Self));
         var isGranted = request.Kind switch
         {
+            _ when !IsPlausible(request.Number) => false,
             LeaseRequestKind.Claim => isFree && _runs == 0 && request.Number > _highestGranted,
             LeaseRequestKind.Renew => isFree && !isOutdated && request.Number != _released,
             _ => isFree,
@@ -60,6 +58,8 @@ internal sealed partial class Lease
 
         if (isGranted && request.Kind is LeaseRequestKind.Claim or LeaseRequestKind.Renew)
         {
+            _cutShort =
+                _promise is { } earlier && earlier.To != sender && _now < earlier.Until ? earlier : _cutShort;
             _promise = new Promise(sender, request.Number, _now + request.PromiseTime.Ticks);
             _highestGranted = Math.Max(_highestGranted, request.Number);
             _heard = request.Kind == LeaseRequestKind.Renew ? (sender, _now) : _heard;
@@ -90,7 +90,7 @@ internal sealed partial class Lease
     /// <summary>The successor's claim may arrive before the release itself.</summary>
     private void EndPromiseIfReleased(long released)
     {
-        _released = Math.Max(_released, released);
+        _released = IsPlausible(released) ? Math.Max(_released, released) : _released;
 
         if (_promise?.Number == released)
         {
@@ -101,16 +101,15 @@ internal sealed partial class Lease
     private NodeIdentity? PromisedTo() =>
         _promise is { } promise && _now < EndOf(promise) ? promise.To : null;
 
-    private long EndOf(Promise promise) =>
-        _ended.TryGetValue(promise.To, out var at)
-            ? Math.Min(promise.Until, at + TimeAfterEnd)
-            : promise.Until;
-
     private LeaseNews News() => new(_electorate, [.. _left.Keys], [.. _ended.Keys], _progress, _jobs == 0);
 
     private void TakeNews(NodeIdentity sender, LeaseNews news)
     {
-        if (news.Electorate is { Number: < MaxNumber } electorate && electorate.IsNewerThan(_electorate))
+        if (
+            news.Electorate is { } electorate
+            && electorate.IsNewerThan(_electorate)
+            && IsPlausible(electorate.Number)
+        )
         {
             Lose("another member has taken its lease over");
             _electorate = electorate;
@@ -138,57 +137,10 @@ internal sealed partial class Lease
 
     private bool Take(JobProgress? progress)
     {
-        var isNewer = progress?.IsNewerThan(_progress) == true;
+        var isNewer = progress?.IsNewerThan(_progress) == true && IsPlausible(progress.Number);
         _progress = isNewer ? progress : _progress;
         return isNewer;
     }
-
-    private void NoteEnded(NodeIdentity member)
-    {
-        if (member != Self && IsOfInterest(member))
-        {
-            _ended.TryAdd(member, _now);
-        }
-    }
-
-    private void NoteWhoIsGone()
-    {
-        foreach (var member in OfInterest())
-        {
-            if (Members.IsReplaced(member))
-            {
-                NoteEnded(member);
-            }
-            else if (Members.HasLeft(member))
-            {
-                _left.TryAdd(member, _now);
-            }
-        }
-
-        foreach (var member in _left.Keys.Concat(_ended.Keys).Where(one => !IsOfInterest(one)).ToList())
-        {
-            _left.Remove(member);
-            _ended.Remove(member);
-        }
-
-        _stopping.IntersectWith(Members.Active);
-    }
-
-    private bool IsGone(NodeIdentity member) => _left.ContainsKey(member) || _ended.ContainsKey(member);
-
-    private long GoneAt(NodeIdentity member) =>
-        Math.Min(
-            _left.GetValueOrDefault(member, long.MaxValue),
-            _ended.GetValueOrDefault(member, long.MaxValue)
-        );
-
-    private bool IsOfInterest(NodeIdentity member) => OfInterest().Contains(member);
-
-    private IEnumerable<NodeIdentity> OfInterest() =>
-        (_electorate?.Members() ?? [])
-            .Concat(_seen)
-            .Concat(_strangers)
-            .Concat(new[] { _promise?.To, _heard?.Member }.OfType<NodeIdentity>());
 
     private IEnumerable<NodeIdentity> VotersOtherThanSelf() =>
         (_electorate?.Members() ?? []).Where(member => member != Self);

@@ -1,3 +1,5 @@
+using Swim.Host;
+
 namespace Swim.Partitioning;
 
 /// <summary>All that a <see cref="Lease"/> needs of the world. It is called under the lease's lock, and must not call back at once.</summary>
@@ -9,8 +11,11 @@ internal interface ILeaseEffects
     /// <summary>Whether other members may be running that do not hear this one, such as its seeds.</summary>
     bool MayBeUnheard { get; }
 
-    /// <summary>Calls another member. The callback gets its reply or null, and whether its process is known to have ended.</summary>
-    void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?, bool> ended);
+    /// <summary>Calls another member. The callback gets its reply, or null.</summary>
+    void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?> ended);
+
+    /// <summary>What this member's own evidence says about a process (R20.11).</summary>
+    Fate FateOf(NodeIdentity process);
 
     /// <summary>Asks for a call of <see cref="Lease.Step"/>, in place of an earlier such request.</summary>
     void StepAfter(TimeSpan wait);
@@ -65,6 +70,9 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     /// <summary>Whether no job uses it any more, and it has yet to be handed over.</summary>
     public bool IsReleasing => Use(() => _jobs == 0 && !_told.IsReleased);
 
+    /// <summary>Whether this member holds it, or has yet to tell its successor that it no longer does.</summary>
+    public bool IsUnreleased => Use(() => !_told.IsReleased);
+
     /// <summary>Whether no job uses it and no other member counts on its vote, so that it can be dropped.</summary>
     public bool IsUnused =>
         Use(() =>
@@ -87,6 +95,19 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
 
     /// <summary>A job begins to use this lease. Several can, and then run at the same member.</summary>
     public void AddJob() => Use(() => _jobs++);
+
+    /// <summary>Takes the settings of a job that starts after all earlier ones have stopped. Its filter may differ from theirs.</summary>
+    public void Reconfigure(LeaseSettings next) =>
+        Use(() =>
+        {
+            if (_jobs == 0)
+            {
+                settings = next;
+                _members = _members is null ? null : new LeaseMembers(_members.Snapshot, next);
+            }
+
+            return true;
+        });
 
     /// <summary>A job stops. After the last one, the lease is handed over as soon as no run is under way.</summary>
     public void RemoveJob() => Use(() => _jobs--);
@@ -218,18 +239,18 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
             return;
         }
 
-        effects.Send(to, request, CallTimeout, (reply, hasEnded) => Use(() => Take(reply, hasEnded)));
+        effects.Send(to, request, CallTimeout, reply => Use(() => Take(reply)));
 
-        bool Take(LeaseReply? reply, bool hasEnded)
+        bool Take(LeaseReply? reply)
         {
-            if (hasEnded)
+            if (reply is not null)
+            {
+                NoteNumber(reply.HighestNumber);
+                TakeNews(to, reply.News);
+            }
+            else if (effects.FateOf(to) == Fate.Ended)
             {
                 NoteEnded(to);
-            }
-            else if (reply is not null)
-            {
-                _highest = Math.Max(_highest, reply.HighestNumber);
-                TakeNews(to, reply.News);
             }
 
             answered(reply);

@@ -36,7 +36,8 @@ internal sealed class KeyRingService(
     {
         member.BeforeLeaving.Add(HandOverAsync);
         member.Dependents.Add(this);
-        _starting = OpenAsync(member.Messenger.Subscribe(exchange.Topic), _stop.Token);
+        var calls = NodeMessenger.SubscribeFeature(member.Messenger, exchange.Topic, NameOwner.Feature);
+        _starting = OpenAsync(calls, _stop.Token);
         return Task.CompletedTask;
     }
 

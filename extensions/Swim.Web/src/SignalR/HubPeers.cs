@@ -41,7 +41,7 @@ internal sealed partial class HubPeers
         _telemetry = telemetry;
         Clock = clock;
         Own = new OwnRoutes(change => _ = PublishAsync(change));
-        Subscription = messenger.Subscribe(topic);
+        Subscription = NodeMessenger.SubscribeFeature(messenger, topic, NameOwner.Feature);
         messenger.AddPublication(topic);
     }
 

@@ -36,6 +36,10 @@ internal sealed class LeaseDay
         Bridge,
         Pause,
         Loss,
+        TcpReset,
+        DeadSidecar,
+        ResetThenPartition,
+        AllRejected,
     }
 
     private Random Random => _cluster.Random;
@@ -76,6 +80,8 @@ internal sealed class LeaseDay
         _cluster.Names["pods"] = [.. _cluster.Machines.Select(one => one.EndPoint)];
         machine.Options = Defaults with { Seeds = [SeedAddress.Parse("pods")] };
         machine.ClockError = TimeSpan.FromSeconds(Random.NextDouble() - 0.5);
+        machine.HasSidecar = Random.Next(3) == 0;
+        machine.ResetsAtCrash = Random.Next(3) == 0;
         machine.Job = _job;
         machine.Start();
         Tell($"{machine.Number} starts");
@@ -103,6 +109,13 @@ internal sealed class LeaseDay
         _cluster.Run(seconds);
         _cluster.Network.Heal();
         _cluster.Degrade(0);
+
+        foreach (var machine in _cluster.Machines)
+        {
+            machine.RejectsTcp = false;
+            machine.RejectsUdp = false;
+        }
+
         Tell("it heals");
     }
 
@@ -138,6 +151,31 @@ internal sealed class LeaseDay
                 break;
             case Fault.Loss:
                 _cluster.Degrade(25);
+                break;
+            case >= Fault.TcpReset:
+                ForgeEnd(fault, Random.Next(2) == 0 ? holder : _cluster.Draw(Serving));
+                break;
+        }
+    }
+
+    /// <summary>Gives the signs of an end for a member that continues to run (R20.11).</summary>
+    private void ForgeEnd(Fault fault, VirtualMachine victim)
+    {
+        Tell($"the signs are those of {victim.Number}");
+        victim.RejectsTcp = true;
+
+        switch (fault)
+        {
+            case Fault.DeadSidecar:
+                victim.KillSidecar();
+                break;
+            case Fault.ResetThenPartition:
+                _cluster.After(5 * Random.NextDouble(), () => _cluster.Split(victim));
+                break;
+
+            // Between two members, these signs are those of a crash (R22.7).
+            case Fault.AllRejected:
+                victim.RejectsUdp = Serving.Length > 2;
                 break;
         }
     }

@@ -171,7 +171,7 @@ public sealed class ChannelSecurityTests : ChannelTest
             ChannelRecords.Message(RecordKind.Call, 1, Topic, TraceHeaders.None, Payload(1))
         );
         Cluster.Run(0.1);
-        member.Messages.Call(messenger => messenger.Disconnected(stranger.Connection, wasRefused: false));
+        member.Messages.Call(messenger => messenger.Disconnected(stranger.Connection, SocketEnd.Closed));
         subscription.Read[0].Reply("for a victim");
         Cluster.Run(60);
 

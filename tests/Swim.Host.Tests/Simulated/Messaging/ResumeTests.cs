@@ -48,7 +48,12 @@ public sealed class ResumeTests : ChannelTest
                 members,
                 member => Assert.Equal((round, 1), (member.Messages.Dials, member.Messages.Sockets.Count))
             );
-            members[0].Messages.Sockets.Single().Reset(tellsOther: true);
+
+            // Each closes its own end, because a member whose connection is closed by the other connects again at once.
+            Array.ForEach(
+                members,
+                one => one.Messages.Call(messenger => messenger.CloseConnections(_ => true))
+            );
             Cluster.Run(1);
         }
     }

@@ -69,7 +69,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
             if (!options.RunOnEachSide)
             {
-                var settings = JobRunner.LeaseSettingsOf(job.Identity, options);
+                var settings = options.LeaseSettingsOf(job.Identity);
                 Lease = new VirtualLease(cluster, process, settings, job.Drift(machine.Number));
                 Lease.StatusChanged += LeaseChanged;
             }
@@ -132,6 +132,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
                     _process.Parts.Member.Snapshot,
                     _machine.Hints,
                     _process.Parts.Diagnosis.Joining.Misconfiguration,
+                    _process.Parts.Member.Metadata.OfferRefusal?.Reason,
                     TimeSpan.FromTicks(now.Ticks),
                     now.TimeOfDay
                 );

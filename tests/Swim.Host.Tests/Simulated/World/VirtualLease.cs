@@ -52,7 +52,7 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
         }
     }
 
-    public void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?, bool> ended)
+    public void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?> ended)
     {
         Calls++;
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, LeaseJson.Default.LeaseRequest);
@@ -63,10 +63,11 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
             ended(
                 call.Failure is null
                     ? LeaseJson.Read(call.Ended.Result.Span, LeaseJson.Default.LeaseReply)
-                    : null,
-                call.Failure is SwimMessageException { HasReceiverEnded: true }
+                    : null
             );
     }
+
+    public Fate FateOf(NodeIdentity process) => _process.Messages.Logic.FateOf(process);
 
     public void StepAfter(TimeSpan wait)
     {

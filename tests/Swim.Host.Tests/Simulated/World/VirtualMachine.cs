@@ -21,6 +21,18 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     public OwnAddress[]? Addresses { get; set; }
 
     public bool HasRoute { get; set; } = true;
+
+    /// <summary>Whether a firewall answers each TCP packet from and to this machine with a reset.</summary>
+    public bool RejectsTcp { get; set; }
+
+    /// <summary>Whether a firewall answers each datagram from and to this machine as if the port were closed.</summary>
+    public bool RejectsUdp { get; set; }
+
+    /// <summary>Whether a proxy accepts its connections, also while no member runs.</summary>
+    public bool HasSidecar { get; set; }
+
+    /// <summary>Whether the connections of a process that crashes are reset, as on Windows, and not closed in order.</summary>
+    public bool ResetsAtCrash { get; set; }
     public TimeSpan ClockError { get; set; }
 
     public IReadOnlyList<SwimKey>? KeyFile { get; set; }
@@ -52,6 +64,13 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     }
 
     public void Crash() => Process.Kill();
+
+    /// <summary>The proxy in front of the member ends. It closes all connections in order, and refuses new ones while <see cref="RejectsTcp"/>.</summary>
+    public void KillSidecar()
+    {
+        RejectsTcp = true;
+        Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true, SocketEnd.Closed));
+    }
 
     public void Leave() => Do(() => Member.Instance.LeaveCluster(Member.Runtime));
 

@@ -23,7 +23,7 @@ internal sealed class VirtualMessenger : IMessengerEffects
             process.Log,
             process.Now.TimeOfDay
         );
-        process.Killed += () => Sockets.ToList().ForEach(socket => socket.Close());
+        process.Killed += () => Sockets.ToList().ForEach(socket => socket.Abandon());
         cluster.After(
             0,
             () => process.Call(now => Member.Request(now, process.Parts.MessengerFeed.Activate))
@@ -116,7 +116,14 @@ internal sealed class VirtualMessenger : IMessengerEffects
             () => Process.Call(now => Member.Request(now, () => Process.Parts.MessengerFeed.Declare(offer)))
         );
 
-    public VirtualSubscription Subscribe(string name) => new(this, name);
+    public void Examine(Closure closure) =>
+        _cluster.After(
+            0,
+            () => Process.Call(now => Member.Request(now, () => Process.Parts.EndWatch.Examine(closure)))
+        );
+
+    public VirtualSubscription Subscribe(string name, NameOwner? owner = null) =>
+        new(this, name, owner ?? NameOwners.Of(name));
 
     public void AddPublication(string topic) =>
         Assert.Null(Call(messenger => messenger.TryAddPublication(topic)));
@@ -201,10 +208,10 @@ internal sealed class VirtualSubscription
 {
     private readonly VirtualMessenger _owner;
 
-    public VirtualSubscription(VirtualMessenger owner, string name)
+    public VirtualSubscription(VirtualMessenger owner, string name, NameOwner nameOwner)
     {
         _owner = owner;
-        Subscriber = owner.Call(messenger => messenger.Subscribe(name, () => owner.Post(Drain)));
+        Subscriber = owner.Call(messenger => messenger.Subscribe(name, nameOwner, () => owner.Post(Drain)));
         owner.Post(Drain);
     }
 

@@ -150,7 +150,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         var bytes = data.ToArray();
         Member.Telemetry.Sent(bytes.Length);
 
-        foreach (var receiver in MachinesAt(to).Where(_ => !_cluster.BlocksDatagrams))
+        foreach (
+            var receiver in MachinesAt(to).Where(other => !_cluster.BlocksDatagrams && !RejectsUdp(other))
+        )
         {
             var fate = _cluster.Network.Send(_machine.Number, receiver.Number);
 
@@ -191,7 +193,10 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         {
             _cluster.After(2, () => Call(now => Member.StreamFailed(now, to)));
         }
-        else if (receiver is not { IsRunning: true, Options.Streams: true })
+        else if (
+            receiver is not { IsRunning: true, Options.Streams: true, RejectsTcp: false }
+            || _machine.RejectsTcp
+        )
         {
             var refusal = new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, to);
             _cluster.After(0.001, () => Call(_ => Member.Notice(refusal)));
@@ -220,6 +225,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         var seconds = errand switch
         {
             LookUp => _cluster.LookupSeconds,
+
+            // An open port gives no answer, so that check ends with its timeout.
+            CheckPortsClosed { Source: not null } => read is true ? 0.001 : 1,
             AnswerQuery or ReadSeeds => _machine.HandlerSeconds,
             _ => _machine.DiskSeconds,
         };
@@ -266,9 +274,12 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     /// <summary>Whether a datagram reaches a machine at which no member runs, and its ICMP error comes back.</summary>
     private bool IsClosed(IPEndPoint port) =>
         !_cluster.BlocksDatagrams
-        && MachinesAt(NodeIdentity.Unknown(port)).FirstOrDefault() is { IsRunning: false } other
+        && MachinesAt(NodeIdentity.Unknown(port)).FirstOrDefault() is { } other
+        && (!other.IsRunning || RejectsUdp(other))
         && _cluster.Network.Send(_machine.Number, other.Number).Copies > 0
         && _cluster.Network.Send(other.Number, _machine.Number).Copies > 0;
+
+    private bool RejectsUdp(VirtualMachine other) => _machine.RejectsUdp || other.RejectsUdp;
 
     /// <summary>After a pause the packets that waited come before the timers, as in the loop of a node.</summary>
     private void Ring(long dueAt)

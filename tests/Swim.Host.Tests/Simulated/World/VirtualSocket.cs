@@ -14,6 +14,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     private int _bytesUnderWay;
     private bool _isCarrying;
     private bool _isBlocked;
+    private bool _endsByReset;
 
     public ChannelConnection? Connection { get; set; }
     public VirtualSocket? Other { get; private set; }
@@ -33,9 +34,17 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         {
             cluster.After(1, () => Connect(to));
         }
-        else if (machine is not { IsRunning: true, Options.Streams: true })
+        else if (machine.HasSidecar && !machine.IsRunning && !IsRejected(machine))
         {
-            cluster.At(cluster.Ticks + delay, () => Fail(wasRefused: true));
+            cluster.At(
+                cluster.Ticks + delay,
+                () => owner.Post(messenger => messenger.Connected(Connection!))
+            );
+            cluster.At(cluster.Ticks + (2 * delay), () => Fail(SocketEnd.Closed));
+        }
+        else if (machine is not { IsRunning: true, Options.Streams: true } || IsRejected(machine))
+        {
+            cluster.At(cluster.Ticks + delay, () => Fail(SocketEnd.Refused));
         }
         else
         {
@@ -60,23 +69,32 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
     }
 
+    /// <summary>The system closes the socket of a process that has ended.</summary>
+    public void Abandon()
+    {
+        _endsByReset = owner.Machine.ResetsAtCrash;
+        Close();
+    }
+
     /// <summary>A firewall forgets the connection. What is under way is lost, and the other end notices late or never.</summary>
-    public void Reset(bool tellsOther)
+    public void Reset(bool tellsOther, SocketEnd end = SocketEnd.Reset)
     {
         _underWay.Clear();
         Other?._underWay.Clear();
         var other = Other;
         other?.Other = null;
         Other = null;
-        Fail(wasRefused: false);
+        Fail(end);
 
         if (tellsOther)
         {
-            cluster.After(cluster.Random.NextDouble() / 10, () => other?.Fail(wasRefused: false));
+            cluster.After(cluster.Random.NextDouble() / 10, () => other?.Fail(end));
         }
     }
 
-    private void Fail(bool wasRefused) =>
+    private bool IsRejected(VirtualMachine other) => owner.Machine.RejectsTcp || other.RejectsTcp;
+
+    private void Fail(SocketEnd end) =>
         owner.Post(messenger =>
         {
             if (Connection is null)
@@ -85,7 +103,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             }
             else
             {
-                messenger.Disconnected(Connection, wasRefused);
+                messenger.Disconnected(Connection, end);
             }
         });
 
@@ -129,7 +147,14 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             return;
         }
 
-        if (DelayTo(Other!.Owner.Machine, _bytesUnderWay) is { } delay)
+        // A firewall resets a connection only when it sees a packet of it, and only the sender learns of that.
+        if (IsRejected(Other!.Owner.Machine))
+        {
+            _underWay.Clear();
+            _isCarrying = false;
+            cluster.After(0.001, () => Fail(SocketEnd.Reset));
+        }
+        else if (DelayTo(Other!.Owner.Machine, _bytesUnderWay) is { } delay)
         {
             var count = _underWay.Count;
             cluster.At(cluster.Ticks + delay, () => Arrive(count));
@@ -172,7 +197,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
 
         if (bytes.Length == 0)
         {
-            Fail(wasRefused: false);
+            Fail(Other is { _endsByReset: true } ? SocketEnd.Reset : SocketEnd.Closed);
         }
         else if (Connection is null)
         {

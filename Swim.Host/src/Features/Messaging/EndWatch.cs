@@ -1,0 +1,205 @@
+namespace Swim.Host;
+
+/// <summary>What the evidence says about a process (R20.11).</summary>
+internal enum Fate
+{
+    /// <summary>It may be running, or may have ended.</summary>
+    Unknown,
+
+    /// <summary>It is running, because it is connected or has sent a datagram since its connection was closed.</summary>
+    Heard,
+
+    /// <summary>It seems to have ended, but so might every process, because a firewall may reject all packets of this member.</summary>
+    Rejected,
+    Ended,
+}
+
+/// <summary>The other machine has closed an open connection. Each such event is its own object, so a late verdict fits no other.</summary>
+/// <param name="process">The process at the other end.</param>
+/// <param name="wasReset">Whether the connection was reset, and not closed in order. A firewall can only reset it.</param>
+internal sealed class Closure(NodeIdentity process, bool wasReset)
+{
+    public NodeIdentity Process => process;
+    public bool WasReset => wasReset;
+}
+
+/// <summary>
+/// R20.11: finds out whether a process has ended, after its connection was closed and the next one has failed.
+/// <para>
+/// TCP alone cannot tell, because a sidecar that restarts and a firewall that resets look like a crash. So this class asks the machine
+/// whether the member's UDP port is closed, and listens for the member's datagrams. A firewall around this member can forge the closed port
+/// too, but then for all others alike. So after a reset the port counts only once another member has been heard.
+/// </para>
+/// </summary>
+/// <param name="member">The member.</param>
+/// <param name="post">Has the messenger do something later, in the order of the calls.</param>
+internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> post) : Feature
+{
+    // A datagram that arrives this soon may have been sent before the connection was closed.
+    private static readonly TimeSpan FlightTime = TimeSpan.FromMilliseconds(250);
+
+    // The key is the address, because a datagram's source has no generation.
+    private readonly Dictionary<NodeIdentity, Inquiry> _inquiries = [];
+    private readonly List<Inquiry> _lackingWitness = [];
+
+    /// <summary>Checks the port of a process. The messenger always gets a verdict, because its calls wait for one.</summary>
+    public void Examine(Closure closure)
+    {
+        var inquiry = InquiryInto(closure);
+
+        // Where datagrams never get through, the port of a running member may be reported as closed.
+        if (member.HearsNoDatagrams)
+        {
+            Tell(inquiry);
+            return;
+        }
+
+        Check(inquiry);
+    }
+
+    public override void Arrived(NodeIdentity source, SwimError refusal)
+    {
+        if (_inquiries.Count == 0 || refusal != SwimError.None)
+        {
+            return;
+        }
+
+        if (_inquiries.TryGetValue(source, out var refuted) && member.Clock.Now >= refuted.ListensFrom)
+        {
+            refuted.Fate = Fate.Heard;
+            Drop(source);
+            Tell(refuted);
+        }
+
+        if (_lackingWitness.Count > 0)
+        {
+            Witnessed(_lackingWitness.FindAll(inquiry => member.Clock.Now >= inquiry.ListensFrom));
+        }
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (_inquiries.Count == 0)
+        {
+            return;
+        }
+
+        var address = AddressOf(occurred.Identity);
+
+        if (
+            _inquiries.GetValueOrDefault(address)?.Closure.Process is { } process
+            && !(snapshot.TryGetMember(process, out var record) && record.Identity == process)
+        )
+        {
+            Drop(address);
+        }
+    }
+
+    private static NodeIdentity AddressOf(NodeIdentity process) => NodeIdentity.Unknown(process.EndPoint);
+
+    private Inquiry InquiryInto(Closure closure)
+    {
+        var address = AddressOf(closure.Process);
+
+        if (_inquiries.TryGetValue(address, out var inquiry) && inquiry.Closure == closure)
+        {
+            return inquiry;
+        }
+
+        Drop(address);
+        inquiry = new Inquiry(closure, member.Clock.After(FlightTime));
+
+        if (closure.WasReset && MayHaveWitness(closure.Process))
+        {
+            _lackingWitness.Add(inquiry);
+        }
+
+        _inquiries[address] = inquiry;
+        return inquiry;
+    }
+
+    /// <summary>Whether a third member may be running. Between two members, a crash and a rejecting firewall look the same.</summary>
+    private bool MayHaveWitness(NodeIdentity process) =>
+        _lackingWitness.Count > 0
+        || member.Snapshot.Members.Any(other =>
+            other.Identity != process
+            && _inquiries.GetValueOrDefault(AddressOf(other.Identity))?.Fate != Fate.Ended
+        );
+
+    private void Drop(NodeIdentity address)
+    {
+        if (_inquiries.Remove(address, out var inquiry))
+        {
+            _lackingWitness.Remove(inquiry);
+        }
+    }
+
+    private void Witnessed(List<Inquiry> inquiries)
+    {
+        foreach (var inquiry in inquiries)
+        {
+            _lackingWitness.Remove(inquiry);
+            CheckAgain(inquiry);
+        }
+    }
+
+    /// <summary>There is a witness. The firewall may have been opened meanwhile, so what the port said before does not count.</summary>
+    private void CheckAgain(Inquiry inquiry)
+    {
+        if (inquiry.Fate == Fate.Rejected)
+        {
+            inquiry.Fate = Fate.Unknown;
+            Check(inquiry);
+        }
+    }
+
+    private void Check(Inquiry inquiry)
+    {
+        var hadWitness = !_lackingWitness.Contains(inquiry);
+        var check = new CheckPortsClosed(
+            [inquiry.Closure.Process.EndPoint],
+            member.Options.BindEndPoint.Address
+        );
+        member.Begin(check, Checked);
+
+        void Checked(bool isClosed, Exception? fault)
+        {
+            if (isClosed && inquiry.Fate is Fate.Unknown or Fate.Rejected)
+            {
+                inquiry.Fate = hadWitness ? Fate.Ended : Fate.Rejected;
+            }
+
+            // The witness may have been heard during the check.
+            if (inquiry.Fate == Fate.Rejected && !_lackingWitness.Contains(inquiry))
+            {
+                CheckAgain(inquiry);
+                return;
+            }
+
+            Tell(inquiry);
+
+            // A firewall cannot close a connection in order, so such an end shows that none surrounds this member.
+            if (inquiry is { Fate: Fate.Ended, Closure.WasReset: false })
+            {
+                Witnessed([.. _lackingWitness]);
+            }
+        }
+    }
+
+    private void Tell(Inquiry inquiry)
+    {
+        var fate = inquiry.Fate;
+        post(messenger => messenger.Examined(inquiry.Closure, fate));
+    }
+
+    /// <summary>What has been found out since one closure.</summary>
+    private sealed class Inquiry(Closure closure, long listensFrom)
+    {
+        public Closure Closure => closure;
+
+        /// <summary>From when a datagram is known to have been sent after the closure.</summary>
+        public long ListensFrom => listensFrom;
+
+        public Fate Fate { get; set; }
+    }
+}

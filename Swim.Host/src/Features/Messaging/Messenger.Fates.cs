@@ -1,0 +1,75 @@
+namespace Swim.Host;
+
+/// <content>Collects the evidence that a process has ended, and has <see cref="EndWatch"/> judge it (R20.11).</content>
+internal sealed partial class Messenger
+{
+    public Fate FateOf(NodeIdentity process) =>
+        _peers.Find(process)?.Channel switch
+        {
+            null => Fate.Unknown,
+            { HasPeerEnded: true } => Fate.Ended,
+            { IsConnected: true } => Fate.Heard,
+            var channel => channel.Verdict,
+        };
+
+    /// <summary>The socket failed, or the other end closed it.</summary>
+    public void Disconnected(ChannelConnection connection, SocketEnd end)
+    {
+        if (connection is { Stage: ConnectionStage.Open, Channel: { } open })
+        {
+            var isByPeer = end is SocketEnd.Closed or SocketEnd.Reset;
+            open.Closure = isByPeer ? new Closure(open.Peer.Identity, end == SocketEnd.Reset) : null;
+        }
+        else if (connection is { Stage: not ConnectionStage.Closed, Channel: { } channel })
+        {
+            HandshakeFailed(channel, end);
+        }
+
+        Close(connection);
+        CheckStopped();
+    }
+
+    /// <summary>Takes the verdict that <see cref="IMessengerEffects.Examine"/> has asked for, or a later one.</summary>
+    public void Examined(Closure closure, Fate verdict)
+    {
+        if (_peers.Find(closure.Process)?.Channel is not { } channel || channel.Closure != closure)
+        {
+            return;
+        }
+
+        // A request that was under way when the process was heard has begun a new inquiry, which does not know of that.
+        if (channel.Verdict != Fate.Heard)
+        {
+            channel.Verdict = verdict;
+        }
+
+        if (channel.WasRefused || channel.HasPeerEnded)
+        {
+            FailCalls(channel, "refuses connections");
+        }
+    }
+
+    /// <summary>One dial shows whether the process has ended. A connection that was closed for being idle must not be opened again.</summary>
+    private bool IsClosureUnexplained(PeerChannel channel) =>
+        channel is { Closure: not null, FailedDials: 0 } && Now - channel.UsedAt < IdleTimeout / 2;
+
+    private void HandshakeFailed(PeerChannel channel, SocketEnd end)
+    {
+        var wasRefused = end == SocketEnd.Refused;
+        channel.WasRefused |= wasRefused;
+
+        // A sidecar accepts the connection and then closes it, so any failure is a reason to look. The calls wait for the verdict, because
+        // their errors say whether the process has ended.
+        if (channel is { Closure: { } closure, Verdict: Fate.Unknown } && !_isStopping)
+        {
+            effects.Examine(closure);
+        }
+        else if (wasRefused || channel.HasPeerEnded)
+        {
+            FailCalls(channel, "refuses connections");
+        }
+
+        // A member that has left is told of no further changes, so it would wait for this process until its time is up.
+        channel.HasPeerStopped |= wasRefused && _isStopping;
+    }
+}

@@ -1,0 +1,88 @@
+namespace Swim.Host.Tests.Messaging;
+
+/// <summary>R20.11 with real sockets: which failures show that a process has ended.</summary>
+public sealed class FateTests : NodeTests
+{
+    [Theory]
+    [InlineData(SocketError.ConnectionRefused, "Refused")]
+    [InlineData(SocketError.ConnectionReset, "Reset")]
+    [InlineData(SocketError.Shutdown, "Reset")]
+    [InlineData(SocketError.HostUnreachable, "Failed")]
+    [InlineData(SocketError.NetworkUnreachable, "Failed")]
+    [InlineData(SocketError.TimedOut, "Failed")]
+    public void Only_an_answer_of_the_other_machine_is_a_sign_of_an_end(SocketError error, string expected) =>
+        Assert.Equal(expected, $"{ChannelSocket.EndOf(new SocketException((int)error))}");
+
+    [Fact]
+    public async Task A_member_whose_ports_are_closed_has_ended()
+    {
+        var (caller, other) = await ConnectedPairAsync();
+        await other.DisposeAsync();
+        await Deadline.UntilAsync(() => FateAt(caller, other) == Fate.Ended, () => "the end is known");
+
+        var failure = await FailingCallAsync(caller, other, Deadline.Longest);
+        Assert.Equal(MessageError.MemberGone, failure.Error);
+        Assert.True(failure.HasReceiverEnded);
+    }
+
+    [Fact]
+    public async Task A_member_that_closes_its_connections_and_keeps_its_UDP_port_has_not_ended()
+    {
+        var (caller, other) = await ConnectedPairAsync();
+        other.IsCutOff = true;
+
+        // The call outlasts the check of the port.
+        var failure = await FailingCallAsync(caller, other, TimeSpan.FromSeconds(1.5));
+        Assert.False(failure.HasReceiverEnded);
+        Assert.Equal(Fate.Unknown, FateAt(caller, other));
+    }
+
+    [Fact]
+    public async Task The_check_of_its_port_is_no_refused_packet_at_a_running_member()
+    {
+        var node = Cluster.Start();
+        Assert.False(await ClosedPorts.AreAllClosedAsync(new([node.LocalEndPoint]), Deadline.Token));
+
+        // Datagrams are handled in order, so the check has been handled when another member's packet has.
+        var other = Cluster.Start(node);
+        await other.WaitUntilActiveAsync(Deadline.Token);
+        Assert.Empty(node.Statistics.PacketsRefused);
+    }
+
+    private static Fate FateAt(SwimNode observer, SwimNode subject) =>
+        ((NodeMessenger)observer.Messenger).FateOf(subject.Identity);
+
+    private static Task<SwimMessageException> FailingCallAsync(
+        SwimNode caller,
+        SwimNode other,
+        TimeSpan timeout
+    ) =>
+        Assert.ThrowsAsync<SwimMessageException>(() =>
+            caller.Messenger.CallAsync(other.Identity, "work", new byte[1], timeout, Deadline.Token)
+        );
+
+    private async Task<(SwimNode Caller, SwimNode Other)> ConnectedPairAsync()
+    {
+        // A member checks ports only while it has had a datagram within eight probe periods, which must hold on a busy machine too.
+        var config = TestCluster.Options.Config with
+        {
+            ProbePeriod = TimeSpan.FromSeconds(5),
+        };
+        var nodes = await Cluster.FormAsync(
+            2,
+            TestCluster.Options with
+            {
+                Config = config,
+                LeaveOnDispose = false,
+            }
+        );
+        nodes[1].Messenger.Subscribe("work");
+        await MessengerTests.KnowsAsync(nodes[0].Messenger, "work");
+        await nodes[0].Messenger.SendAsync(nodes[1].Identity, "work", new byte[1], Deadline.Token);
+        await Deadline.UntilAsync(
+            () => FateAt(nodes[0], nodes[1]) == Fate.Heard,
+            () => "the members are connected"
+        );
+        return (nodes[0], nodes[1]);
+    }
+}
