@@ -83,6 +83,7 @@ internal sealed record Fault(
             scene => scene.PowerLossAsync(),
             MinSize: 3
         ),
+        .. FalseEnds.Faults,
         new("short-blackout", 8, "no member reaches another", scene => scene.BlackoutAsync()),
         new("short-pause", 6, "the holder gets SIGSTOP", scene => scene.PauseAsync()),
         new("kill", null, "the holder gets SIGKILL", scene => scene.KillAsync()),

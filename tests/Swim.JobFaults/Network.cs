@@ -10,6 +10,9 @@ internal sealed class Network(string name) : IDisposable
 {
     private readonly List<Process> _machines = [];
 
+    // The machines that have firewall rules of their own.
+    private readonly HashSet<int> _filtered = [];
+
     public static string AddressOf(int machine) => $"10.0.0.{machine + 1}";
 
     /// <summary>The words that go before a command to run it on a machine.</summary>
@@ -47,7 +50,53 @@ internal sealed class Network(string name) : IDisposable
     /// <summary>Drops TCP, so that members see each other and cannot call each other.</summary>
     public Task DropTcpAsync() => ChangeRulesAsync(DropRule(All, All, "ip protocol tcp"));
 
-    public Task HealAsync() => ChangeRulesAsync($"flush chain bridge {name} faults");
+    /// <summary>Has a machine answer each TCP packet from and to itself with a reset, and each datagram too with an error if asked.</summary>
+    public Task RejectAsync(int machine, bool rejectsUdp = false)
+    {
+        string[] rules =
+        [
+            "tcp flags & rst == 0 reject with tcp reset",
+            .. rejectsUdp ? ["ip protocol udp reject"] : Array.Empty<string>(),
+        ];
+
+        // A datagram that the machine's own firewall rejects fails at once. Those of the others answer it like a firewall on the way.
+        var atOthers = All.Where(other => rejectsUdp && other != machine)
+            .Select(other =>
+                FilterAsync(
+                    other,
+                    "filter",
+                    ["input"],
+                    [$"ip saddr {AddressOf(machine)} ip protocol udp reject"]
+                )
+            );
+        return Task.WhenAll([
+            FilterAsync(machine, "filter", ["input"], rules),
+            FilterAsync(machine, "filter", ["output"], rules[..1]),
+            .. atOthers,
+        ]);
+    }
+
+    /// <summary>Redirects the new TCP connections of a machine's member to its <see cref="Proxy"/>.</summary>
+    public Task InterceptAsync(int machine) =>
+        FilterAsync(
+            machine,
+            "nat",
+            ["prerouting", "output"],
+            [$"meta mark != {Proxy.Mark} tcp dport 7946 redirect to :{Proxy.Port}"]
+        );
+
+    /// <summary>Ends what <see cref="RejectAsync"/> has begun at a machine.</summary>
+    public Task AcceptAsync(int machine) =>
+        Tool.RunAsync([.. On(machine), "nft", "delete table ip faults-filter"]);
+
+    public async Task HealAsync()
+    {
+        await ChangeRulesAsync($"flush chain bridge {name} faults");
+        await Task.WhenAll(
+            _filtered.Select(machine => Tool.RunAsync([.. On(machine), "nft", "flush ruleset"]))
+        );
+        _filtered.Clear();
+    }
 
     public void Dispose()
     {
@@ -60,6 +109,19 @@ internal sealed class Network(string name) : IDisposable
 
     private static Task ChangeRulesAsync(params string[] commands) =>
         Tool.RunAsync(["nft", string.Join("; ", commands)]);
+
+    private Task FilterAsync(int machine, string type, string[] hooks, string[] rules)
+    {
+        _filtered.Add(machine);
+        var table = $"ip faults-{type}";
+        string[] commands =
+        [
+            $"add table {table}",
+            .. hooks.Select(hook => $"add chain {table} {hook} {{ type {type} hook {hook} priority 0; }}"),
+            .. hooks.SelectMany(hook => rules.Select(rule => $"add rule {table} {hook} {rule}")),
+        ];
+        return Tool.RunAsync([.. On(machine), "nft", string.Join("; ", commands)]);
+    }
 
     private async Task AddMachineAsync(int machine)
     {

@@ -6,6 +6,11 @@ if (args is [MemberService.Command, .. var settings])
     return 0;
 }
 
+if (args is [Proxy.Command])
+{
+    await Proxy.RunAsync();
+}
+
 if (args is ["--help" or "-h"])
 {
     Console.WriteLine(Options.Usage);

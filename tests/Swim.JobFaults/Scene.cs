@@ -13,12 +13,16 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         .. Enumerable.Range(0, cluster.Size).OrderBy(machine => machine != holder),
     ];
 
-    private int[] Others => _machines[1..];
+    public Cluster Cluster => cluster;
+
+    public int Holder => holder;
+
+    public int[] Others => _machines[1..];
 
     private int MinoritySize => Math.Max(1, (cluster.Size - 1) / 2);
 
     // Of two members, the holder is a quorum by itself, because it is the tiebreaker.
-    private Expectation HolderIsCutOff =>
+    public Expectation HolderIsCutOff =>
         seconds <= HarmlessSeconds || cluster.Size == 2
             ? Expectation.Undisturbed
             : Expectation.SilentLoss with
@@ -150,15 +154,16 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         return Expectation.OrderlyStop;
     }
 
-    private Task SplitAfterAsync(int count) =>
-        cluster.Network.SplitAsync(_machines[..count], _machines[count..]);
-
-    private async Task HoldAsync(Task fault)
+    /// <summary>Makes a fault, and lets it stand for its length.</summary>
+    public async Task HoldAsync(Task fault)
     {
         await fault;
         cluster.History.Note($"the fault stands for {seconds} s");
         await Task.Delay(TimeSpan.FromSeconds(seconds));
     }
+
+    private Task SplitAfterAsync(int count) =>
+        cluster.Network.SplitAsync(_machines[..count], _machines[count..]);
 
     private async Task SwitchOffAsync(int[] machines)
     {
