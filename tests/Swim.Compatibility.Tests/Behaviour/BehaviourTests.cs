@@ -17,6 +17,9 @@ public sealed class BehaviourTests
     public Task First_instances_restarts_and_blackouts_end_no_worse_than_with_any_release() =>
         PlayAsync("clusters");
 
+    [Fact, Trait("Tier", "Long")]
+    public Task Jobs_that_worked_before_they_had_leases_work_today() => PlayAsync("jobs");
+
     private static async Task PlayAsync(string table)
     {
         var wrong = await Task.WhenAll(

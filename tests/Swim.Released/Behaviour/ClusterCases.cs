@@ -119,14 +119,4 @@ internal static class ClusterCases
                 .Except(V297, KeyedCache.IsMissing)
                 .Except(V698, KeyedCache.Loses),
         ];
-
-    private sealed record ClusterCase(
-        string Name,
-        string Expected,
-        Func<CancellationToken, Task<string>> Play
-    ) : Case(Name, Expected)
-    {
-        protected override async Task<(string Outcome, string Detail)> PlayAsync(CancellationToken stop) =>
-            (await Play(stop), "");
-    }
 }
