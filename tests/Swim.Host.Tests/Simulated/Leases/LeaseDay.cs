@@ -96,6 +96,7 @@ internal sealed class LeaseDay
         Tell(
             $"{fault} for {seconds} s; the holder is {holder.Number}, one side {string.Join(' ', side.Select(one => one.Number))}"
         );
+        var began = _cluster.Seconds;
         Begin(fault, holder, side, seconds);
 
         // A side on which all members are new cannot know of the lease (R22.7), so only one member changes, unless there is no fault.
@@ -103,7 +104,7 @@ internal sealed class LeaseDay
 
         for (var count = 0; count < changes; count++)
         {
-            _cluster.After(seconds * Random.NextDouble(), () => Change());
+            _cluster.After(seconds * Random.NextDouble(), () => Change(fault == Fault.None ? null : began));
         }
 
         _cluster.Run(seconds);
@@ -173,20 +174,30 @@ internal sealed class LeaseDay
                 _cluster.After(5 * Random.NextDouble(), () => _cluster.Split(victim));
                 break;
 
-            // Between two members, these signs are those of a crash (R22.7).
+            // R22.7: between two members these signs are those of a crash, and a rejected holder has about a second to end its run.
             case Fault.AllRejected:
-                victim.RejectsUdp = Serving.Length > 2;
+                var isSlowHolder = _job.CancelSeconds > 1 && _job.Holders.Contains(victim);
+                victim.RejectsUdp = Serving.Length > 2 && !isSlowHolder;
                 break;
         }
     }
 
-    private void Change()
+    private void Change(double? faultSince)
     {
         var machine =
             Random.Next(2) == 0
                 ? _job.Holders.FirstOrDefault() ?? _cluster.Draw(Serving)
                 : _cluster.Draw(Serving);
         var choice = _stopping.Contains(machine.Process) || machine.Process.IsPaused ? 0 : Random.Next(4);
+
+        // R22.7: the holder of two voters is a quorum by itself, so the other may not know of its runs during a fault.
+        if (choice == 1 && Serving.Length == 2)
+        {
+            var untold = _job.History.Where(run =>
+                run.Process == machine.Process && run.EndedAt >= faultSince
+            );
+            untold.ToList().ForEach(run => run.IsUntold = true);
+        }
 
         if (choice == 0 || (choice > 1 && Serving.Length <= 2))
         {
