@@ -47,6 +47,28 @@ internal sealed partial class Messenger
         {
             FailCalls(channel, "refuses connections");
         }
+
+        Review(channel);
+    }
+
+    /// <summary>A member that has left is not dialled, so its port is checked after any sign of TCP. It may still be finishing its requests.</summary>
+    private void ExamineIfLeft(PeerChannel channel)
+    {
+        if (channel is not { Peer.Standing: Standing.Left, HasPeerEnded: false, Verdict: Fate.Unknown })
+        {
+            return;
+        }
+
+        if (channel.WasRefused)
+        {
+            channel.Closure ??= new Closure(channel.Peer.Identity, wasReset: false);
+        }
+
+        if (channel.Closure is { } closure && closure != channel.CheckedAfterLeaving)
+        {
+            channel.CheckedAfterLeaving = closure;
+            effects.Examine(closure);
+        }
     }
 
     /// <summary>One dial shows whether the process has ended. A connection that was closed for being idle must not be opened again.</summary>

@@ -247,8 +247,9 @@ internal sealed partial class Messenger(
             channel.AbsentSince = Now;
         }
 
+        ExamineIfLeft(channel);
         var isFinal = channel.HasPeerStopped || standing == Standing.Replaced;
-        var mayConnect = standing is Standing.Left or Standing.Unknown && !isFinal && !channel.WasRefused;
+        var mayConnect = standing is Standing.Left or Standing.Unknown && !channel.HasPeerEnded;
         var vanishAt = channel.AbsentSince + (mayConnect ? LeavingTime : 0);
         var giveUpAt = isFinal ? vanishAt : vanishAt + options.ResumeTime.Ticks;
 

@@ -56,14 +56,11 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     /// <summary>Whether the other machine has refused a connection since the last open one.</summary>
     public bool WasRefused { get; set; }
 
-    /// <summary>
-    /// R20.11: whether the other process is known to have ended. One that has left has announced its end, so a sign of TCP is enough.
-    /// </summary>
-    public bool HasPeerEnded =>
-        HasPeerStopped
-        || peer.Standing == Standing.Replaced
-        || Verdict == Fate.Ended
-        || (peer.Standing == Standing.Left && (Closure is not null || WasRefused));
+    /// <summary>The closure whose port was checked after the other process had left.</summary>
+    public Closure? CheckedAfterLeaving { get; set; }
+
+    /// <summary>R20.11: whether the other process is known to have ended.</summary>
+    public bool HasPeerEnded => HasPeerStopped || peer.Standing == Standing.Replaced || Verdict == Fate.Ended;
 
     public Outbox Outbox { get; } = new();
 

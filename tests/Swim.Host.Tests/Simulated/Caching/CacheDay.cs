@@ -40,6 +40,7 @@ internal sealed class CacheDay
         Mute,
         Loss,
         Reset,
+        DeadSidecar,
     }
 
     public CacheHistory History { get; }
@@ -220,6 +221,10 @@ internal sealed class CacheDay
                 break;
             case Fault.Loss:
                 _cluster.Degrade(15);
+                break;
+            case Fault.DeadSidecar:
+                victim.Machine.KillSidecar();
+                _cluster.After(seconds, () => victim.Machine.RejectsTcp = false);
                 break;
             default:
                 victim.Process.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: false));

@@ -90,6 +90,25 @@ public sealed class CacheTrustTests : CacheTest
         Assert.Contains("cannot be heard", caches[0].Log.Entries(1)[^1].Message);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_instance_whose_sidecar_dies_has_not_ended_whether_or_not_it_has_left(bool hasLeft)
+    {
+        var caches = Form(3);
+
+        if (hasLeft)
+        {
+            caches[2].Stop(finishSeconds: 20);
+            Read(1);
+        }
+
+        caches[2].Machine.KillSidecar();
+        Read(15);
+        Assert.NotEqual(Fate.Ended, caches[0].Process.Messages.Logic.FateOf(caches[2].Machine.Identity));
+        Assert.NotEmpty(caches[0].Log.Entries(1));
+    }
+
     [Fact]
     public void A_value_that_is_loaded_during_a_clearing_is_not_kept()
     {

@@ -91,18 +91,19 @@ public sealed class ElectionTests : LeasedCluster
     }
 
     [Theory]
-    [InlineData(0.0)]
-    [InlineData(0.4)]
-    [InlineData(0.9)]
-    [InlineData(1.3)]
-    [InlineData(1.7)]
-    public void The_history_of_a_job_yields_to_a_state_of_the_application(double delay)
+    [InlineData(0)]
+    [InlineData(3)]
+    public void The_history_of_a_job_yields_to_a_state_of_the_application(int unheardSeconds)
     {
         Options.Schedule = "1s";
         Job.RunSeconds = 0.1;
         var all = Form(3);
-        Cluster.Run(delay);
+
+        // While the holder does not hear of the value, it writes the history over it.
+        Cluster.Split(all[2]);
         all[2].SetState("run/report", "yes"u8.ToArray());
+        Cluster.Run(unheardSeconds);
+        Cluster.Network.Heal();
         Cluster.Run(20);
 
         Assert.All(
