@@ -135,7 +135,8 @@ public sealed partial class SwimNode
     {
         RequireOwnName(key, nameof(key));
         RequireContent(value, nameof(value));
-        await SetAnyStateAsync(key, value, cancellationToken).ConfigureAwait(false);
+        await WriteStateAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Gets the value of a key from the local copy of the cluster's shared state.</summary>
@@ -191,12 +192,23 @@ public sealed partial class SwimNode
         return AskAsync(query.Encode(), cancellationToken);
     }
 
-    /// <summary>Sets a state whose key may be a reserved one.</summary>
-    internal Task SetAnyStateAsync(
+    /// <summary>Sets a state, whose key may be a reserved one, unless it has a value that must stay. No other write comes in between.</summary>
+    internal Task ReplaceStateAsync(
         string key,
         ReadOnlyMemory<byte> value,
-        CancellationToken cancellationToken
-    ) => WriteStateAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken);
+        Func<ReadOnlyMemory<byte>, bool> mayReplace
+    )
+    {
+        return WriteStateAsync(Write, CancellationToken.None);
+
+        void Write()
+        {
+            if (!TryGetState(key, out var present) || mayReplace(present))
+            {
+                Instance.SetState(key, value, Member.Runtime);
+            }
+        }
+    }
 
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
         StateWrites.RunAsync(_loop, _parts, write, cancellationToken);

@@ -12,6 +12,7 @@ internal static class ClosedPorts
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>True if the machine of each endpoint says that the port is closed; false if any is silent.</summary>
+    /// <exception cref="SocketException">A firewall of this machine forbids the check.</exception>
     public static async Task<bool> AreAllClosedAsync(CheckPortsClosed check, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -41,7 +42,7 @@ internal static class ClosedPorts
             await socket.ReceiveAsync(new byte[1], timeout).ConfigureAwait(false);
             return false;
         }
-        catch (SocketException exception)
+        catch (SocketException exception) when (exception.SocketErrorCode != SocketError.AccessDenied)
         {
             return exception.SocketErrorCode switch
             {

@@ -90,10 +90,9 @@ public sealed class GuaranteeTests : IAsyncDisposable
     {
         var node = Start();
         using var first = new CancellationTokenSource();
-        var running = Run(node, "other zone", Named("report", "b"), first.Token);
+        _ = Run(node, "other zone", Named("report", "b"), first.Token);
         await _log.SaysAsync("chooses no member");
         await first.CancelAsync();
-        await running.Within("the job stops");
         _ = Run(node, "own zone", Named("report", "a"), _stop.Token);
 
         // A name that includes the filter would differ from the one that members use which never had the first job.

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Swim.Host;
 
 /// <summary>What the evidence says about a process (R20.11).</summary>
@@ -38,9 +40,15 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     // A datagram that arrives this soon may have been sent before the connection was closed.
     private static readonly TimeSpan FlightTime = TimeSpan.FromMilliseconds(250);
 
+    // The rules of a firewall may reach the machines one after the other.
+    private static readonly TimeSpan RolloutTime = TimeSpan.FromSeconds(10);
+
     // The key is the address, because a datagram's source has no generation.
     private readonly Dictionary<NodeIdentity, Inquiry> _inquiries = [];
     private readonly List<Inquiry> _lackingWitness = [];
+
+    // Until then, the last process whose connection was reset may be running behind a firewall.
+    private (NodeIdentity Process, long Until) _lastReset;
 
     /// <summary>Checks the port of a process. The messenger always gets a verdict, because its calls wait for one.</summary>
     public void Examine(Closure closure)
@@ -114,6 +122,11 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             _lackingWitness.Add(inquiry);
         }
 
+        if (closure.WasReset)
+        {
+            _lastReset = (closure.Process, member.Clock.After(RolloutTime));
+        }
+
         _inquiries[address] = inquiry;
         return inquiry;
     }
@@ -121,6 +134,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     /// <summary>Whether a third member may be running. Between two members, a crash and a rejecting firewall look the same.</summary>
     private bool MayHaveWitness(NodeIdentity process) =>
         _lackingWitness.Count > 0
+        || (member.Clock.Now < _lastReset.Until && _lastReset.Process != process)
         || member.Snapshot.Members.Any(other =>
             other.Identity != process
             && _inquiries.GetValueOrDefault(AddressOf(other.Identity))?.Fate != Fate.Ended
@@ -164,6 +178,14 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
 
         void Checked(bool isClosed, Exception? fault)
         {
+            // This machine's own firewall has stopped the datagram, and may well reject those of the others too.
+            if (fault is SocketException && inquiry.Fate is Fate.Unknown or Fate.Rejected)
+            {
+                inquiry.Fate = Fate.Rejected;
+                Tell(inquiry);
+                return;
+            }
+
             if (isClosed && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = hadWitness ? Fate.Ended : Fate.Rejected;

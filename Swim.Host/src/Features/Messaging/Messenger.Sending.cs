@@ -124,7 +124,7 @@ internal sealed partial class Messenger
 
         var peer = FindReceiver(transmission.Target, transmission.Name);
 
-        if (peer is not null && IsPresent(peer) && Receives(peer, transmission.Name))
+        if (peer is not null && IsPresent(peer) && Accepts(peer, transmission))
         {
             SendTo(peer, transmission);
             return true;
@@ -150,6 +150,11 @@ internal sealed partial class Messenger
 
     private static bool Receives(Peer peer, string name) =>
         peer.Offer.SpeaksChannels && peer.Offer.Subscriptions.ContainsKey(name);
+
+    /// <summary>R20.1: a voter that has withdrawn its offer must still be asked, or its holder would lose the quorum.</summary>
+    private static bool Accepts(Peer peer, Transmission transmission) =>
+        Receives(peer, transmission.Name)
+        || (transmission.Allowance.IsOfFeature && peer is { HadOffer: true, Offer.SpeaksChannels: false });
 
     private Peer? FindReceiver(MessageTarget target, string name) =>
         target.Name is null

@@ -25,6 +25,9 @@ internal sealed class Peer(NodeIdentity identity)
     public MemberOffer Offer { get; set; } = MemberOffer.None;
     public bool HasKeys { get; set; }
 
+    /// <summary>Whether it has ever had an offer. If it has none now, its tags have taken the room, and it still answers.</summary>
+    public bool HadOffer { get; set; }
+
     /// <summary>Null until the two have something to do with each other.</summary>
     public PeerChannel? Channel { get; set; }
 
@@ -65,6 +68,7 @@ internal sealed class PeerDirectory
             _subscribers.Move(peer, peer.Offer.Subscriptions.Keys, offer.Subscriptions.Keys);
             _publishers.Move(peer, peer.Offer.Publications, offer.Publications);
             peer.Offer = offer;
+            peer.HadOffer |= offer.SpeaksChannels;
         }
     }
 

@@ -14,38 +14,27 @@ internal sealed class JobFilters
 
     private readonly Lock _lock = new();
 
-    // For each plain name of a lease, the filter of the jobs that use it, and their number.
-    private readonly Dictionary<string, (string Filter, int Jobs)> _users = [];
+    // The jobs that have the plain name of their lease.
+    private readonly List<(JobIdentity Job, string Filter, CancellationToken Stop)> _plain = [];
 
     public static JobFilters Of(ISwimCluster cluster) => OfCluster.GetOrCreateValue(cluster);
 
-    /// <summary>Returns the identity under which a job runs. Pass it to <see cref="Remove"/> when the job has stopped.</summary>
-    public JobIdentity Add(JobIdentity job, MemberFilter filter)
+    /// <summary>Returns the identity under which a job runs. A job that was told to stop does not count, because this one may replace it.</summary>
+    public JobIdentity Add(JobIdentity job, MemberFilter filter, CancellationToken stop)
     {
         var text = JobIdentity.TextOf(filter);
 
         lock (_lock)
         {
-            var users = _users.GetValueOrDefault(job.LeaseName, (Filter: text, Jobs: 0));
+            _plain.RemoveAll(other => other.Stop.IsCancellationRequested);
 
-            if (users.Filter != text)
+            if (_plain.Exists(other => other.Job.LeaseName == job.LeaseName && other.Filter != text))
             {
                 return job.For(filter);
             }
 
-            _users[job.LeaseName] = (text, users.Jobs + 1);
+            _plain.Add((job, text, stop));
             return job;
-        }
-    }
-
-    public void Remove(JobIdentity job)
-    {
-        lock (_lock)
-        {
-            if (_users.Remove(job.LeaseName, out var users) && users.Jobs > 1)
-            {
-                _users[job.LeaseName] = (users.Filter, users.Jobs - 1);
-            }
         }
     }
 }

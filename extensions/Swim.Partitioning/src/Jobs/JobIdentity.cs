@@ -21,6 +21,9 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     /// <summary>Whether its run is a leadership. Members of earlier releases know no leaders.</summary>
     public bool IsLeader { get; private init; }
 
+    /// <summary>For a further filter of a job, the lease of the first; otherwise null.</summary>
+    private string? PlainLeaseName { get; init; }
+
     public static JobIdentity Named(string name) => new(name, HashOf(name), HashOf(""));
 
     public static JobIdentity OfClass(Type job) =>
@@ -49,6 +52,7 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
         this with
         {
             Family = HashOf($"{Family} {TextOf(filter)}"),
+            PlainLeaseName = LeaseName,
         };
 
     public static JobIdentity OfLeader(string name) =>
@@ -72,11 +76,19 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
 
     /// <summary>R22.7: whether a member may run this job when it is the oldest, without asking for the lease.</summary>
     public bool RunsWithoutLeaseAt(MemberMetadata member) =>
-        member.Offer.SpeaksChannels ? member.Capabilities.Contains(TurnName) : !IsLeader;
+        member.Offer.SpeaksChannels
+            ? member.Capabilities.Contains(TurnName) || HasOnlyPlainLease(member)
+            : !IsLeader;
 
     /// <summary>Whether a member has this job, or is of a release that does not say which jobs it has.</summary>
     public bool MayRunAt(MemberMetadata member) =>
         member.Offer.Subscriptions.ContainsKey(LeaseName) || RunsWithoutLeaseAt(member);
+
+    /// <summary>During a deployment that adds a filter in front, an old member runs this job under the plain lease.</summary>
+    private bool HasOnlyPlainLease(MemberMetadata member) =>
+        PlainLeaseName is not null
+        && member.Offer.Subscriptions.ContainsKey(PlainLeaseName)
+        && !member.Offer.Subscriptions.ContainsKey(LeaseName);
 
     public static string HashOf(string text) => $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
 }

@@ -51,16 +51,44 @@ internal sealed class JobRunner(
         _cluster = cluster;
 
         // This comes before the first wait, because the order in which the jobs start decides their names.
-        identity = JobFilters.Of(cluster).Add(identity, options.Filter);
+        identity = JobFilters.Of(cluster).Add(identity, options.Filter, stop);
 
-        try
+        // A step may wait for the disk, or for the member.
+        using var stopping = stop.Register(Cancel);
+        var following = FollowAsync(stop);
+
+        // Not before the first event, as the member of a service starts last.
+        if (await _changed.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
         {
-            await RunUntilStoppedAsync(stop).ConfigureAwait(false);
+            using var alarm = clock.CreateTimer(
+                _ => Wake(),
+                null,
+                Timeout.InfiniteTimeSpan,
+                Timeout.InfiniteTimeSpan
+            );
+            Start();
+
+            try
+            {
+                await foreach (
+                    var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false)
+                )
+                {
+                    if (stop.IsCancellationRequested)
+                    {
+                        break;
+                    }
+
+                    await StepAsync(alarm, awaitsRun: false, stop).ConfigureAwait(false);
+                }
+            }
+            finally
+            {
+                await EndAsync(alarm, stop).ConfigureAwait(false);
+            }
         }
-        finally
-        {
-            JobFilters.Of(cluster).Remove(identity);
-        }
+
+        await following.ConfigureAwait(false);
     }
 
     /// <summary>What this member knows of the job, for the dashboard. Any thread may call it.</summary>
@@ -117,10 +145,10 @@ internal sealed class JobRunner(
 
     public void Publish(string key, byte[] state)
     {
+        // A run may have set the key since this step has looked at it.
         var writing =
-            key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal) && _jobs.Node is { } node
-                ? node.SetAnyStateAsync(key, state, CancellationToken.None)
-                : _cluster.SetStateAsync(key, state);
+            _jobs.Node?.ReplaceStateAsync(key, state, present => JobState.Read(present.Span) is not null)
+            ?? _cluster.SetStateAsync(key, state);
         _sharing = Task.WhenAll(_sharing, FaultOfAsync(writing));
     }
 
@@ -137,46 +165,6 @@ internal sealed class JobRunner(
         {
             return exception;
         }
-    }
-
-    private async Task RunUntilStoppedAsync(CancellationToken stop)
-    {
-        // A step may wait for the disk, or for the member.
-        using var stopping = stop.Register(Cancel);
-        var following = FollowAsync(stop);
-
-        // Not before the first event, as the member of a service starts last.
-        if (await _changed.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
-        {
-            using var alarm = clock.CreateTimer(
-                _ => Wake(),
-                null,
-                Timeout.InfiniteTimeSpan,
-                Timeout.InfiniteTimeSpan
-            );
-            Start();
-
-            try
-            {
-                await foreach (
-                    var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false)
-                )
-                {
-                    if (stop.IsCancellationRequested)
-                    {
-                        break;
-                    }
-
-                    await StepAsync(alarm, awaitsRun: false, stop).ConfigureAwait(false);
-                }
-            }
-            finally
-            {
-                await EndAsync(alarm, stop).ConfigureAwait(false);
-            }
-        }
-
-        await following.ConfigureAwait(false);
     }
 
     private void Start()

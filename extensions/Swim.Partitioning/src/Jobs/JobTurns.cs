@@ -20,7 +20,7 @@ internal interface IJobEffects
     /// <summary>Tells all members of a run, of this member or of another.</summary>
     void Share(string key, RunMark mark, bool isOwn);
 
-    /// <summary>Sets a state that is only for information.</summary>
+    /// <summary>Sets the state of the job's history, or replaces that history.</summary>
     void Publish(string key, byte[] state);
 
     /// <summary>Keeps a run for the next process.</summary>

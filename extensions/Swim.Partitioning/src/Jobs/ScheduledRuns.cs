@@ -25,7 +25,7 @@ internal sealed class ScheduledRuns(
     // A run that begins later than this after its time makes up for it.
     private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(5);
 
-    private readonly SteadyTime _time = new(UsualSkew);
+    private readonly SteadyTime _time = new(MaxSkew);
     private RunMark? _known;
     private RunMark? _reported;
     private RunMark? _shared;

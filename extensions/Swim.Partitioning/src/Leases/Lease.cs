@@ -96,11 +96,11 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     /// <summary>A job begins to use this lease. Several can, and then run at the same member.</summary>
     public void AddJob() => Use(() => _jobs++);
 
-    /// <summary>Takes the settings of a job that starts after all earlier ones have stopped. Its filter may differ from theirs.</summary>
+    /// <summary>Takes the settings of a job that replaces the earlier ones, because they have stopped or it has another filter.</summary>
     public void Reconfigure(LeaseSettings next) =>
         Use(() =>
         {
-            if (_jobs == 0)
+            if (_jobs == 0 || JobIdentity.TextOf(next.Filter) != JobIdentity.TextOf(settings.Filter))
             {
                 settings = next;
                 _members = _members is null ? null : new LeaseMembers(_members.Snapshot, next);

@@ -50,6 +50,30 @@ public sealed class ElectionTests : LeasedCluster
     }
 
     [Fact]
+    public void A_holder_keeps_its_run_when_the_tags_of_all_other_voters_take_the_room_of_their_offers()
+    {
+        Array.ForEach(Form(3)[1..], one => one.Tag(("routes", Filling)));
+        Cluster.Run(60);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+    }
+
+    [Fact]
+    public void A_job_whose_filter_is_no_longer_the_first_waits_for_the_members_at_which_it_still_is()
+    {
+        var old = Form(1)[0];
+        var further = new VirtualJob(Cluster, Options) { Identity = Job.Identity.For(Options.Filter) };
+        var fresh = Cluster.Add(null, old);
+        fresh.Job = further;
+        fresh.Start();
+        Cluster.Run(60);
+        Assert.Empty(further.History);
+
+        old.Process.Job!.Stop();
+        Cluster.Within(15, () => further.Runners is [_]);
+    }
+
+    [Fact]
     public void A_member_that_must_keep_an_offer_without_the_job_waits_with_a_hint()
     {
         var member = Cluster.Start(

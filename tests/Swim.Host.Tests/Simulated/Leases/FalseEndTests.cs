@@ -68,13 +68,16 @@ public sealed class FalseEndTests : LeasedCluster
     }
 
     [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
+    [InlineData(3, false)]
+    [InlineData(5, false)]
+    [InlineData(3, true)]
     public void A_holder_behind_a_firewall_that_rejects_everything_gives_up_before_its_successor_begins(
-        int size
+        int size,
+        bool isOwnFirewall
     )
     {
         var all = Form(size);
+        all[0].HasOwnFirewall = isOwnFirewall;
         RejectAll(all[0], true);
 
         Assert.InRange(UntilRun(2, 10), 1, 5);
@@ -100,12 +103,26 @@ public sealed class FalseEndTests : LeasedCluster
     }
 
     [Fact]
+    public void Two_resets_within_seconds_look_like_one_firewall()
+    {
+        var all = Form(3);
+        RejectAll(all[1], true);
+        Cluster.Run(3);
+        RejectAll(all[0], true);
+        Cluster.Run(30);
+
+        Assert.Equal(Fate.Ended, FateAt(all[2], all[1]));
+        Assert.Equal(Fate.Rejected, FateAt(all[2], all[0]));
+        Assert.DoesNotContain(Job.History, run => run.Machine == all[2].Number);
+    }
+
+    [Fact]
     public void Crashes_with_resets_that_follow_each_other_move_the_job_to_the_last_member()
     {
         var all = Form(3);
         Array.ForEach(all, one => one.ResetsAtCrash = true);
         all[1].Crash();
-        Cluster.Run(2.5);
+        Cluster.Run(11);
         all[0].Crash();
 
         Assert.InRange(UntilRun(2, 10), 1, 5);

@@ -82,6 +82,7 @@ internal sealed class LeaseDay
         machine.ClockError = TimeSpan.FromSeconds(Random.NextDouble() - 0.5);
         machine.HasSidecar = Random.Next(3) == 0;
         machine.ResetsAtCrash = Random.Next(3) == 0;
+        machine.HasOwnFirewall = machine.Number % 2 == 0;
         machine.Job = _job;
         machine.Start();
         Tell($"{machine.Number} starts");

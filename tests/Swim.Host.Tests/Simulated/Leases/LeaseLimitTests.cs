@@ -55,6 +55,7 @@ public sealed class LeaseLimitTests : LeasedCluster
     [InlineData(1, 5)]
     [InlineData(1, 50)]
     [InlineData(3, 50)]
+    [InlineData(3, 90)]
     public void A_job_continues_and_repeats_nothing_when_the_clock_of_its_holder_is_set_back(
         int size,
         int seconds
@@ -63,7 +64,7 @@ public sealed class LeaseLimitTests : LeasedCluster
         Options.Schedule = "2s";
         Job.RunSeconds = 0.1;
         Form(size)[0].ClockError = TimeSpan.FromSeconds(-seconds);
-        Cluster.Run(130);
+        Cluster.Run((2 * seconds) + 30);
 
         JobHistory.Check(Job.History, []);
         Assert.All(
@@ -126,19 +127,14 @@ public sealed class LeaseLimitTests : LeasedCluster
     }
 
     [Fact]
-    public void A_lease_that_no_job_uses_takes_the_filter_of_the_next_job()
+    public void A_lease_takes_the_filter_of_a_job_that_replaces_the_earlier_one()
     {
         Options.Filter = new MemberFilter { Names = ["absent"] };
-        var worker = Cluster.Form(1, prepare: one => one.Job = Job)[0].Process.Job!;
-        var lease = worker.Lease!.Logic;
-        var next = lease.Settings with { Filter = MemberFilter.All };
-        lease.Reconfigure(next);
+        var lease = Cluster.Form(1, prepare: one => one.Job = Job)[0].Process.Job!.Lease!.Logic;
         Cluster.Run(15);
         Assert.Null(lease.Status.Number);
 
-        worker.Turns.Stop();
-        lease.Reconfigure(next);
-        lease.AddJob();
+        lease.Reconfigure(lease.Settings with { Filter = MemberFilter.All });
         Cluster.Within(15, () => lease.Status.Number is not null);
     }
 

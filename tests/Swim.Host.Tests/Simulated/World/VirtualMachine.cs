@@ -28,6 +28,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Whether a firewall answers each datagram from and to this machine as if the port were closed.</summary>
     public bool RejectsUdp { get; set; }
 
+    /// <summary>Whether that firewall is on the machine itself, so that its own datagrams fail at once.</summary>
+    public bool HasOwnFirewall { get; set; }
+
     /// <summary>Whether a proxy accepts its connections, also while no member runs.</summary>
     public bool HasSidecar { get; set; }
 

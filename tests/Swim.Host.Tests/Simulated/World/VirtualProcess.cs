@@ -227,7 +227,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             LookUp => _cluster.LookupSeconds,
 
             // An open port gives no answer, so that check ends with its timeout.
-            CheckPortsClosed { Source: not null } => read is true ? 0.001 : 1,
+            CheckPortsClosed { Source: not null } => read is false ? 1 : 0.001,
             AnswerQuery or ReadSeeds => _machine.HandlerSeconds,
             _ => _machine.DiskSeconds,
         };
@@ -261,6 +261,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
                 SaveFile save => _machine.MembersLines = save.Lines,
                 LookUp name => _cluster.Names.GetValueOrDefault(name.Seed.Host)
                     ?? throw new SocketException((int)SocketError.HostNotFound),
+                CheckPortsClosed when _machine is { RejectsUdp: true, HasOwnFirewall: true } =>
+                    new SocketException((int)SocketError.AccessDenied),
                 CheckPortsClosed check => check.EndPoints.All(IsClosed),
                 _ => Host.Errands.RunAsync(errand, Member.Options, default).GetAwaiter().GetResult(),
             };
