@@ -21,6 +21,9 @@ internal abstract class Feature
     /// <summary>A datagram arrived from that address, and its envelope was refused for that reason or for none.</summary>
     public virtual void Arrived(NodeIdentity source, SwimError refusal) { }
 
+    /// <summary>The instance has accepted a packet, which came as a datagram or over a stream.</summary>
+    public virtual void Accepted(ReadOnlySpan<byte> packet) { }
+
     /// <summary>An Announce arrived while the member is Idle. Returns true if the feature answered it, and the instance is not to get it.</summary>
     public virtual bool InterceptsAnnounce(NodeIdentity sender, PacketChannel channel) => false;
 

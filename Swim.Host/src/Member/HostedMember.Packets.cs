@@ -100,6 +100,12 @@ internal sealed partial class HostedMember : IGuardedMember
                 new Route(this, default, connection, SigningCodec.HeaderOf(packet)?.Source)
             );
         CountRefusal(error, packet.Length);
+
+        foreach (var feature in error == SwimError.None ? _features : [])
+        {
+            feature.Accepted(packet);
+        }
+
         return error;
     }
 

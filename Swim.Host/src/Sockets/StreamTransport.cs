@@ -355,7 +355,7 @@ internal sealed class StreamTransport(
         }
         else if (error == SocketError.ConnectionRefused)
         {
-            advice = "Most likely its process has ended.";
+            advice = "Its process has ended, or a proxy or a firewall refuses the connection.";
             Refused?.Invoke(NodeIdentity.Unknown(link.Remote));
         }
 

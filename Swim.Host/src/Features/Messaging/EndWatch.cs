@@ -8,7 +8,7 @@ internal enum Fate
     /// <summary>It may be running, or may have ended.</summary>
     Unknown,
 
-    /// <summary>It is running, because it is connected or has sent a datagram since its connection was closed.</summary>
+    /// <summary>It is running, because it is connected or has sent a packet since its connection was closed.</summary>
     Heard,
 
     /// <summary>It seems to have ended, but so might every process, because a firewall may reject all packets of this member.</summary>
@@ -29,7 +29,7 @@ internal sealed class Closure(NodeIdentity process, bool wasReset)
 /// R20.11: finds out whether a process has ended, after its connection was closed and the next one has failed.
 /// <para>
 /// TCP alone cannot tell, because a sidecar that restarts and a firewall that resets look like a crash. So this class asks the machine
-/// whether the member's UDP port is closed, and listens for the member's datagrams. A firewall around this member can forge the closed port
+/// whether the member's UDP port is closed, and listens for the member's packets. A firewall around this member can forge the closed port
 /// too, but then for all others alike. So after a reset the port counts only once another member has been heard.
 /// </para>
 /// </summary>
@@ -37,13 +37,13 @@ internal sealed class Closure(NodeIdentity process, bool wasReset)
 /// <param name="post">Has the messenger do something later, in the order of the calls.</param>
 internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> post) : Feature
 {
-    // A datagram that arrives this soon may have been sent before the connection was closed.
+    // A packet that arrives this soon may have been sent before the connection was closed.
     private static readonly TimeSpan FlightTime = TimeSpan.FromMilliseconds(250);
 
     // The rules of a firewall may reach the machines one after the other.
     private static readonly TimeSpan RolloutTime = TimeSpan.FromSeconds(10);
 
-    // The key is the address, because a datagram's source has no generation.
+    // The key is the address, so that a new process there replaces the inquiry into the old one.
     private readonly Dictionary<NodeIdentity, Inquiry> _inquiries = [];
     private readonly List<Inquiry> _lackingWitness = [];
 
@@ -65,17 +65,22 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         Check(inquiry);
     }
 
-    public override void Arrived(NodeIdentity source, SwimError refusal)
+    public override void Accepted(ReadOnlySpan<byte> packet)
     {
-        if (_inquiries.Count == 0 || refusal != SwimError.None)
+        if (_inquiries.Count == 0 || SigningCodec.HeaderOf(packet)?.Source is not { } sender)
         {
             return;
         }
 
-        if (_inquiries.TryGetValue(source, out var refuted) && member.Clock.Now >= refuted.ListensFrom)
+        // A new process at the address is no sign of life of the old one.
+        if (
+            _inquiries.TryGetValue(AddressOf(sender), out var refuted)
+            && refuted.Closure.Process == sender
+            && member.Clock.Now >= refuted.ListensFrom
+        )
         {
             refuted.Fate = Fate.Heard;
-            Drop(source);
+            Drop(AddressOf(sender));
             Tell(refuted);
         }
 
@@ -219,7 +224,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     {
         public Closure Closure => closure;
 
-        /// <summary>From when a datagram is known to have been sent after the closure.</summary>
+        /// <summary>From when a packet is known to have been sent after the closure.</summary>
         public long ListensFrom => listensFrom;
 
         public Fate Fate { get; set; }

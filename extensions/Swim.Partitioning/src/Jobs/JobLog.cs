@@ -106,7 +106,7 @@ internal static partial class JobLog
     [LoggerMessage(
         32,
         LogLevel.Information,
-        "The job {Job} has moved to this member, which is not the oldest. To keep it at the oldest, set RunOnEachSide"
+        "The job {Job} has moved to this member, which is not the oldest. RunOnEachSide would keep it at the oldest, but gives up its lease"
     )]
     public static partial void NotAtOldest(ILogger logger, string job);
 

@@ -8,20 +8,9 @@ internal sealed partial class JobTurns
     private LatestRun? _loggedDoubt;
 
     /// <summary>Programs that were written before jobs had leases may expect the job at the oldest member.</summary>
-    private void LogIfNotOldest(SwimSnapshot<NodeIdentity> snapshot)
+    private void LogIfNotOldest()
     {
-        if (!HasTurn || _lease is null || _job.IsLeader)
-        {
-            return;
-        }
-
-        var members = _choice.From(snapshot).Select(member => member.Identity);
-        var oldest = Oldest(
-            [.. members.Where(one => one == snapshot.Identity || MayRunAt(one, snapshot))],
-            snapshot
-        );
-
-        if (oldest != snapshot.Identity)
+        if (HasTurn && !_job.IsLeader && _lease?.IsOldest == false)
         {
             JobLog.NotAtOldest(_logger, _job.Name);
         }

@@ -161,7 +161,7 @@ internal sealed partial class JobTurns
         {
             LoseTurn();
             _number = number;
-            LogIfNotOldest(snapshot);
+            LogIfNotOldest();
         }
         else if (_lease is null && now > _expectedBy && _phase is Phase.Waiting or Phase.InTurn)
         {

@@ -70,6 +70,10 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     /// <summary>Whether no job uses it any more, and it has yet to be handed over.</summary>
     public bool IsReleasing => Use(() => _jobs == 0 && !_told.IsReleased);
 
+    /// <summary>Whether no older member could hold it.</summary>
+    public bool IsOldest =>
+        Use(() => Members.Active.Find(one => !IsGone(one) && !_stopping.Contains(one)) == Self);
+
     /// <summary>Whether this member holds it, or has yet to tell its successor that it no longer does.</summary>
     public bool IsUnreleased => Use(() => !_told.IsReleased);
 

@@ -169,6 +169,28 @@ public sealed class FalseEndTests : LeasedCluster
         Assert.Equal([all[0]], Job.Runners);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_process_at_the_address_of_a_crashed_holder_does_not_disturb_its_successor(bool hasKeys)
+    {
+        var all = Form(3, Defaults with { Keys = hasKeys ? [Cluster.DrawKey()] : [] });
+        all[0].Crash();
+        UntilRun(2, 10);
+        all[0].Options = all[0].Options with { Seeds = [all[1].Seed, all[2].Seed] };
+
+        // It gets no answers at first, so its handshakes arrive long before its identity does.
+        Cluster.Network.Deafen(all[0].Number, 1_000_000, []);
+        all[0].Start();
+        Cluster.Run(3);
+        Cluster.Network.Heal();
+        Cluster.Run(30);
+
+        Assert.Equal(2, Job.History.Count);
+        Assert.Null(Job.History[1].CancelledAt);
+        Assert.Empty(Job.Log.Entries(32));
+    }
+
     [Fact]
     public void The_report_of_another_member_does_not_end_a_holder_that_is_connected()
     {
