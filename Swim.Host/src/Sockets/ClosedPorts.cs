@@ -12,7 +12,7 @@ internal static class ClosedPorts
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>True if the machine of each endpoint says that the port is closed; false if any is silent.</summary>
-    /// <exception cref="SocketException">A firewall of this machine forbids the check.</exception>
+    /// <exception cref="UnauthorizedAccessException">A firewall of this machine forbids the check.</exception>
     public static async Task<bool> AreAllClosedAsync(CheckPortsClosed check, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -42,7 +42,11 @@ internal static class ClosedPorts
             await socket.ReceiveAsync(new byte[1], timeout).ConfigureAwait(false);
             return false;
         }
-        catch (SocketException exception) when (exception.SocketErrorCode != SocketError.AccessDenied)
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AccessDenied)
+        {
+            throw new UnauthorizedAccessException(exception.Message, exception);
+        }
+        catch (SocketException exception)
         {
             return exception.SocketErrorCode switch
             {

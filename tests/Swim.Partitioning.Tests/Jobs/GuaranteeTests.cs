@@ -82,6 +82,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
 
         await RunsAsync("own zone");
         await RunsAsync("both zones");
+        await AnnouncesLeaseAsync(node, JobIdentity.Named("report").For(Named("report", "a").Filter));
         Assert.DoesNotContain(_runs, run => run.Job == "other zone");
     }
 
@@ -114,9 +115,9 @@ public sealed class GuaranteeTests : IAsyncDisposable
         Assert.Equal([node, other], _runs.Select(run => run.At));
     }
 
-    private static Task AnnouncesLeaseAsync(SwimNode node)
+    private static Task AnnouncesLeaseAsync(SwimNode node, JobIdentity? job = null)
     {
-        var job = JobIdentity.Named("report");
+        job ??= JobIdentity.Named("report");
         return Deadline.UntilAsync(
             () =>
                 node.GetMetadata(node.Identity) is var own

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Swim.Host;
 
 /// <summary>What the evidence says about a process (R20.11).</summary>
@@ -184,7 +182,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         void Checked(bool isClosed, Exception? fault)
         {
             // This machine's own firewall has stopped the datagram, and may well reject those of the others too.
-            if (fault is SocketException && inquiry.Fate is Fate.Unknown or Fate.Rejected)
+            if (fault is UnauthorizedAccessException && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = Fate.Rejected;
                 Tell(inquiry);

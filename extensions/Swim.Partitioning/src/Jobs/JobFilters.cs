@@ -22,7 +22,7 @@ internal sealed class JobFilters
     /// <summary>Returns the identity under which a job runs. A job that was told to stop does not count, because this one may replace it.</summary>
     public JobIdentity Add(JobIdentity job, MemberFilter filter, CancellationToken stop)
     {
-        var text = JobIdentity.TextOf(filter);
+        var text = FilterText.Of(filter);
 
         lock (_lock)
         {

@@ -38,20 +38,13 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     /// and with one filter share a lease.
     /// </summary>
     public static JobIdentity OfFunction(string method, MemberFilter filter) =>
-        new(method, HashOf("\0function"), HashOf(TextOf(filter)));
-
-    /// <summary>A text that is equal for filters that choose the same members.</summary>
-    public static string TextOf(MemberFilter filter)
-    {
-        var parts = filter.Names.Concat(filter.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
-        return string.Join('\0', parts.Order(StringComparer.Ordinal));
-    }
+        new(method, HashOf("\0function"), HashOf(FilterText.Of(filter)));
 
     /// <summary>The identity of a further job of this name, which has a lease of its own because its filter differs.</summary>
     public JobIdentity For(MemberFilter filter) =>
         this with
         {
-            Family = HashOf($"{Family} {TextOf(filter)}"),
+            Family = HashOf($"{Family} {FilterText.Of(filter)}"),
             PlainLeaseName = LeaseName,
         };
 

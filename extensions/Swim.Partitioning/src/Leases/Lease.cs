@@ -104,7 +104,7 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
     public void Reconfigure(LeaseSettings next) =>
         Use(() =>
         {
-            if (_jobs == 0 || JobIdentity.TextOf(next.Filter) != JobIdentity.TextOf(settings.Filter))
+            if (_jobs == 0 || FilterText.Of(next.Filter) != FilterText.Of(settings.Filter))
             {
                 settings = next;
                 _members = _members is null ? null : new LeaseMembers(_members.Snapshot, next);

@@ -262,7 +262,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
                 LookUp name => _cluster.Names.GetValueOrDefault(name.Seed.Host)
                     ?? throw new SocketException((int)SocketError.HostNotFound),
                 CheckPortsClosed when _machine is { RejectsUdp: true, HasOwnFirewall: true } =>
-                    new SocketException((int)SocketError.AccessDenied),
+                    new UnauthorizedAccessException(),
                 CheckPortsClosed check => check.EndPoints.All(IsClosed),
                 _ => Host.Errands.RunAsync(errand, Member.Options, default).GetAwaiter().GetResult(),
             };
