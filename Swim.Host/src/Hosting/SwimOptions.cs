@@ -162,7 +162,7 @@ public sealed class SwimOptions
     public TimeSpan? JoinTimeout { get; set; }
 
     /// <inheritdoc cref="SwimNodeOptions.AloneAfter"/>
-    public TimeSpan AloneAfter { get; set; } = TimeSpan.FromSeconds(30);
+    public TimeSpan AloneAfter { get; set; } = SwimNodeOptions.DefaultAloneAfter;
 
     /// <inheritdoc cref="SwimNodeOptions.JoinRetryMax"/>
     public TimeSpan JoinRetryMax { get; set; } = TimeSpan.FromSeconds(4);

@@ -158,7 +158,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     public ISwimSubscription Subscribe(string name)
     {
         MessageBounds.RequireMessageName(name, nameof(name));
-        return SubscribeAs(name, NameOwners.Of(name));
+        return SubscribeReserved(name);
     }
 
     public void AddPublication(string topic)

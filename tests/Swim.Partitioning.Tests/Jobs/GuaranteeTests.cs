@@ -184,7 +184,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
     private Task RunsAsync(string job) =>
         Deadline.UntilAsync(() => _runs.Any(run => run.Job == job), () => $"{job} runs. {_log}");
 
-    /// <summary>Passes each call on, as a program's own class for tracing would.</summary>
+    /// <summary>A program's own <see cref="ISwimCluster"/>, which forwards each call to a member.</summary>
     public class Wrapper : DispatchProxy
     {
         public ISwimCluster Inner { get; set; } = null!;

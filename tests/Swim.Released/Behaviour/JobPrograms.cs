@@ -187,7 +187,7 @@ internal static class JobPrograms
         return outcome;
     }
 
-    /// <summary>Passes each call on, as a program's own class for tracing would.</summary>
+    /// <summary>A program's own <see cref="ISwimCluster"/>, which forwards each call to a member.</summary>
     internal class Wrapper : DispatchProxy
     {
         public ISwimCluster Inner { get; set; } = null!;
