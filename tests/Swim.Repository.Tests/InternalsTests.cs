@@ -22,6 +22,7 @@ public sealed class InternalsTests
         "Swim.Host -> Swim.Partitioning",
         "Swim.Host -> Swim.ServiceDiscovery",
         "Swim.Host -> Swim.Web",
+        "Swim.Host -> Swim.Yarp",
         "Swim.Host -> swim",
     ];
 

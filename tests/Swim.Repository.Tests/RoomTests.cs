@@ -54,9 +54,11 @@ public sealed class RoomTests
             "Telemetry",
             "Wire",
         ],
+        ["Extending"] = ["Member", "Messaging", "Options", "Sharing", "Telemetry", "Wire"],
         ["Node"] =
         [
             "Diagnosis",
+            "Extending",
             "Identity",
             "Joining",
             "Keys",
@@ -76,6 +78,7 @@ public sealed class RoomTests
         ["Hosting"] =
         [
             "Diagnosis",
+            "Extending",
             "Joining",
             "Keys",
             "Member",

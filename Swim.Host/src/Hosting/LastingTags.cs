@@ -5,9 +5,6 @@ namespace Swim.Host;
 /// <summary>Makes tags from the services of the host, when the member starts.</summary>
 internal delegate IReadOnlyDictionary<string, string> TagSource(IServiceProvider services);
 
-/// <summary>Edits the tags of a member each time that they are published, for a state that changes while the service runs.</summary>
-internal delegate void TagEditor(Dictionary<string, string> tags);
-
 /// <summary>Finds the editor of a member's first tags, or null for none. The member does not start before it has completed.</summary>
 internal delegate Task<TagEditor?> FirstTagEditor(CancellationToken cancellationToken);
 

@@ -171,7 +171,7 @@ public sealed class SwimOptions
     public TimeSpan? SeedRefreshPeriod { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <inheritdoc cref="SwimNodeOptions.LeaveTimeout"/>
-    public TimeSpan LeaveTimeout { get; set; } = TimeSpan.FromSeconds(2);
+    public TimeSpan LeaveTimeout { get; set; } = SwimNodeOptions.DefaultLeaveTimeout;
 
     /// <summary>
     /// How long the member drains at shutdown before it leaves the cluster. While it drains, it has the tag

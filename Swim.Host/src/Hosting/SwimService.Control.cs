@@ -9,7 +9,7 @@ internal sealed partial class SwimService : ISwimControl
         CancellationToken cancellationToken = default
     )
     {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var node = await NodeAsync(cancellationToken).ConfigureAwait(false);
         return await _tags.ChangeAsync(node, added, deleted, cancellationToken).ConfigureAwait(false);
     }
 
@@ -19,7 +19,7 @@ internal sealed partial class SwimService : ISwimControl
         CancellationToken cancellationToken = default
     )
     {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var node = await NodeAsync(cancellationToken).ConfigureAwait(false);
         return await node.JoinAsync(seeds, timeout, cancellationToken).ConfigureAwait(false);
     }
 
@@ -28,7 +28,7 @@ internal sealed partial class SwimService : ISwimControl
         CancellationToken cancellationToken = default
     )
     {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var node = await NodeAsync(cancellationToken).ConfigureAwait(false);
         return await node.RemoveMemberAsync(member, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,8 +1,5 @@
-using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
 
@@ -11,20 +8,10 @@ internal sealed partial class SwimService
 {
     private readonly CancellationTokenSource _handlersCancelled = new();
     private readonly List<(NodeSubscription Subscription, ScopedHandler Handler)> _handled = [];
-    private NodeMessenger? _messenger;
     private Task _handlers = Task.CompletedTask;
 
     /// <summary>It exists before the member, so that services can subscribe while they start.</summary>
-    public NodeMessenger Messenger => LazyInitializer.EnsureInitialized(ref _messenger, CreateMessenger);
-
-    private NodeMessenger CreateMessenger() =>
-        new(
-            services.GetRequiredService<IOptionsMonitor<MessagingOptions>>().Get(name),
-            services.GetService<TimeProvider>() ?? TimeProvider.System,
-            services.GetService<IMeterFactory>(),
-            name.Length == 0 ? null : name,
-            (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>()
-        );
+    public NodeMessenger Messenger => Context.Messenger;
 
     /// <summary>It comes before the start of the member, which may at once deliver what the service has published while it started.</summary>
     private void SubscribeHandlers()
@@ -43,7 +30,7 @@ internal sealed partial class SwimService
     /// <summary>Lets the handlers finish what the member has received, for as long as leaving may take, and then cancels them.</summary>
     private async Task StopHandlersAsync()
     {
-        _messenger?.Close();
+        _context?.Messenger.Close();
 
         if (_handled.Count == 0 || _handlersCancelled.IsCancellationRequested)
         {
@@ -55,7 +42,7 @@ internal sealed partial class SwimService
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _handled.ForEach(one => one.Subscription.Abandon());
         await _handlersCancelled.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Messenger
+        await Context
             .FlushLogAsync()
             .WaitAsync(Settings.LeaveTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

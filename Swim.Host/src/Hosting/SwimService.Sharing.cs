@@ -69,28 +69,35 @@ internal sealed partial class SwimService
             cancellationToken
         );
 
-    private async Task WhenStartedAsync(Func<SwimNode, Task> call, CancellationToken cancellationToken) =>
-        await call(await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false))
-            .ConfigureAwait(false);
+    private async Task WhenStartedAsync(
+        Func<SwimNode, Task> operation,
+        CancellationToken cancellationToken,
+        [CallerMemberName] string call = ""
+    ) =>
+        await operation(await NodeAsync(cancellationToken, call).ConfigureAwait(false)).ConfigureAwait(false);
 
     /// <summary>A sequence of the node. If the node runs, it begins with this call and not with the first read.</summary>
     private IAsyncEnumerable<T> AfterStartAsync<T>(
         Func<SwimNode, IAsyncEnumerable<T>> begin,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        [CallerMemberName] string call = ""
     )
     {
         var begun = _started.Task.IsCompletedSuccessfully ? Task.FromResult(begin(Node)) : BeginAsync();
-        return ReadAsync(begun, cancellationToken);
+        return ReadAsync(begun, call, cancellationToken);
 
         async Task<IAsyncEnumerable<T>> BeginAsync() => begin(await _started.Task.ConfigureAwait(false));
     }
 
-    private static async IAsyncEnumerable<T> ReadAsync<T>(
+    private async IAsyncEnumerable<T> ReadAsync<T>(
         Task<IAsyncEnumerable<T>> begun,
+        string call,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var sequence = await begun.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var sequence = await HostStart
+            .Explain(begun.WaitAsync(cancellationToken), call)
+            .ConfigureAwait(false);
 
         await foreach (var next in sequence.WithCancellation(cancellationToken).ConfigureAwait(false))
         {

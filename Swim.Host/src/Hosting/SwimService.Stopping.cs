@@ -17,14 +17,18 @@ internal sealed partial class SwimService
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
+        // The extensions finish while the member drains.
+        var finishing = _context?.FinishAsync(Ending.Stop, cancellationToken) ?? Task.CompletedTask;
+
         if (Running is not { ConnectionState: not ConnectionState.Defunct } node)
         {
+            await finishing.ConfigureAwait(false);
             return;
         }
 
         try
         {
-            var ending = Task.WhenAll(BeforeLeaving.Select(end => end(cancellationToken)));
+            var ending = Task.WhenAll(BeforeLeaving.Select(end => end(cancellationToken)).Append(finishing));
 
             // Work in progress may need the other members, so the member does not leave at once.
             if (Settings.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)

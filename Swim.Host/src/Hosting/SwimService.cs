@@ -26,6 +26,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         TaskCreationOptions.RunContinuationsAsynchronously
     );
 
+    private HostStart? _hostStart;
     private FileSeedProvider? _seedsFile;
     private FileKeyProvider? _keysFile;
     private LastingTags _tags = new([]);
@@ -39,7 +40,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     /// <summary>The timestamp of the member's start, by its clock.</summary>
     public long StartedAt { get; private set; }
 
-    public HostStart HostStart { get; } = new();
+    public HostStart HostStart => LazyInitializer.EnsureInitialized(ref _hostStart, () => new(() => Logger));
 
     /// <summary>Set in a test host, which must use no provider and no file of production.</summary>
     public TestIsolation? Isolation { get; } = services.GetService<TestIsolation>();
@@ -103,7 +104,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var node = await NodeAsync(cancellationToken).ConfigureAwait(false);
 
         await foreach (var watched in node.WatchAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -116,7 +117,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         CancellationToken cancellationToken = default
     )
     {
-        var node = await _started.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var node = await NodeAsync(cancellationToken).ConfigureAwait(false);
         return await node.BroadcastAsync(data, cancellationToken).ConfigureAwait(false);
     }
 
@@ -129,6 +130,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         HostStart.Begin();
+        AttachExtensions();
         return Task.CompletedTask;
     }
 
@@ -164,10 +166,12 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         catch (Exception exception)
         {
             _started.TrySetException(exception);
+            _context?.Stop();
             throw;
         }
 
         StartedAt = ((ITraitsRequester)Running).NodeOptions.TimeProvider.GetTimestamp();
+        Context.Start(Running);
         _started.TrySetResult(Running);
         RunHandlers();
 
@@ -195,6 +199,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public async ValueTask DisposeAsync()
     {
+        await FinishBeforeDisposalAsync().ConfigureAwait(false);
         await Task.WhenAll(Dependents.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
 
         if (Running is { } node)
@@ -203,6 +208,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             await node.DisposeAsync().ConfigureAwait(false);
         }
 
+        _context?.Stop();
         await StopHandlersAsync().ConfigureAwait(false);
         _seedsFile?.Dispose();
         _keysFile?.Dispose();
@@ -211,6 +217,12 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         _started.TrySetException(new ObjectDisposedException(nameof(ISwimCluster)));
         _ = _started.Task.Exception;
     }
+
+    /// <summary>Waits for the start of the member.</summary>
+    private Task<SwimNode> NodeAsync(
+        CancellationToken cancellationToken,
+        [CallerMemberName] string call = ""
+    ) => HostStart.Explain(_started.Task.WaitAsync(cancellationToken), call);
 
     private SwimNodeOptions Prepare(SwimOptions options, TagEditor? editor)
     {
@@ -269,7 +281,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             Tags = _tags.Begin(node.Tags),
             SeedProviders = _seedsFile is null ? [.. seeds] : [.. seeds, _seedsFile],
             QueryHandlers = handlers,
-            Messenger = Messenger,
+            Context = Context,
             LoggerFactory = services.GetService<ILoggerFactory>() ?? node.LoggerFactory,
             MeterFactory = node.MeterFactory ?? services.GetService<IMeterFactory>(),
             TimeProvider = services.GetService<TimeProvider>() ?? node.TimeProvider,

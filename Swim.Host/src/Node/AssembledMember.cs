@@ -52,11 +52,9 @@ internal sealed class AssembledMember
         FirstSync = new FirstSync(Member, Joiner is not null);
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
-        Arrival = new Arrival(
-            Member,
-            Joiner is not null,
-            () => FirstSync.After((Action)MessengerFeed.Joined + world.Joined)
-        );
+        ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
+        Diagnosis.Hints.Changed = ExtensionFeed.LookSoon;
+        Arrival = new Arrival(Member, Joiner is not null, () => Arrived(world.Joined));
         Member.Start([
             Diagnosis,
             Diagnosis.Hints,
@@ -77,13 +75,14 @@ internal sealed class AssembledMember
             Asking,
             .. StateFeatures(Lifetimes = new(Member)),
             new QueryAnswering(Member),
-            new ClusterEvents(Member, world.Published),
+            new ClusterEvents(Member, world.Published + ExtensionFeed.Published),
             options.MembersPath is { } path
                 ? new RememberedMembers(Member, path, world.Remembered) { DueAt = 0 }
                 : null,
             options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
             MessengerFeed,
             EndWatch,
+            ExtensionFeed,
             world.Watcher,
         ]);
         var form = Member.Guard.Credentials.Sending is null ? "plain" : "encrypted";
@@ -103,6 +102,7 @@ internal sealed class AssembledMember
 
     public MessengerFeed MessengerFeed { get; }
     public EndWatch EndWatch { get; }
+    public ExtensionFeed ExtensionFeed { get; }
     public Arrival Arrival { get; }
     public FirstSync FirstSync { get; }
     public JoinRequests JoinRequests { get; }
@@ -152,6 +152,12 @@ internal sealed class AssembledMember
         member.Metadata.PublicKey = signatures?.PublicKey ?? default;
         member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);
         return member;
+    }
+
+    private void Arrived(Action joined)
+    {
+        ExtensionFeed.LookSoon();
+        FirstSync.After((Action)MessengerFeed.Joined + ExtensionFeed.Joined + joined);
     }
 
     private Feature[] StateFeatures(StateLifetimes lifetimes)

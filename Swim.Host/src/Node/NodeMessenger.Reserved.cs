@@ -28,6 +28,18 @@ internal sealed partial class NodeMessenger
         turn.Messenger.AddCapability(name);
     }
 
+    /// <inheritdoc cref="AddPublication"/>
+    public void AddReservedPublication(string topic)
+    {
+        Activate();
+        using var turn = Driver.Enter();
+
+        if (turn.Messenger.TryAddPublication(topic) is { } error)
+        {
+            throw error;
+        }
+    }
+
     /// <inheritdoc cref="CallAsync"/>
     public ValueTask<ReadOnlyMemory<byte>> CallReservedAsync(
         NodeIdentity target,

@@ -18,7 +18,8 @@ internal sealed partial class NodeMessenger
             )
             : TraceHeaders.None;
 
-    private async ValueTask<ReadOnlyMemory<byte>> TransmitAsync(
+    /// <summary>It checks no argument.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> TransmitAsync(
         RecordKind kind,
         MessageTarget target,
         string name,
@@ -126,7 +127,30 @@ internal sealed partial class NodeMessenger
         Activate();
         using var turn = Driver.Enter();
         turn.Messenger.Begin(transmission, timeout);
-        return transmission is { HasEnded: true, Failure: null } ? null : transmission.Ended;
+
+        return !transmission.HasEnded ? EndOf(transmission)
+            : transmission.Failure is { } failure ? Task.FromException<ReadOnlyMemory<byte>>(failure)
+            : null;
+    }
+
+    /// <summary>The task completes on the scheduler, because the caller's code must not run under the messenger's lock.</summary>
+    private Task<ReadOnlyMemory<byte>> EndOf(Transmission transmission)
+    {
+        var ended = new TaskCompletionSource<ReadOnlyMemory<byte>>();
+        transmission.Ended = () => Scheduler.Post(Complete);
+        return ended.Task;
+
+        void Complete()
+        {
+            if (transmission.Failure is { } failure)
+            {
+                ended.SetException(failure);
+            }
+            else
+            {
+                ended.SetResult(transmission.Reply);
+            }
+        }
     }
 
     private void Cancel(object? transmission, CancellationToken cancellationToken)

@@ -1,38 +1,31 @@
-using System.Diagnostics.Metrics;
-using Microsoft.Extensions.Logging;
-
 namespace Swim.Host;
 
 /// <summary>Brings the operations of users to the <see cref="Messenger"/>. A service makes it before its member, which it gets later.</summary>
-internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
+internal sealed partial class NodeMessenger : ISwimMessenger
 {
     private readonly Lock _activation = new();
-    private readonly QueuedLog _queuedLog;
     private readonly TaskCompletionSource _used = new();
     private Action? _activate;
     private SwimInstance<NodeIdentity>? _instance;
     private MessengerFeed? _feed;
     private volatile bool _isUsed;
 
-    public NodeMessenger(
-        MessagingOptions options,
-        TimeProvider clock,
-        IMeterFactory? meters,
-        string? nodeName,
-        ILogger logger
-    )
+    public NodeMessenger(MemberSetup setup, MemberMeter meter, HostStart hostStart)
     {
-        options.Validate();
-        Options = options with { };
-        Clock = clock;
-        _queuedLog = new QueuedLog(logger) { NeverWaits = true };
-        Logger = new NamingLog(_queuedLog);
-        Telemetry = new MessageTelemetry(meters, nodeName);
-        Driver = new MessengerDriver(Options, clock, Telemetry, Logger);
+        setup.Messaging.Validate();
+        Options = setup.Messaging with { };
+        Clock = setup.Clock;
+        Scheduler = setup.Scheduler;
+        HostStart = hostStart;
+        Logger = new NamingLog(Scheduler.Queue(setup.Logger));
+        Telemetry = new MessageTelemetry(meter);
+        Driver = new MessengerDriver(Options, Clock, Scheduler, Telemetry, Logger);
     }
 
     public MessagingOptions Options { get; }
     public TimeProvider Clock { get; }
+    public IScheduler Scheduler { get; }
+    public HostStart HostStart { get; }
     public NamingLog Logger { get; }
     public MessageTelemetry Telemetry { get; }
     public MessengerDriver Driver { get; }
@@ -40,19 +33,11 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     /// <summary>Completes when messages are first used.</summary>
     public Task Used => _used.Task;
 
-    /// <summary>The messenger that a service has put into the options of its node, or else a new one.</summary>
-    public static NodeMessenger Of(SwimNodeOptions options) =>
-        (NodeMessenger?)options.Messenger
-        ?? new(
-            options.Messaging,
-            options.TimeProvider,
-            options.MeterFactory,
-            options.NodeName,
-            options.CreateLogger()
-        );
-
     /// <summary>Gives it the member that has just started.</summary>
-    public void Attach(NodeLoop loop, AssembledMember parts)
+    /// <param name="parts">The member.</param>
+    /// <param name="post">Has the member's loop do something.</param>
+    /// <param name="dial">Connects to another member.</param>
+    public void Attach(AssembledMember parts, Action<Action> post, Dialer dial)
     {
         var feed = parts.MessengerFeed;
         var instance = parts.Member.Instance;
@@ -60,14 +45,14 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
         _instance = instance;
         Logger.Names = () => new KnownNames(instance.Snapshot);
         Driver.Attach(
-            loop.Streams,
-            offer => loop.Post(() => feed.Declare(offer)),
-            closure => loop.Post(() => parts.EndWatch.Examine(closure))
+            dial,
+            offer => post(() => feed.Declare(offer)),
+            closure => post(() => parts.EndWatch.Examine(closure))
         );
 
         lock (_activation)
         {
-            _activate = () => loop.Post(feed.Activate);
+            _activate = () => post(feed.Activate);
 
             if (_isUsed)
             {
@@ -76,19 +61,19 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
         }
     }
 
-    public Task FlushLogAsync() => _queuedLog.FlushAsync();
-
     /// <summary>Delivers what was accepted and says farewell, until the token is cancelled at that limit.</summary>
     public async Task StopAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        Task stopped;
+        var stopped = new TaskCompletionSource();
 
         using (var turn = Driver.Enter())
         {
-            stopped = turn.Messenger.Stop(limit);
+            turn.Messenger.Stop(limit, () => Scheduler.Post(stopped.SetResult));
         }
 
-        await stopped.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stopped
+            .Task.WaitAsync(cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public void Close()
@@ -116,9 +101,15 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     {
         RequireTarget(target);
         RequireMessage(name, nameof(name), payload);
-        return WithoutReply(
-            TransmitAsync(RecordKind.Sent, target, name, payload, Options.SendTimeout, cancellationToken)
+        var sending = TransmitAsync(
+            RecordKind.Sent,
+            target,
+            name,
+            payload,
+            Options.SendTimeout,
+            cancellationToken
         );
+        return WithoutReply(sending, nameof(SendAsync));
     }
 
     public ValueTask PublishAsync(
@@ -128,16 +119,15 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     )
     {
         RequireMessage(topic, nameof(topic), payload);
-        return WithoutReply(
-            TransmitAsync(
-                RecordKind.Published,
-                default,
-                topic,
-                payload,
-                Options.SendTimeout,
-                cancellationToken
-            )
+        var sending = TransmitAsync(
+            RecordKind.Published,
+            default,
+            topic,
+            payload,
+            Options.SendTimeout,
+            cancellationToken
         );
+        return WithoutReply(sending, nameof(PublishAsync));
     }
 
     public Task<ReadOnlyMemory<byte>> CallAsync(
@@ -152,7 +142,8 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
         RequireMessage(name, nameof(name), payload);
         var limit = timeout ?? Options.CallTimeout;
         Bounds.RequireDuration(limit, nameof(timeout));
-        return TransmitAsync(RecordKind.Call, target, name, payload, limit, cancellationToken).AsTask();
+        var call = TransmitAsync(RecordKind.Call, target, name, payload, limit, cancellationToken);
+        return HostStart.Explain(call.AsTask(), nameof(CallAsync));
     }
 
     public ISwimSubscription Subscribe(string name)
@@ -164,13 +155,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     public void AddPublication(string topic)
     {
         MessageBounds.RequireMessageName(topic, nameof(topic));
-        Activate();
-        using var turn = Driver.Enter();
-
-        if (turn.Messenger.TryAddPublication(topic) is { } error)
-        {
-            throw error;
-        }
+        AddReservedPublication(topic);
     }
 
     public void AddCapability(string name)
@@ -182,6 +167,12 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     public IReadOnlyList<NodeIdentity> GetReceivers(string name)
     {
         MessageBounds.RequireMessageName(name, nameof(name));
+        return ReceiversOf(name);
+    }
+
+    /// <inheritdoc cref="GetReceivers"/>
+    public IReadOnlyList<NodeIdentity> ReceiversOf(string name)
+    {
         Activate();
         NodeIdentity[] known;
 
@@ -236,11 +227,11 @@ internal sealed partial class NodeMessenger : ISwimMessenger, IServiceMessenger
     }
 
     // A message that is accepted at once needs no task.
-    private static ValueTask WithoutReply(ValueTask<ReadOnlyMemory<byte>> ending) =>
-        ending.IsCompletedSuccessfully ? default : new ValueTask(ending.AsTask());
+    private ValueTask WithoutReply(ValueTask<ReadOnlyMemory<byte>> ending, string call) =>
+        ending.IsCompletedSuccessfully ? default : new ValueTask(HostStart.Explain(ending.AsTask(), call));
 
     /// <summary>A member that never uses messages keeps no second table of members, and publishes no offer.</summary>
-    private void Activate()
+    public void Activate()
     {
         if (_isUsed)
         {

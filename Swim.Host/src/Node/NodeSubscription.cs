@@ -11,13 +11,19 @@ internal sealed class NodeSubscription : ISwimSubscription
     private TaskCompletionSource? _arrival;
     private int _readers;
 
-    public NodeSubscription(NodeMessenger messenger, string name, NameOwner owner)
+    /// <param name="messenger">The messenger.</param>
+    /// <param name="name">The name or topic.</param>
+    /// <param name="owner">Who uses it.</param>
+    /// <param name="wake">Wakes a reader that uses <see cref="Take()"/>; null for one that enumerates.</param>
+    public NodeSubscription(NodeMessenger messenger, string name, NameOwner owner, Action? wake = null)
     {
         _messenger = messenger;
         _replySender = Reply;
         using var turn = messenger.Driver.Enter();
-        _subscriber = turn.Messenger.Subscribe(name, owner, () => _arrival?.TrySetResult());
+        _subscriber = turn.Messenger.Subscribe(name, owner, wake ?? (() => _arrival?.TrySetResult()));
     }
+
+    public bool IsReady => _subscriber.Ready.Task is { IsCompletedSuccessfully: true, Result: null };
 
     public TimeSpan UnconfirmedTime
     {
@@ -37,7 +43,12 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
     {
-        if (await _subscriber.Ready.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } failure)
+        var ready = _subscriber.Ready.Task.WaitAsync(cancellationToken);
+
+        if (
+            await _messenger.HostStart.Explain(ready, nameof(WaitUntilReadyAsync)).ConfigureAwait(false) is
+            { } failure
+        )
         {
             throw failure;
         }
@@ -66,9 +77,8 @@ internal sealed class NodeSubscription : ISwimSubscription
             {
                 cancellationToken.ThrowIfCancellationRequested();
 
-                if (Take(out var arrival) is { } message)
+                if (TakeOrWait(out var arrival) is { } message)
                 {
-                    Count(message);
                     yield return message;
                 }
                 else if (arrival is null)
@@ -77,7 +87,9 @@ internal sealed class NodeSubscription : ISwimSubscription
                 }
                 else
                 {
-                    await arrival.WaitAsync(cancellationToken).ConfigureAwait(false);
+                    await _messenger
+                        .HostStart.Explain(arrival.WaitAsync(cancellationToken), "A subscription")
+                        .ConfigureAwait(false);
                 }
             }
         }
@@ -107,25 +119,52 @@ internal sealed class NodeSubscription : ISwimSubscription
         turn.Messenger.Unsubscribe(_subscriber);
     }
 
-    /// <summary>Returns the next message, or else a task for its arrival. At the end there is neither.</summary>
-    private SwimMessage? Take(out Task? arrival)
+    /// <summary>Returns the next message, or null if none waits.</summary>
+    public SwimMessage? Take()
     {
-        using var turn = _messenger.Driver.Enter();
-        var message = turn.Messenger.Take(_subscriber);
+        SwimMessage? message;
+
+        using (var turn = _messenger.Driver.Enter())
+        {
+            message = TakeFrom(turn.Messenger);
+        }
+
+        Count(message);
+        return message;
+    }
+
+    /// <summary>Returns the next message, or else a task for its arrival. At the end there is neither.</summary>
+    private SwimMessage? TakeOrWait(out Task? arrival)
+    {
+        SwimMessage? message;
         arrival = null;
+
+        using (var turn = _messenger.Driver.Enter())
+        {
+            message = TakeFrom(turn.Messenger);
+
+            if (message is null && !_subscriber.HasEnded)
+            {
+                _arrival = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                arrival = _arrival.Task;
+            }
+        }
+
+        Count(message);
+        return message;
+    }
+
+    private SwimMessage? TakeFrom(Messenger messenger)
+    {
+        var message = messenger.Take(_subscriber);
 
         if (message?.Call is { } call)
         {
             // It has no timer and no wait handle, so it needs no disposal. Its callbacks are the user's, and run outside of the lock.
             var aborted = new CancellationTokenSource();
             message.CallAborted = aborted.Token;
-            call.Aborted = () => _ = aborted.CancelAsync();
+            call.Aborted = () => _messenger.Scheduler.Cancel(aborted);
             call.Sender = _replySender;
-        }
-        else if (message is null && !_subscriber.HasEnded)
-        {
-            _arrival = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            arrival = _arrival.Task;
         }
 
         return message;
@@ -137,13 +176,13 @@ internal sealed class NodeSubscription : ISwimSubscription
         turn.Messenger.Reply(call, record);
     }
 
-    private void Count(SwimMessage message)
+    private void Count(SwimMessage? message)
     {
-        if (message.IsMark)
+        if (message is { IsMark: true })
         {
             _messenger.Telemetry.Marked(message.Name, AttributeValues.Of(message.Kind));
         }
-        else
+        else if (message is not null)
         {
             _messenger.Telemetry.Consumed(message.Name);
         }

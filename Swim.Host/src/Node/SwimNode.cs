@@ -15,7 +15,6 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     private readonly NodeLoop _loop;
     private readonly AssembledMember _parts;
     private readonly NodeReaders _readers;
-    private readonly NodeMessenger _messenger;
     private readonly RecordingFiles _recording;
     private int _disposed;
 
@@ -23,7 +22,8 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        _messenger = NodeMessenger.Of(options);
+        Context = (MemberContext?)options.Context ?? new(MemberSetup.Of(options, new PoolScheduler()));
+        var messenger = Context.Messenger.Driver;
         var (bind, advertised) = MachineAddresses.Choose(options);
         options = options with
         {
@@ -56,12 +56,12 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
                 _readers,
                 _readers.Publish,
                 () => _readers.Joined.TrySetResult(),
-                _messenger.Driver.Post
+                messenger.Post
             );
             _parts = new AssembledMember(options, world, create);
             options.KeyProvider?.KeysChanged += OnKeysChanged;
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
-            _messenger.Attach(_loop, _parts);
+            Context.Attach(_parts, _loop.Post, messenger.Use(_loop.Streams));
             _loop.Start(Member, Failed);
         }
         catch
@@ -73,6 +73,12 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
 
         Keys = new NodeKeys(_loop, _parts, _readers.Joined.Task);
         RunningNodes.Add(this);
+
+        // A service first adds its own pages, to which those of the extensions yield.
+        if (options.Context is null)
+        {
+            Context.Start(this);
+        }
 
         if (_parts.Joiner is not null)
         {
@@ -171,7 +177,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <summary>
     /// The messenger for direct messages, calls and topics. It uses no resources until it is first used.
     /// </summary>
-    public ISwimMessenger Messenger => _messenger;
+    public ISwimMessenger Messenger => Context.Messenger;
 
     /// <summary>The local member's packet and probe counters since it started.</summary>
     public SwimNodeStatistics Statistics => Member.Telemetry.Statistics;
@@ -199,7 +205,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
         {
             _loop.Packets.IsCutOff = value;
             _loop.Streams?.CutOff(value);
-            using var turn = _messenger.Driver.Enter();
+            using var turn = Context.Messenger.Driver.Enter();
             turn.Messenger.CloseConnections(_ => value);
         }
     }
@@ -217,10 +223,20 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     internal OfferRefusal? OfferRefusal => Member.Metadata.OfferRefusal;
 
     /// <inheritdoc cref="JoinHints.Misconfiguration"/>
-    internal string? Misconfiguration => _parts.Diagnosis.Joining.Misconfiguration ?? SeedsMisconfiguration;
+    internal string? Misconfiguration => _parts.Diagnosis.Misconfiguration;
 
-    /// <summary>Why this member cannot reach instances that a provider knows of; null if it may.</summary>
-    internal string? SeedsMisconfiguration { get; set; }
+    /// <inheritdoc cref="Diagnosis.SeedsMisconfiguration"/>
+    internal string? SeedsMisconfiguration
+    {
+        set
+        {
+            _parts.Diagnosis.SeedsMisconfiguration = value;
+            _loop.Post(_parts.ExtensionFeed.LookSoon);
+        }
+    }
+
+    /// <summary>The messenger and the extensions of this member.</summary>
+    internal MemberContext Context { get; }
 
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
 
@@ -285,12 +301,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
         }
 
         // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.
-        if (Snapshot.HasLeft || options.LeaveOnDispose)
-        {
-            await _messenger.StopAsync(options.LeaveTimeout, limit.Token).ConfigureAwait(false);
-        }
-
-        _messenger.Close();
+        await Context.EndAsync(Snapshot.HasLeft || options.LeaveOnDispose, limit.Token).ConfigureAwait(false);
         options.KeyProvider?.KeysChanged -= OnKeysChanged;
         options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged -= OnSeedsChanged);
         _loop.Stop();
@@ -304,7 +315,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
         var logged = (Member.Logger.Inner as QueuedLog)?.FlushAsync() ?? Task.CompletedTask;
 
         // After this the user may dispose what the node was given.
-        await Task.WhenAll(_recording.FlushAsync(), logged, _messenger.FlushLogAsync(), _loop.Providers)
+        await Task.WhenAll(_recording.FlushAsync(), logged, Context.FlushLogAsync(), _loop.Providers)
             .WaitAsync(limit.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -316,7 +327,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     private void Failed(Exception reason)
     {
         _readers.End(reason);
-        _messenger.Driver.Post(messenger => messenger.Close());
+        Context.Messenger.Scheduler.Post(() => _ = Context.EndAsync(isOrderly: false, new(canceled: true)));
     }
 
     private void OnKeysChanged(object? sender, EventArgs e) => _loop.Post(_parts.Keys.ProviderChanged);

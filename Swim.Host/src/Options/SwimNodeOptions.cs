@@ -213,7 +213,7 @@ public sealed partial record SwimNodeOptions
     /// How long shutdown waits for the member to leave the cluster before it stops anyway: more than zero and
     /// at most one day. The default is 2 seconds.
     /// </summary>
-    public TimeSpan LeaveTimeout { get; init; } = TimeSpan.FromSeconds(2);
+    public TimeSpan LeaveTimeout { get; init; } = DefaultLeaveTimeout;
 
     /// <summary>
     /// The maximum number of received packets that may wait to be processed, from 1 to 1,048,576. The default
@@ -323,7 +323,9 @@ public sealed partial record SwimNodeOptions
     internal ILogger? Logger { get; init; }
 
     /// <summary>The messenger that a service has made before its node. The node makes its own if this is null.</summary>
-    internal IServiceMessenger? Messenger { get; init; }
+    internal IServiceContext? Context { get; init; }
+
+    internal static TimeSpan DefaultLeaveTimeout => TimeSpan.FromSeconds(2);
 
     internal SwimEncryption? WantedEncryption { get; init; }
 

@@ -1,24 +1,26 @@
 using System.Collections.Concurrent;
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
+/// <summary>Begins to connect to a member, and returns the socket.</summary>
+internal delegate IChannelSocket Dialer(ChannelConnection connection, NodeIdentity to);
+
 /// <summary>
-/// Drives a <see cref="Messenger"/> with real sockets and real time. Callers, sockets and the timer take turns under one lock, on their own
-/// threads, so a message passes no further thread on its way. No call to the system is made under that lock, except to close a socket.
+/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer take turns under one lock, on their own threads, so a message passes
+/// no further thread on its way. No call to the system is made under that lock, except to close a socket.
 /// </summary>
-internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
+#pragma warning disable CA1001 // The timer is disposed when the messenger closes.
+internal sealed class MessengerDriver : IMessengerEffects
+#pragma warning restore CA1001
 {
     private readonly Lock _lock = new();
     private readonly Messenger _messenger;
-    private readonly TimeProvider _clock;
+    private readonly IScheduler _scheduler;
+    private readonly TurnTimer _timer;
     private readonly ILogger _logger;
-    private readonly long _startedAt;
     private readonly ConcurrentQueue<Action<Messenger>> _posted = [];
-    private ITimer? _timer;
-    private long _armedFor = MemberClock.Never;
-    private StreamTransport? _streams;
+    private Dialer? _dial;
     private Action<MemberOffer>? _declare;
     private Action<Closure>? _examine;
     private MemberOffer? _offer;
@@ -26,24 +28,24 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
     public MessengerDriver(
         MessagingOptions options,
         TimeProvider clock,
+        IScheduler scheduler,
         MessageTelemetry telemetry,
         ILogger logger
     )
     {
-        _clock = clock;
+        _scheduler = scheduler;
+        _timer = new TurnTimer(clock, Ring);
         _logger = logger;
-        _startedAt = clock.GetTimestamp();
         _messenger = new Messenger(options, this, telemetry, logger, clock.GetUtcNow());
     }
 
     /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
-    public void Attach(StreamTransport? streams, Action<MemberOffer> declare, Action<Closure> examine)
+    public void Attach(Dialer dial, Action<MemberOffer> declare, Action<Closure> examine)
     {
         using var turn = Enter();
-        _streams = streams;
+        _dial = dial;
         _declare = declare;
         _examine = examine;
-        streams?.ChannelArrived = Adopt;
 
         if (_offer is not null)
         {
@@ -55,7 +57,7 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
     public Turn Enter()
     {
         _lock.Enter();
-        _messenger.SetTime(new Moment(_clock.GetElapsedTime(_startedAt).Ticks, _clock.GetUtcNow()));
+        _messenger.SetTime(_timer.Now);
         return new Turn(this);
     }
 
@@ -63,25 +65,25 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
     public void Post(Action<Messenger> action)
     {
         _posted.Enqueue(action);
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        _scheduler.Post(RunPosted);
     }
 
-    void IThreadPoolWorkItem.Execute()
+    /// <summary>Returns a dialer for real sockets, and takes the channels that arrive at this transport.</summary>
+    public Dialer Use(StreamTransport? streams)
     {
-        using var turn = Enter();
+        streams?.ChannelArrived = (socket, firstFrame) =>
+            Post(messenger => new ChannelSocket(this).Accept(messenger, socket, firstFrame));
 
-        while (_posted.TryDequeue(out var action))
+        return (connection, to) =>
         {
-            RunGuarded(action);
-        }
+            var socket = new ChannelSocket(this);
+            socket.Connect(connection, to.EndPoint, streams!);
+            return socket;
+        };
     }
 
-    IChannelSocket IMessengerEffects.Connect(ChannelConnection connection, NodeIdentity to)
-    {
-        var socket = new ChannelSocket(this);
-        socket.Connect(connection, to.EndPoint, _streams!);
-        return socket;
-    }
+    IChannelSocket IMessengerEffects.Connect(ChannelConnection connection, NodeIdentity to) =>
+        _dial!(connection, to);
 
     void IMessengerEffects.Declare(MemberOffer offer)
     {
@@ -91,8 +93,15 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
 
     void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
 
-    private void Adopt(Socket socket, byte[] firstFrame) =>
-        Post(messenger => new ChannelSocket(this).Accept(messenger, socket, firstFrame));
+    private void RunPosted()
+    {
+        using var turn = Enter();
+
+        while (_posted.TryDequeue(out var action))
+        {
+            RunGuarded(action);
+        }
+    }
 
     private void Exit()
     {
@@ -100,11 +109,11 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
         {
             if (_messenger.IsClosed)
             {
-                _timer?.Dispose();
+                _timer.Dispose();
             }
-            else if (_messenger.DueAt < _armedFor)
+            else
             {
-                Arm();
+                _timer.RingBy(_messenger.DueAt);
             }
         }
         finally
@@ -113,33 +122,10 @@ internal sealed class MessengerDriver : IMessengerEffects, IThreadPoolWorkItem
         }
     }
 
-    private void Arm()
-    {
-        if (_timer is null)
-        {
-            // The timer must not keep the trace or the scopes of the caller that happened to need it first.
-            using var flow = ExecutionContext.SuppressFlow();
-            _timer = _clock.CreateTimer(
-                _ => Ring(),
-                null,
-                Timeout.InfiniteTimeSpan,
-                Timeout.InfiniteTimeSpan
-            );
-        }
-
-        // A timer counts whole milliseconds, and one that fired early would only be set again.
-        _armedFor = _messenger.DueAt;
-        var wait = TimeSpan.FromTicks(_armedFor) - _clock.GetElapsedTime(_startedAt);
-        _timer.Change(
-            TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling(wait.TotalMilliseconds))),
-            Timeout.InfiniteTimeSpan
-        );
-    }
-
     private void Ring()
     {
         using var turn = Enter();
-        _armedFor = MemberClock.Never;
+        _timer.Rang();
 
         if (!turn.Messenger.IsClosed)
         {

@@ -6,7 +6,7 @@ namespace Swim.Host;
 /// The log of a node, which neither throws nor lets its threads wait: the console logger of .NET blocks when its queue is full. Entries
 /// may get lost, and a later one says how many. Control codes in a message are written as escapes.
 /// </summary>
-internal sealed class QueuedLog(ILogger logger) : ILogger
+internal sealed class QueuedLog(ILogger logger, OutputThread? output = null) : ILogger
 {
     public const int Capacity = 4096;
 
@@ -15,7 +15,7 @@ internal sealed class QueuedLog(ILogger logger) : ILogger
     // What a call of the user logs stands before what the user logs next.
     private static readonly TimeSpan CallersPatience = TimeSpan.FromMilliseconds(500);
 
-    private readonly OutputThread _output = new("Swim log", Capacity);
+    private readonly OutputThread _output = output ?? new("Swim log", Capacity);
     private long _lost;
     private long _reportAt;
 

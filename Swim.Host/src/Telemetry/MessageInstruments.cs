@@ -4,11 +4,7 @@ using System.Diagnostics.Metrics;
 namespace Swim.Host;
 
 /// <summary>The figures of one member's channels that are read at collection.</summary>
-internal sealed record ChannelGauges(
-    KeyValuePair<string, object?>[] Tags,
-    Func<long> Connections,
-    Func<long> BufferedBytes
-);
+internal sealed record ChannelGauges(MemberTags Tags, Func<long> Connections, Func<long> BufferedBytes);
 
 /// <summary>The instruments of the meter <c>Swim</c> for messages. All members that report to that meter share them.</summary>
 internal sealed class MessageInstruments
@@ -107,5 +103,8 @@ internal sealed class MessageInstruments
         ImmutableInterlocked.Update(ref _members, all => Array.FindAll(all, other => other != member));
 
     private Func<IEnumerable<Measurement<long>>> Each(Func<ChannelGauges, long> read) =>
-        () => Volatile.Read(ref _members).Select(member => new Measurement<long>(read(member), member.Tags));
+        () =>
+            Volatile
+                .Read(ref _members)
+                .Select(member => new Measurement<long>(read(member), member.Tags.All));
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 
 namespace Swim.Host;
 
@@ -20,15 +19,13 @@ internal enum ChannelRefusal
 /// The metrics and spans of messages, named by OpenTelemetry's conventions for messaging. Any thread may report here. Without a listener
 /// it only counts the messages of each name.
 /// </summary>
-internal sealed class MessageTelemetry(IMeterFactory? factory, string? nodeName) : IDisposable
+internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
 {
     private const string NameAttribute = "messaging.destination.name";
     private const string ErrorAttribute = "error.type";
 
-    private readonly SwimMeter _meter = SwimMeter.Of(factory);
-    private readonly KeyValuePair<string, object?>[] _node = nodeName is null
-        ? []
-        : [new("swim.node.name", nodeName)];
+    private readonly SwimMeter _meter = member.Shared;
+    private readonly MemberTags _node = member.Tags();
     private ChannelGauges? _gauges;
 
     /// <summary>Whether <see cref="Sent"/> and <see cref="Processed"/> need a duration.</summary>
@@ -91,7 +88,10 @@ internal sealed class MessageTelemetry(IMeterFactory? factory, string? nodeName)
 
     /// <summary>A subscription has yielded a mark of this kind.</summary>
     public void Marked(string name, string kind) =>
-        Instruments.Marks.Add(1, new TagList(_node) { { NameAttribute, name }, { "swim.mark.kind", kind } });
+        Instruments.Marks.Add(
+            1,
+            new TagList(_node.All) { { NameAttribute, name }, { "swim.mark.kind", kind } }
+        );
 
     /// <summary>This member has dropped messages that were accepted. The name is null if it is none of this member's.</summary>
     public void Dropped(string? name, int count = 1)
@@ -105,13 +105,13 @@ internal sealed class MessageTelemetry(IMeterFactory? factory, string? nodeName)
         {
             Instruments.Dropped.Add(
                 count,
-                name is null ? new(_node) : new TagList(_node) { { NameAttribute, name } }
+                name is null ? new(_node.All) : new TagList(_node.All) { { NameAttribute, name } }
             );
         }
     }
 
     public void Refused(ChannelRefusal reason) =>
-        Instruments.Refused.Add(1, new TagList(_node) { { ErrorAttribute, AttributeValues.Of(reason) } });
+        Instruments.Refused.Add(1, new TagList(_node.All) { { ErrorAttribute, AttributeValues.Of(reason) } });
 
     private static Activity? Start(
         string operation,
@@ -139,7 +139,7 @@ internal sealed class MessageTelemetry(IMeterFactory? factory, string? nodeName)
 
     private TagList Tags(string operation, string name, string? error)
     {
-        var tags = new TagList(_node)
+        var tags = new TagList(_node.All)
         {
             { "messaging.system", "swim" },
             { "messaging.operation.name", operation },

@@ -31,6 +31,7 @@ internal sealed class SwimMeter
     // For nodes without a factory of meters. It lives as long as the process.
     private static readonly Lazy<SwimMeter> Default = new(() => new SwimMeter(new Meter(Options())));
 
+    private readonly Dictionary<Type, object> _ofExtensions = [];
     private NodeGauges[] _nodes = [];
 
     private SwimMeter(Meter meter)
@@ -109,6 +110,22 @@ internal sealed class SwimMeter
 
     /// <summary>For the instruments of other packages.</summary>
     public Meter Meter { get; }
+
+    /// <summary>Returns the instruments of an extension, which all members of this meter share.</summary>
+    public T GetOrAdd<T>(Func<Meter, T> create)
+        where T : class
+    {
+        lock (_ofExtensions)
+        {
+            if (!_ofExtensions.TryGetValue(typeof(T), out var instruments))
+            {
+                instruments = create(Meter);
+                _ofExtensions[typeof(T)] = instruments;
+            }
+
+            return (T)instruments;
+        }
+    }
 
     /// <summary>The meter that a factory makes, or the one of the process.</summary>
     public static SwimMeter Of(IMeterFactory? factory) =>

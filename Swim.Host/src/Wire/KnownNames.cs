@@ -68,3 +68,11 @@ internal sealed class KnownNames(SwimSnapshot<NodeIdentity> snapshot, string? ow
             : null;
     }
 }
+
+/// <summary>Names a member by what a snapshot knows.</summary>
+internal static class MemberNames
+{
+    /// <inheritdoc cref="KnownNames.Describe"/>
+    public static string Describe(this SwimSnapshot<NodeIdentity> snapshot, NodeIdentity member) =>
+        new KnownNames(snapshot).Describe(member);
+}

@@ -34,9 +34,6 @@ public static class SwimSnapshotExtensions
     {
         ArgumentNullException.ThrowIfNull(snapshot);
 
-        return snapshot.TryGetMember(member, out var record)
-            && record.Identity == member
-            && record is { IsActive: false, HasLeft: false }
-            && MemberRemovals.Cover(snapshot, record);
+        return snapshot.StandingOf(member) == Standing.Removed;
     }
 }

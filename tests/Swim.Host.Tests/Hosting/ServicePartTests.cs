@@ -123,7 +123,7 @@ public sealed class ServicePartTests : NodeTests
     [Fact]
     public void A_caller_that_has_waited_for_the_start_frees_its_place()
     {
-        var start = new HostStart();
+        var start = new HostStart(() => new TestLog());
         start.Begin();
 
         for (var caller = 0; caller < 6; caller++)

@@ -49,11 +49,16 @@ internal sealed class Diagnosis : Feature
         && (
             (Joining.HasSilentSeeds && _member.Options.AloneAfter == SwimNodeOptions.DefaultAloneAfter)
             || HasLostAll
-            || (KnowsOfOthers && _member.Telemetry.RecentProbes().All(probe => probe.RoundTrip is null))
+            || (KnowsOfOthers && _member.Telemetry.LastAnsweredProbe is null)
         );
 
-    private bool HasLostAll =>
-        Hints.Read().Any(hint => hint.Kind is SwimHintKind.CutOff or SwimHintKind.Silence);
+    /// <summary>Why this member can reach none of its seeds; null if it may. Any thread may read it.</summary>
+    public string? Misconfiguration => Joining.Misconfiguration ?? SeedsMisconfiguration;
+
+    /// <summary>Why this member cannot reach instances that a provider knows of; null if it may. Any thread may set it.</summary>
+    public string? SeedsMisconfiguration { get; set; }
+
+    private bool HasLostAll => Hints.Has(SwimHintKind.CutOff) || Hints.Has(SwimHintKind.Silence);
 
     private bool KnowsOfOthers =>
         _member.Snapshot is var now

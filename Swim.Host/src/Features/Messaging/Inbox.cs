@@ -103,8 +103,12 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
     public void BecomeReady(long now)
     {
-        ReadyAt ??= now;
-        Ready.TrySetResult(null);
+        if (ReadyAt is null)
+        {
+            ReadyAt = now;
+            Ready.TrySetResult(null);
+            WakeReader();
+        }
     }
 
     public void Add(SwimMessage message)

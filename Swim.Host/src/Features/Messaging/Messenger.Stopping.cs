@@ -3,16 +3,17 @@ namespace Swim.Host;
 /// <content>Delivers what was accepted, and says farewell (R20.8).</content>
 internal sealed partial class Messenger
 {
-    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Action? _stopped;
     private bool _isStopping;
     private long _hurryAt = MemberClock.Never;
 
     /// <summary>
-    /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. The task completes when
+    /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. It calls back when
     /// all that can be reached have acknowledged. The caller waits for that limit at most, and then calls <see cref="Close()"/>.
     /// </summary>
-    public Task Stop(TimeSpan limit)
+    public void Stop(TimeSpan limit, Action stopped)
     {
+        _stopped += stopped;
         _isStopping = true;
         _hurryAt = _clock.After(0.75 * limit);
         WakeAt(_hurryAt);
@@ -28,7 +29,6 @@ internal sealed partial class Messenger
         }
 
         CheckStopped();
-        return _stopped.Task;
     }
 
     /// <summary>Ends all that is under way. Subscribers can still read what they have received.</summary>
@@ -42,7 +42,7 @@ internal sealed partial class Messenger
         IsClosed = true;
         _isStopping = true;
         DueAt = MemberClock.Never;
-        _stopped.TrySetResult();
+        CheckStopped();
 
         foreach (var subscriber in _inboxes.Values.SelectMany(inbox => inbox.Subscribers))
         {
@@ -108,10 +108,13 @@ internal sealed partial class Messenger
 
     private void CheckStopped()
     {
-        if (_isStopping && !_watched.Any(IsFinishing) && _self?.Channel is not { IncomingCalls.Count: > 0 })
+        if (_stopped is { } stopped && (IsClosed || IsDone()))
         {
-            _stopped.TrySetResult();
+            _stopped = null;
+            stopped();
         }
+
+        bool IsDone() => !_watched.Any(IsFinishing) && _self?.Channel is not { IncomingCalls.Count: > 0 };
 
         static bool IsFinishing(PeerChannel channel) =>
             channel is { IsConnected: true, Connection.IsWriting: true }

@@ -133,12 +133,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             return;
         }
 
-        var standing =
-            !snapshot.TryGetMember(identity, out var record) ? Standing.Unknown
-            : record.Identity != identity ? Standing.Replaced
-            : record.IsActive ? Standing.Active
-            : record.HasLeft ? Standing.Left
-            : Standing.Down;
+        var standing = snapshot.StandingOf(identity);
         messenger.Update(new PeerFacts(identity, standing, snapshot.GetMetadata(identity)));
     }
 

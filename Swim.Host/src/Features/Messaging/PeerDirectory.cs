@@ -1,18 +1,5 @@
 namespace Swim.Host;
 
-/// <summary>What membership says about a process.</summary>
-internal enum Standing
-{
-    /// <summary>It has no record: it connected before gossip told of it, or it was forgotten.</summary>
-    Unknown,
-    Active,
-    Down,
-    Left,
-
-    /// <summary>Another identity has taken its address, so it cannot come back.</summary>
-    Replaced,
-}
-
 /// <summary>What membership knows of a member at one moment.</summary>
 internal sealed record PeerFacts(NodeIdentity Identity, Standing Standing, MemberMetadata Metadata);
 

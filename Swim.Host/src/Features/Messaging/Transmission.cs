@@ -9,9 +9,6 @@ internal sealed class Transmission(
     byte[] record
 )
 {
-    private TaskCompletionSource<ReadOnlyMemory<byte>>? _ended;
-    private ReadOnlyMemory<byte> _reply;
-
     public RecordKind Kind => kind;
     public MessageTarget Target => target;
     public string Name => name;
@@ -50,15 +47,10 @@ internal sealed class Transmission(
 
     public bool HasEnded { get; private set; }
     public Exception? Failure { get; private set; }
+    public ReadOnlyMemory<byte> Reply { get; private set; }
 
-    /// <summary>Completes with the reply. It is made on demand, because most messages are accepted at once.</summary>
-    public Task<ReadOnlyMemory<byte>> Ended =>
-        _ended?.Task
-        ?? (
-            !HasEnded ? (_ended = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task
-            : Failure is null ? Task.FromResult(_reply)
-            : Task.FromException<ReadOnlyMemory<byte>>(Failure)
-        );
+    /// <summary>Is called at its end, in the middle of a step of the messenger. Most messages are accepted at once, and need none.</summary>
+    public Action? Ended { get; set; }
 
     /// <summary>The same message for one member, as a transmission that has not begun.</summary>
     public Transmission To(NodeIdentity member) => new(kind, member, name, callId, Record);
@@ -67,16 +59,8 @@ internal sealed class Transmission(
     {
         HasEnded = true;
         Failure = failure;
-        _reply = reply;
-
-        if (failure is null)
-        {
-            _ended?.SetResult(reply);
-        }
-        else
-        {
-            _ended?.SetException(failure);
-        }
+        Reply = reply;
+        Ended?.Invoke();
     }
 }
 

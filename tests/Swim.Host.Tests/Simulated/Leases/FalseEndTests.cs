@@ -212,7 +212,7 @@ public sealed class FalseEndTests : LeasedCluster
     {
         Options.SettleTime = TimeSpan.FromSeconds(settleTime);
         Job.CancelSeconds = timeToStop;
-        Form(3)[0].Messages.Stop();
+        Form(3)[0].Process.Stop();
 
         Assert.InRange(UntilRun(2, 30), settleTime, settleTime + 4);
     }

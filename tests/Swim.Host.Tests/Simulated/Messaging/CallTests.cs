@@ -4,7 +4,7 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class CallTests : ChannelTest
 {
     [Fact]
-    public async Task R20_10_Replies_find_their_calls_in_any_order_and_across_a_reset()
+    public void R20_10_Replies_find_their_calls_in_any_order_and_across_a_reset()
     {
         var (from, to, subscription) = Pair();
         var calls = Enumerable
@@ -20,8 +20,7 @@ public sealed class CallTests : ChannelTest
             .ForEach(call => call.Reply(Payload(10 * call.Payload.Span[0])));
         Cluster.Within(1, () => calls.All(call => call.HasEnded));
 
-        var replies = await Task.WhenAll(calls.Select(call => call.Ended)).Within("the replies");
-        Assert.Equal([10, 20, 30], replies.Select(reply => (int)reply.Span[0]));
+        Assert.Equal([10, 20, 30], calls.Select(call => (int)call.Reply.Span[0]));
         Assert.Equal("1 2 3", subscription.Story);
     }
 
@@ -86,7 +85,7 @@ public sealed class CallTests : ChannelTest
         var (from, to, subscription) = Pair();
         var call = from.Messages.Ask(to.Identity, Topic, Payload(1));
         Cluster.Run(0.1);
-        to.Messages.Stop();
+        to.Process.Stop();
         Cluster.Run(1);
         subscription.Read[0].Reply("late");
         Cluster.Run(0.1);
@@ -102,7 +101,7 @@ public sealed class CallTests : ChannelTest
         var asked = from.Messages.Subscribe("poll");
         var poll = to.Messages.Ask(from.Identity, "poll", Payload(1));
         Cluster.Run(3);
-        from.Messages.Stop();
+        from.Process.Stop();
         Cluster.Run(1.7);
 
         Assert.Equal("Farewell", subscription.Story);
@@ -117,7 +116,7 @@ public sealed class CallTests : ChannelTest
     public void R20_10_A_call_that_crosses_the_farewell_is_known_not_to_be_handled_and_a_message_is_acknowledged()
     {
         var (from, to, subscription) = Pair();
-        to.Messages.Stop();
+        to.Process.Stop();
         var call = from.Messages.Ask(to.Identity, Topic, Payload(1));
         from.Messages.Send(to.Identity, Topic, Payload(2));
         Cluster.Run(1);

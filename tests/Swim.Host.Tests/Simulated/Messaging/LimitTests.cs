@@ -82,7 +82,7 @@ public sealed class LimitTests : ChannelTest
         Action go = end switch
         {
             "crash" => from.Crash,
-            "stop" => from.Messages.Stop,
+            "stop" => () => from.Process.Stop(),
             _ => () => Cluster.Split(from),
         };
 
@@ -144,7 +144,7 @@ public sealed class LimitTests : ChannelTest
         Cluster.Run(3);
         members[0].Messages.Send(members[1].Identity, Topic, Payload(1));
         Cluster.Run(1);
-        members[1].Messages.Stop();
+        members[1].Process.Stop();
         Cluster.Run(30);
 
         members[0].Messages.Send(members[2].Identity, Topic, Payload(2));

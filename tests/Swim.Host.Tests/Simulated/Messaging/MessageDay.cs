@@ -119,7 +119,7 @@ internal sealed class MessageDay(int randomSeed)
 
         foreach (var (call, number) in _calls.Where(one => one.Call is { HasEnded: true, Failure: null }))
         {
-            Assert.Equal(number, BinaryPrimitives.ReadInt32LittleEndian(call.Ended.Result.Span));
+            Assert.Equal(number, BinaryPrimitives.ReadInt32LittleEndian(call.Reply.Span));
         }
 
         Assert.All(Available, service => Assert.All(service.Calls, call => Assert.True(call.HasEnded)));
@@ -228,7 +228,7 @@ internal sealed class MessageDay(int randomSeed)
                 break;
             case 6 when available.Length > 3:
                 service.IsStopping = true;
-                service.Messages.Stop();
+                service.Process.Stop();
                 _cluster.After(5, () => Start(machine));
                 break;
             case 7 or 8:

@@ -43,7 +43,7 @@ public sealed class OfferTests : ChannelTest
         var publish = tool.Messages.Publish(Topic, Payload(1));
         Assert.False(publish.HasEnded);
         Cluster.Within(5, () => publish.HasEnded);
-        tool.Messages.Stop();
+        tool.Process.Stop();
         Cluster.Run(1);
 
         Assert.Equal("1 Farewell", subscription.Story);
@@ -153,7 +153,7 @@ public sealed class OfferTests : ChannelTest
 
         members[0].Messages.Send(MessageTarget.Named("web"), Topic, Payload(1));
         Cluster.Run(1);
-        members[2].Messages.Stop();
+        members[2].Process.Stop();
         Cluster.Run(3);
         members[0].Messages.Send(MessageTarget.Named("web"), Topic, Payload(2));
         var unknown = members[0].Messages.Send(MessageTarget.Named("db"), Topic, Payload(3));

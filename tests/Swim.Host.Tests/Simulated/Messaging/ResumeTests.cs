@@ -83,7 +83,7 @@ public sealed class ResumeTests : ChannelTest
 
         members[0].Messages.Send(members[2].Identity, "direct", Payload(2));
         Cluster.Run(70);
-        members[0].Messages.Stop();
+        members[0].Process.Stop();
         Cluster.Run(15);
         Assert.Equal("1 2 Farewell", direct.Story);
         Assert.Equal(4, members[0].Messages.Dials);
@@ -279,7 +279,7 @@ public sealed class ResumeTests : ChannelTest
         Cluster.Run(3);
         Assert.InRange(subscription.UnconfirmedSeconds, 3, 10);
 
-        from.Messages.Stop();
+        from.Process.Stop();
         Cluster.Run(1);
         Assert.Equal("Vanished", subscription.Story);
     }
@@ -307,7 +307,7 @@ public sealed class ResumeTests : ChannelTest
         Cluster.Within(5, () => to.Sees());
         Cluster.Run(20);
         PublishInTurn(from, 1, 100, 32 * Kilobyte);
-        from.Messages.Stop();
+        from.Process.Stop();
         Assert.IsType<ObjectDisposedException>(from.Messages.Publish(Topic, Payload(101)).Failure);
 
         Cluster.Within(1, () => !from.IsRunning);
@@ -321,7 +321,7 @@ public sealed class ResumeTests : ChannelTest
         var (from, to, subscription) = Pair();
         Cluster.Split(from);
         from.Messages.Send(to.Identity, Topic, Payload(1));
-        from.Messages.Stop();
+        from.Process.Stop();
 
         Assert.InRange(Cluster.Within(3, () => !from.IsRunning), 2, 2.3);
         Assert.Equal(1, from.Logged(91));
@@ -334,7 +334,7 @@ public sealed class ResumeTests : ChannelTest
         var (from, to, _) = Pair();
         to.Crash();
         PublishInTurn(from, 1, 1);
-        from.Messages.Stop();
+        from.Process.Stop();
 
         Assert.InRange(Cluster.Within(1, () => !from.IsRunning), 0, 0.2);
     }
@@ -347,7 +347,7 @@ public sealed class ResumeTests : ChannelTest
         Cluster.Run(3);
 
         var late = to.Messages.Subscribe("other");
-        from.Messages.Stop();
+        from.Process.Stop();
         Cluster.Run(1);
 
         Assert.Equal("Vanished", late.Story);

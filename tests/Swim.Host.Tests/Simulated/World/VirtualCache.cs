@@ -137,7 +137,7 @@ internal sealed class VirtualCache : TimeProvider, IBackplaneWorld, ILocalCache
             Backplane.WarnIfUndelivered();
             Backplane.Stop();
             HasStopped = true;
-            _messages.Stop();
+            Process.Stop();
         }
     }
 
@@ -163,7 +163,7 @@ internal sealed class VirtualCache : TimeProvider, IBackplaneWorld, ILocalCache
         var call = _messages.Ask(to, Topic, message, timeout.TotalSeconds);
         _messages.WhenEnded(
             call,
-            () => ended(call.Failure is { } failure ? CallResult.Of(failure) : new(call.Ended.Result))
+            () => ended(call.Failure is { } failure ? CallResult.Of(failure) : new(call.Reply))
         );
     }
 

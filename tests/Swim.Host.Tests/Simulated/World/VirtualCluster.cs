@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using Swim.Simulation;
 
 namespace Swim.Host.Tests.Simulated;
@@ -101,6 +102,10 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     {
         var end = Ticks + TicksOf(seconds);
 
+        // Without a context, the code after an await runs where its task completes, and so in virtual time.
+        var context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+
         for (var atOnce = 0; _agenda.TryPeek(out _, out var next) && next.At <= end; )
         {
             (atOnce, Ticks) = (next.At == Ticks ? atOnce + 1 : 0, next.At);
@@ -108,7 +113,17 @@ internal sealed class VirtualCluster(int randomSeed = 1)
             _agenda.Dequeue()();
         }
 
+        SynchronizationContext.SetSynchronizationContext(context);
         Ticks = end;
+    }
+
+    /// <summary>Ends the run with the exception of a critical log entry, because a driver catches what its logic throws.</summary>
+    public void FailIfCritical(LogEntry entry)
+    {
+        if (entry is { Level: LogLevel.Critical, Exception: { } exception })
+        {
+            After(0, () => ExceptionDispatchInfo.Throw(exception));
+        }
     }
 
     /// <summary>Runs until something holds, and returns how long that took.</summary>

@@ -110,7 +110,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
                     }
                     else
                     {
-                        _process.Messages.Stop();
+                        _process.Stop();
                     }
                 });
         }

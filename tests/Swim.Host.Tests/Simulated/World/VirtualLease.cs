@@ -61,9 +61,7 @@ internal sealed class VirtualLease : TimeProvider, ILeaseEffects
 
         void End() =>
             ended(
-                call.Failure is null
-                    ? LeaseJson.Read(call.Ended.Result.Span, LeaseJson.Default.LeaseReply)
-                    : null
+                call.Failure is null ? LeaseJson.Read(call.Reply.Span, LeaseJson.Default.LeaseReply) : null
             );
     }
 

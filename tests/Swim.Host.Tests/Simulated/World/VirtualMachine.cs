@@ -49,6 +49,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     public double HandlerSeconds { get; set; }
     public VirtualJob? Job { get; set; }
 
+    /// <summary>Attaches the extensions of each new process to its context, before its member starts.</summary>
+    public Action<VirtualProcess>? Attach { get; set; }
+
     /// <summary>The process that runs, or that ran last.</summary>
     public VirtualProcess Process { get; private set; } = null!;
     public bool IsRunning => Process is { IsRunning: true };

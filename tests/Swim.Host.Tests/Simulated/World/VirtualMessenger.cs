@@ -1,40 +1,14 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>Stands for the driver of a messenger and for its user: calls it in virtual time, and reads its subscriptions.</summary>
-internal sealed class VirtualMessenger : IMessengerEffects
+/// <summary>The sockets of a process's messenger, and a user who calls its logic directly and keeps all that it reads.</summary>
+internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine machine, VirtualProcess process)
 {
-    private readonly VirtualCluster _cluster;
-    private readonly Queue<Action<Messenger>> _posted = [];
-    private readonly List<(Transmission Transmission, Action Ended)> _followed = [];
-    private long _tickAt = MemberClock.Never;
-    private ulong _lastCallId;
+    private ulong _lastCallId = 1UL << 32;
 
-    public VirtualMessenger(VirtualCluster cluster, VirtualMachine machine, VirtualProcess process)
-    {
-        _cluster = cluster;
-        Machine = machine;
-        Process = process;
-        Random = new Random(machine.Number);
-        Options = machine.Options.Messaging;
-        Logic = new Messenger(
-            Options,
-            this,
-            new MessageTelemetry(null, null),
-            process.Log,
-            process.Now.TimeOfDay
-        );
-        process.Killed += () => Sockets.ToList().ForEach(socket => socket.Abandon());
-        cluster.After(
-            0,
-            () => process.Call(now => Member.Request(now, process.Parts.MessengerFeed.Activate))
-        );
-    }
-
-    public VirtualMachine Machine { get; }
-    public VirtualProcess Process { get; }
-    public MessagingOptions Options { get; }
-    public Messenger Logic { get; }
-    public Random Random { get; }
+    public VirtualMachine Machine => machine;
+    public VirtualProcess Process => process;
+    public MessagingOptions Options => process.Context.Messaging;
+    public Random Random { get; } = new(machine.Number);
     public List<VirtualSocket> Sockets { get; } = [];
     public int Dials { get; private set; }
     public long BytesSent { get; set; }
@@ -42,51 +16,36 @@ internal sealed class VirtualMessenger : IMessengerEffects
     /// <summary>Sees each frame that it sends.</summary>
     public Action<byte[]>? Tap { get; set; }
 
-    private HostedMember Member => Process.Parts.Member;
+    /// <summary>The messenger, for reading.</summary>
+    public Messenger Logic
+    {
+        get
+        {
+            using var turn = Driver.Enter();
+            return turn.Messenger;
+        }
+    }
+
+    private MessengerDriver Driver => process.Context.Messenger.Driver;
 
     /// <summary>Calls the messenger now. A process that is paused or has ended does nothing.</summary>
     public void Call(Action<Messenger> call)
     {
-        if (!Process.IsRunning || Process.IsPaused)
+        if (process is { IsRunning: true, IsPaused: false })
         {
-            return;
-        }
-
-        Logic.SetTime(Process.Now);
-        call(Logic);
-
-        foreach (var followed in _followed.Where(one => one.Transmission.HasEnded).ToList())
-        {
-            _followed.Remove(followed);
-            Post(_ => followed.Ended());
-        }
-
-        if (Logic.DueAt is var dueAt && dueAt < _tickAt)
-        {
-            _tickAt = dueAt;
-            _cluster.At(
-                _cluster.Ticks + dueAt - Process.Now.Ticks,
-                () => Post(messenger => Ring(messenger, dueAt))
-            );
+            using var turn = Driver.Enter();
+            call(turn.Messenger);
         }
     }
 
     public T Call<T>(Func<Messenger, T> call)
     {
-        Assert.True(Process is { IsRunning: true, IsPaused: false }, "The process cannot be asked now.");
-        var result = default(T)!;
-        Call(messenger =>
-        {
-            result = call(messenger);
-        });
-        return result;
+        Assert.True(process is { IsRunning: true, IsPaused: false }, "The process cannot be asked now.");
+        using var turn = Driver.Enter();
+        return call(turn.Messenger);
     }
 
-    public void Post(Action<Messenger> action)
-    {
-        _posted.Enqueue(action);
-        _cluster.After(0, RunPosted);
-    }
+    public void Post(Action<Messenger> action) => Driver.Post(action);
 
     /// <summary>Calls back when a transmission has ended, at once if it has.</summary>
     public void WhenEnded(Transmission transmission, Action ended)
@@ -97,30 +56,18 @@ internal sealed class VirtualMessenger : IMessengerEffects
         }
         else
         {
-            _followed.Add((transmission, ended));
+            transmission.Ended = () => process.Scheduler.Post(ended);
         }
     }
 
     public IChannelSocket Connect(ChannelConnection connection, NodeIdentity to)
     {
-        var socket = new VirtualSocket(_cluster, this) { Connection = connection };
+        var socket = new VirtualSocket(cluster, this) { Connection = connection };
         Sockets.Add(socket);
         Dials++;
-        _cluster.After(0, () => socket.Connect(to));
+        cluster.After(0, () => socket.Connect(to));
         return socket;
     }
-
-    public void Declare(MemberOffer offer) =>
-        _cluster.After(
-            0,
-            () => Process.Call(now => Member.Request(now, () => Process.Parts.MessengerFeed.Declare(offer)))
-        );
-
-    public void Examine(Closure closure) =>
-        _cluster.After(
-            0,
-            () => Process.Call(now => Member.Request(now, () => Process.Parts.EndWatch.Examine(closure)))
-        );
 
     public VirtualSubscription Subscribe(string name, NameOwner? owner = null) =>
         new(this, name, owner ?? NameOwners.Of(name));
@@ -136,32 +83,6 @@ internal sealed class VirtualMessenger : IMessengerEffects
 
     public Transmission Ask(MessageTarget to, string name, byte[] payload, double seconds = 30) =>
         Begin(RecordKind.Call, to, name, payload, TimeSpan.FromSeconds(seconds));
-
-    /// <summary>Leaves, says farewell on the channels within the time for leaving, and ends the process, as disposing a node does.</summary>
-    public void Stop()
-    {
-        if (!Member.Snapshot.HasLeft)
-        {
-            Machine.Leave();
-        }
-
-        var stopped = Call(messenger => messenger.Stop(Machine.Options.LeaveTimeout));
-        var deadline = _cluster.Seconds + Machine.Options.LeaveTimeout.TotalSeconds;
-        Poll();
-
-        void Poll()
-        {
-            if (stopped.IsCompleted || _cluster.Seconds >= deadline)
-            {
-                Call(messenger => messenger.Close());
-                Process.Kill();
-            }
-            else
-            {
-                _cluster.After(0.01, Poll);
-            }
-        }
-    }
 
     private Transmission Begin(
         RecordKind kind,
@@ -179,27 +100,6 @@ internal sealed class VirtualMessenger : IMessengerEffects
             messenger.Begin(transmission, timeout);
             return transmission;
         });
-    }
-
-    private void RunPosted()
-    {
-        if (Process.IsPaused)
-        {
-            _cluster.At(Process.PausedUntil, RunPosted);
-        }
-        else if (_posted.TryDequeue(out var action))
-        {
-            Call(action);
-        }
-    }
-
-    private void Ring(Messenger messenger, long dueAt)
-    {
-        if (dueAt == _tickAt && !messenger.IsClosed)
-        {
-            _tickAt = MemberClock.Never;
-            messenger.Tick();
-        }
     }
 }
 

@@ -8,6 +8,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     private readonly VirtualCluster _cluster;
     private readonly VirtualMachine _machine;
     private readonly ServiceFollower _follower;
+    private readonly VirtualMessenger _messages;
     private readonly long _startedAt;
 
     // The other end of each connection, and when the last frame arrives there.
@@ -31,8 +32,15 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             ListAddresses = _ => machine.Addresses!,
             KeyProvider = machine.KeyFile is null ? null : machine,
             LoggerFactory = Log,
+            TimeProvider = Scheduler = new VirtualScheduler(cluster, this),
             RandomSeed = (ulong)cluster.Random.NextInt64(),
         };
+        var setup = MemberSetup.Of(options, Scheduler) with { Meters = UnheardMeter.Instance };
+        Context = new MemberContext(setup) { TagEditing = EditTags };
+        _messages = new VirtualMessenger(cluster, machine, this);
+        Killed += () => _messages.Sockets.ToList().ForEach(socket => socket.Abandon());
+        Log.OnLog = cluster.FailIfCritical;
+        machine.Attach?.Invoke(this);
         var clock = new MemberClock(Now.TimeOfDay);
         var world = new Surroundings(
             this,
@@ -47,9 +55,11 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             this,
             Publish,
             Joined,
-            action => Messages.Post(action)
+            Context.Messenger.Driver.Post
         );
         Parts = new AssembledMember(options, world, Create);
+        Context.Attach(Parts, Post, _messages.Connect);
+        Context.Start(cluster: null);
         Job = machine.Job?.StartAt(machine, this);
         Call(_ => { });
 
@@ -72,7 +82,21 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     public AssembledMember Parts { get; }
     public VirtualJob.Worker? Job { get; }
-    public VirtualMessenger Messages => field ??= new VirtualMessenger(_cluster, _machine, this);
+    public VirtualScheduler Scheduler { get; }
+
+    /// <summary>The messenger and the extensions, with the drivers that ship.</summary>
+    public MemberContext Context { get; }
+
+    /// <summary>Reading it counts as the first use of messages.</summary>
+    public VirtualMessenger Messages
+    {
+        get
+        {
+            Context.Messenger.Activate();
+            return _messages;
+        }
+    }
+
     public TestLog Log { get; } = new();
     public MemoryStream Recording { get; } = new();
     public ServiceTable Services { get; } = new();
@@ -111,6 +135,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         _isKilled = true;
         Killed?.Invoke();
     }
+
+    /// <summary>Ends as a host does: the extensions finish, the member leaves, its last requests take so long, and it says farewell.</summary>
+    public void Stop(double finishSeconds = 0) => Call(now => _ = StopAsync(finishSeconds));
 
     public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
@@ -237,6 +264,33 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         );
 
         void End() => Member.Request(Now, () => ended(read ?? Run(errand)));
+    }
+
+    private void Post(Action request) => _cluster.After(0, () => Call(now => Member.Request(now, request)));
+
+    private async Task StopAsync(double finishSeconds)
+    {
+        using var shutdown = new CancellationTokenSource(PeerState.ShutdownTime, Scheduler);
+        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+
+        if (!Member.Snapshot.HasLeft)
+        {
+            _machine.Leave();
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
+        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+        using var limit = new CancellationTokenSource(Member.Options.LeaveTimeout, Scheduler);
+        await Context.EndAsync(isOrderly: true, limit.Token).ConfigureAwait(false);
+        Kill();
+    }
+
+    private Task EditTags(TagEditor editor)
+    {
+        var tags = _machine.Options.Tags.ToDictionary();
+        editor(tags);
+        _machine.Do(() => Member.Metadata.SetTags(tags));
+        return Task.CompletedTask;
     }
 
     private void Joined()

@@ -1,0 +1,23 @@
+using System.Collections.Immutable;
+
+namespace Swim.Host;
+
+/// <summary>The drivers of one member, in the order in which they were attached. Any thread may use it, and none waits for a turn to tell them.</summary>
+internal sealed class AttachedExtensions
+{
+    private ImmutableList<IExtensionDriver> _drivers = [];
+
+    public bool IsEmpty => All.IsEmpty;
+
+    public ImmutableList<IExtensionDriver> All => Volatile.Read(ref _drivers);
+
+    public void Add(IExtensionDriver driver) =>
+        ImmutableInterlocked.Update(ref _drivers, all => all.Add(driver));
+
+    public void Remove(IExtensionDriver driver) =>
+        ImmutableInterlocked.Update(ref _drivers, all => all.Remove(driver));
+
+    public void Tell(NodeIdentity[] changed) => All.ForEach(driver => driver.Tell(changed));
+
+    public void Tell(ClusterEvent published) => All.ForEach(driver => driver.Tell(published));
+}

@@ -1,0 +1,352 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>What a member asks of the drivers of its extensions. Any thread may call it.</summary>
+internal interface IExtensionDriver
+{
+    /// <summary>Has the extension told of a change. It never waits for a turn.</summary>
+    void Tell(IEnumerable<NodeIdentity> changed);
+
+    /// <summary>Has the extension told of an event, if that concerns it. It never waits for a turn.</summary>
+    void Tell(ClusterEvent published);
+
+    /// <summary>Asks the extension to finish, and waits for it until its time is up or the token is cancelled. It does not throw.</summary>
+    Task FinishAsync(Ending ending, TimeSpan leaveTimeout, CancellationToken cancellationToken);
+
+    void Stop();
+}
+
+/// <summary>What a driver gets from its member.</summary>
+/// <param name="Member">The context.</param>
+/// <param name="Scheduler">Runs the turns that no caller takes itself.</param>
+/// <param name="Clock">The time of the extension.</param>
+/// <param name="Logger">The log of the member.</param>
+/// <param name="Topic">The use of the topic; null for none.</param>
+/// <param name="Subscribe">Subscribes to that topic, with a callback that wakes the driver.</param>
+/// <param name="Detach">Makes the member forget the driver.</param>
+internal sealed record DriverSetup(
+    IMemberContext Member,
+    IScheduler Scheduler,
+    TimeProvider Clock,
+    ILogger Logger,
+    TopicUse? Topic,
+    Func<TopicUse, Action, ITopicReader> Subscribe,
+    Action<IExtensionDriver> Detach
+);
+
+/// <summary>
+/// Drives an <see cref="Extension"/>, in production and in the virtual cluster alike. Callers, the timer and one worker take turns under one
+/// lock. The worker runs on the scheduler while callbacks, changes or messages wait, and gives up the lock after each of them.
+/// </summary>
+internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, IDisposable
+    where T : Extension
+{
+    // After so many turns the worker lets other work of the scheduler run.
+    private const int MaxTurnsInRow = 256;
+
+    private const long MinSleep = TimeSpan.TicksPerSecond;
+
+    private readonly Lock _lock = new();
+    private readonly ExtensionInbox _inbox = new();
+    private readonly DriverSetup _setup;
+    private readonly TurnTimer _timer;
+    private readonly Action _work;
+    private readonly Action<IReadOnlyCollection<NodeIdentity>> _tell;
+    private readonly ITopicReader? _topic;
+    private readonly T _extension;
+    private MemberView? _view;
+    private TaskCompletionSource? _finished;
+    private int _depth;
+    private int _wakes;
+    private bool _hasStarted;
+    private bool _wasReady;
+    private bool _isStopped;
+    private volatile bool _isOverdue;
+
+    public ExtensionDriver(DriverSetup setup, Func<IExtensionEffects, T> create)
+    {
+        _setup = setup;
+        _work = Work;
+        _tell = TellChange;
+        _timer = new TurnTimer(setup.Clock, Ring);
+        Now = _timer.Now;
+        using var turn = Enter();
+        _topic = setup.Topic is { } topic ? setup.Subscribe(topic, Wake) : null;
+
+        try
+        {
+            _extension = create(this);
+        }
+        catch
+        {
+            _topic?.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The extension, for the few members of it that say that any thread may use them without a turn.</summary>
+    public T Shared => _extension;
+
+    public IMemberContext Member => _setup.Member;
+
+    public Moment Now { get; private set; }
+
+    public long Slept { get; private set; }
+
+    MemberView IExtensionEffects.View => _view ??= Member.View;
+
+    public ITopic Topic => _topic ?? throw new InvalidOperationException("The extension has no topic.");
+
+    /// <summary>Takes the lock and reads the clock. Disposing the result sets the timer and releases the lock. A turn may contain another.</summary>
+    public Turn Enter()
+    {
+        _lock.Enter();
+
+        if (++_depth == 1)
+        {
+            var now = _timer.Now;
+            var jump = (now.TimeOfDay - Now.TimeOfDay).Ticks - (now.Ticks - Now.Ticks);
+            Slept += jump >= MinSleep ? jump : 0;
+            Now = now;
+        }
+
+        return new Turn(this);
+    }
+
+    public void Post(Action callback)
+    {
+        _inbox.Add(callback);
+        Wake();
+    }
+
+    public void Defer(Action work) => _setup.Scheduler.Post(work);
+
+    public void Cancel(CancellationTokenSource source) => _setup.Scheduler.Cancel(source);
+
+    public void Tell(IEnumerable<NodeIdentity> changed)
+    {
+        _inbox.Add(changed);
+        Wake();
+    }
+
+    public void Tell(ClusterEvent published)
+    {
+        if (
+            _setup.Topic is { ReceivesEvents: true } topic
+            && (published.IsGap || published.Name == topic.Name)
+        )
+        {
+            _inbox.Add(published);
+            Wake();
+        }
+    }
+
+    public async Task FinishAsync(Ending ending, TimeSpan leaveTimeout, CancellationToken cancellationToken)
+    {
+        Task finished;
+        TimeSpan limit;
+
+        using (Enter())
+        {
+            if (_isStopped)
+            {
+                return;
+            }
+
+            Run(() => _extension.Finish(ending));
+
+            if (_isStopped || _isOverdue || !_extension.HasUnfinishedWork)
+            {
+                return;
+            }
+
+            _finished ??= new TaskCompletionSource();
+            finished = _finished.Task;
+            limit = _extension.FinishTime ?? leaveTimeout;
+        }
+
+        await finished
+            .WaitAsync(limit, _setup.Scheduler.Clock, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _isOverdue |= !finished.IsCompleted;
+    }
+
+    public void Stop()
+    {
+        using var turn = Enter();
+
+        if (!_isStopped)
+        {
+            _isStopped = true;
+            _timer.Dispose();
+            Run(_extension.Stop);
+        }
+    }
+
+    /// <summary>Stops the extension while its member goes on, and ends its subscription.</summary>
+    public void Dispose()
+    {
+        Stop();
+        _topic?.Dispose();
+        _setup.Detach(this);
+    }
+
+    private void Wake()
+    {
+        if (Interlocked.Increment(ref _wakes) == 1)
+        {
+            _setup.Scheduler.Post(_work);
+        }
+    }
+
+    /// <summary>It ends only if it has not been woken since it last found nothing to do, so no wake-up is lost and no second worker begins.</summary>
+    private void Work()
+    {
+        for (var turns = 0; turns < MaxTurnsInRow; turns++)
+        {
+            var wakes = Volatile.Read(ref _wakes);
+
+            if (!TakeTurn() && Interlocked.CompareExchange(ref _wakes, 0, wakes) == wakes)
+            {
+                return;
+            }
+        }
+
+        _setup.Scheduler.Post(_work);
+    }
+
+    /// <summary>Returns false if nothing was waiting.</summary>
+    private bool TakeTurn()
+    {
+        using var turn = Enter();
+
+        // The constructor has failed.
+        if (_extension is null)
+        {
+            return false;
+        }
+
+        try
+        {
+            if (_inbox.Take(_extension, _tell) is { } next)
+            {
+                next();
+                return true;
+            }
+
+            return _hasStarted && _topic is not null && ReadTopic(_topic);
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+            return true;
+        }
+    }
+
+    private bool ReadTopic(ITopicReader topic)
+    {
+        var message = topic.Take();
+
+        if (message is not null)
+        {
+            _extension.Received(message);
+        }
+
+        if (!_wasReady && topic.IsReady)
+        {
+            _wasReady = true;
+            TellChange([]);
+        }
+
+        return message is not null;
+    }
+
+    private void TellChange(IReadOnlyCollection<NodeIdentity> changed)
+    {
+        if (!_isStopped)
+        {
+            // The change may have arrived during this turn.
+            _view = null;
+            _hasStarted = true;
+            _extension.Changed(changed);
+        }
+    }
+
+    private void Ring()
+    {
+        using var turn = Enter();
+        _timer.Rang();
+
+        if (!_isStopped && Now.Ticks >= _extension.DueAt)
+        {
+            _extension.DueAt = MemberClock.Never;
+            Run(_extension.Tick);
+        }
+    }
+
+    private void Run(Action callback)
+    {
+        try
+        {
+            callback();
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+        }
+    }
+
+    /// <summary>An exception on the scheduler would end the process. It can come from the application, for example from a listener of a metric.</summary>
+    private void Fail(Exception exception)
+    {
+        // Otherwise the other members would wait for answers that never come.
+        _topic?.Dispose();
+
+        if (!_extension.Failed(exception))
+        {
+            Log.ExtensionFailed(_setup.Logger, exception, _setup.Topic?.Name ?? typeof(T).Name);
+        }
+
+        Stop();
+    }
+
+    private void Exit()
+    {
+        try
+        {
+            if (--_depth == 0 && _extension is not null)
+            {
+                EndTurn();
+            }
+        }
+        finally
+        {
+            _lock.Exit();
+        }
+    }
+
+    private void EndTurn()
+    {
+        if (_finished is { } finished && (_isStopped || !_extension.HasUnfinishedWork))
+        {
+            _finished = null;
+            Defer(finished.SetResult);
+        }
+
+        if (!_isStopped)
+        {
+            _timer.RingBy(_extension.DueAt);
+        }
+
+        _view = null;
+    }
+
+    /// <summary>The time in which one thread may call the extension.</summary>
+    public readonly ref struct Turn(ExtensionDriver<T> driver)
+    {
+        public T Extension => driver._extension;
+
+        public void Dispose() => driver.Exit();
+    }
+}

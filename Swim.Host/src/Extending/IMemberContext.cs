@@ -1,0 +1,101 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>Edits the tags of a member each time that they are published, for a state that changes while the service runs.</summary>
+internal delegate void TagEditor(Dictionary<string, string> tags);
+
+/// <summary>
+/// The door through which an extension reaches its member. It exists before the member starts and after it has stopped, and any thread may
+/// use it. A request that needs the member fails while that does not run.
+/// </summary>
+internal interface IMemberContext
+{
+    /// <summary>What is known now.</summary>
+    MemberView View { get; }
+
+    /// <summary>Completes when the member has started. It fails if the member never will.</summary>
+    Task Started { get; }
+
+    /// <summary>The options of the member; null until it has started, and for a cluster that the application has implemented.</summary>
+    SwimNodeOptions? Options { get; }
+
+    /// <summary>The public side of the member, which has its pages; null until it has started, and in the virtual cluster.</summary>
+    ISwimCluster? Cluster { get; }
+
+    MessagingOptions Messaging { get; }
+
+    TimeProvider Clock { get; }
+
+    MemberMeter Meter { get; }
+
+    HostStart HostStart { get; }
+
+    /// <summary>Whether this is a test host, which must use no file of production.</summary>
+    bool IsTestHost { get; }
+
+    /// <summary>When the last probe began that another member has answered; null if none of the recent ones was.</summary>
+    DateTimeOffset? LastAnsweredProbe { get; }
+
+    PeerState StateOf(NodeIdentity process);
+
+    /// <summary>Wraps a logger, so that it adds the names of members, escapes control codes, and never makes a caller wait.</summary>
+    ILogger CreateLogger(ILogger logger);
+
+    /// <summary>Completes when the entries of these loggers have been written. A member does this by itself when it stops.</summary>
+    Task FlushLogAsync();
+
+    /// <summary>Returns the one object of a type that all parts of a feature at this member share.</summary>
+    T GetOrAdd<T>(Func<IMemberContext, T> create)
+        where T : class;
+
+    /// <summary>Makes an extension, and drives it until the member stops or the driver is disposed.</summary>
+    /// <param name="create">Makes the extension. It runs in the first turn.</param>
+    /// <param name="topic">The name that it subscribes to; null if it exchanges no messages.</param>
+    /// <param name="clock">Its clock; null for that of the member.</param>
+    /// <exception cref="SwimMessageException">The member's offer has no room for the name.</exception>
+    /// <exception cref="ObjectDisposedException">It has a topic, and the member has stopped.</exception>
+    ExtensionDriver<T> Attach<T>(
+        Func<IExtensionEffects, T> create,
+        TopicUse? topic = null,
+        TimeProvider? clock = null
+    )
+        where T : Extension;
+
+    /// <summary>Calls an extension of another member, although this member need not have it.</summary>
+    Task<ReadOnlyMemory<byte>> CallAsync(
+        NodeIdentity to,
+        string name,
+        ReadOnlyMemory<byte> payload,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    );
+
+    /// <inheritdoc cref="ISwimMessenger.AddCapability"/>
+    void AddCapability(string name);
+
+    /// <summary>Gives a hint, or withdraws it if the text is null. It does nothing before the start.</summary>
+    void SetHint(SwimHintKind kind, string subject, string? text);
+
+    /// <summary>Sets a state, whose key may be a reserved one. No other write comes between the check of the present value and this one.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="mayReplace">Says whether the present value may be replaced; null if any may.</param>
+    Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        Func<ReadOnlyMemory<byte>, bool>? mayReplace = null
+    );
+
+    /// <summary>Publishes an event by gossip.</summary>
+    Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload);
+
+    /// <summary>Replaces the editor of a service's tags, and publishes the tags as it leaves them.</summary>
+    Task EditTagsAsync(TagEditor editor);
+
+    /// <summary>Asks all members, also later ones, to publish their <see cref="MemberTraits"/>. Those of the first release do not.</summary>
+    void RequestTraits();
+
+    /// <summary>Tells all members that this one computes the owners of keys, by <see cref="MemberTraits.HasOwnership"/>.</summary>
+    void PublishOwnership();
+}

@@ -1,0 +1,61 @@
+namespace Swim.Host;
+
+/// <summary>The name under which an extension exchanges messages with its instances at other members.</summary>
+/// <param name="Name">The name. A new one begins with <c>swim:</c>.</param>
+internal sealed record TopicUse(string Name)
+{
+    /// <summary>Whether the extension publishes, so that its subscribers wait for its confirmations (R20.7).</summary>
+    public bool Publishes { get; init; }
+
+    /// <summary>Whether it also works with members that get no direct messages, so that its name may yield to the tags (R20.1).</summary>
+    public bool HasFallback { get; init; }
+
+    /// <summary>Whether it also receives the gossiped events of this name.</summary>
+    public bool ReceivesEvents { get; init; }
+}
+
+/// <summary>
+/// The messages of one extension. Any thread may use it, and it never takes the driver's lock, so a hot path can send without a turn. The
+/// tasks fail with <see cref="SwimMessageException"/>, or with <see cref="ObjectDisposedException"/> once the member has stopped.
+/// </summary>
+internal interface ITopic
+{
+    string Name { get; }
+
+    /// <summary>R20.4: whether the member has joined, and all known publishers send to this subscription.</summary>
+    bool IsReady { get; }
+
+    /// <inheritdoc cref="ISwimSubscription.UnconfirmedTime"/>
+    TimeSpan UnconfirmedTime { get; }
+
+    /// <summary>The other processes to which a message of this name can go now.</summary>
+    IReadOnlyList<NodeIdentity> Receivers { get; }
+
+    /// <summary>Has the publishers confirm their messages now, and not within the next second.</summary>
+    void RequestConfirmation();
+
+    /// <summary>Sends to all subscribers, including this one. Until the member has joined, the message waits.</summary>
+    ValueTask PublishAsync(ReadOnlyMemory<byte> payload);
+
+    ValueTask SendAsync(NodeIdentity to, ReadOnlyMemory<byte> payload);
+
+    /// <summary>A timeout of null stands for that of the options.</summary>
+    Task<ReadOnlyMemory<byte>> CallAsync(
+        NodeIdentity to,
+        ReadOnlyMemory<byte> payload,
+        TimeSpan? timeout,
+        CancellationToken cancellationToken
+    );
+}
+
+/// <summary>The side of a topic that only the driver uses.</summary>
+internal interface ITopicReader : ITopic, IDisposable
+{
+    /// <summary>Returns null if no message waits. The driver is then woken by the next one, and when the topic becomes ready.</summary>
+    SwimMessage? Take();
+}
+
+/// <summary>How a call to another member has ended.</summary>
+/// <param name="Reply">The reply, or null if there is none.</param>
+/// <param name="Failure">Why there is none.</param>
+internal readonly record struct CallEnd(ReadOnlyMemory<byte>? Reply, Exception? Failure);

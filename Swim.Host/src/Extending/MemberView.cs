@@ -1,0 +1,88 @@
+namespace Swim.Host;
+
+/// <summary>How far a member is in its life.</summary>
+internal enum MemberPhase
+{
+    /// <summary>The member of a service starts after all other services of the host.</summary>
+    NotStarted,
+
+    /// <summary>It tries its seeds, and does not know yet whether there is a cluster.</summary>
+    Joining,
+
+    /// <summary>It knows another member, and waits for the names, tags and states of the cluster.</summary>
+    Syncing,
+
+    /// <summary>It knows the cluster, or acts alone.</summary>
+    Joined,
+
+    /// <summary>It has left or was declared Down for good. It can still exchange messages, and may join again.</summary>
+    Left,
+
+    /// <summary>It has stopped, or has failed to start.</summary>
+    Stopped,
+}
+
+/// <summary>The signs that other members may be running out of this one's reach.</summary>
+[Flags]
+internal enum Reach
+{
+    Normal = 0,
+
+    /// <inheritdoc cref="Diagnosis.MayBeCutOff"/>
+    MayBeCutOff = 1,
+
+    /// <inheritdoc cref="Diagnosis.MayBeUnheard"/>
+    MayBeUnheard = 2,
+
+    /// <summary>It has seeds, and has never reached one.</summary>
+    SeedsUnanswered = 4,
+
+    /// <summary>It hears no other member, and their machines refuse its connections.</summary>
+    OthersGone = 8,
+}
+
+/// <summary>All that an extension may know of its member at one moment.</summary>
+/// <param name="Phase">How far the member is in its life.</param>
+/// <param name="Snapshot">What it knows of the cluster; null unless it has started.</param>
+internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>? Snapshot)
+{
+    public static readonly MemberView NotStarted = new(MemberPhase.NotStarted, null);
+
+    public Reach Reach { get; init; }
+
+    /// <summary>Whether the others can send it direct messages: it has a TCP port, and its tags leave room for its offer.</summary>
+    public bool HasChannels { get; init; }
+
+    /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>
+    public OfferRefusal? OfferRefusal { get; init; }
+
+    /// <summary>Why its address can reach none of its seeds; null if it may.</summary>
+    public string? Misconfiguration { get; init; }
+
+    /// <summary>Whether it does not know yet if there is a cluster.</summary>
+    public bool IsJoining => Phase is MemberPhase.NotStarted or MemberPhase.Joining;
+
+    /// <summary>Whether the others show the same, so that only their snapshots may differ.</summary>
+    public bool HasFactsOf(MemberView other) => this with { Snapshot = other.Snapshot } == other;
+
+    /// <summary>The printable name and the address of a member, for a log entry or a hint.</summary>
+    public string NameOf(NodeIdentity member) => Snapshot?.Describe(member) ?? $"{member.EndPoint}";
+}
+
+/// <summary>
+/// What has become of a process, from all evidence. These are only the facts: how long to wait for a silent process is the policy of each
+/// extension.
+/// </summary>
+/// <param name="Standing">What membership says.</param>
+/// <param name="Fate">What its connections and its port show (R20.11).</param>
+internal readonly record struct PeerState(Standing Standing, Fate Fate)
+{
+    /// <summary>How long a process may still finish its requests after its member has left. It is the default of a host's shutdown timeout.</summary>
+    public static readonly TimeSpan ShutdownTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>Whether it is known to run no more code under this identity.</summary>
+    public bool HasEnded => Standing == Standing.Replaced || Fate == Fate.Ended;
+
+    /// <summary>Whether it is known to be running, which refutes any report of its end.</summary>
+    public bool IsHeard => Standing != Standing.Replaced && Fate == Fate.Heard;
+}

@@ -1,0 +1,68 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace Swim.Host;
+
+/// <content>The context of the member, and the ends of a host that do not pass through its stop.</content>
+internal sealed partial class SwimService
+{
+    private readonly Lock _creation = new();
+    private volatile MemberContext? _context;
+
+    /// <summary>It exists before the member, so that services can subscribe and send while they start.</summary>
+    public MemberContext Context => _context ?? CreateContext();
+
+    private MemberContext CreateContext()
+    {
+        // The services are resolved outside of the lock, because the container has locks of its own.
+        var setup = new MemberSetup(
+            services.GetRequiredService<IOptionsMonitor<MessagingOptions>>().Get(name),
+            services.GetService<TimeProvider>() ?? TimeProvider.System,
+            services.GetService<IMeterFactory>(),
+            name.Length == 0 ? null : name,
+            (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>(),
+            new PoolScheduler()
+        );
+
+        lock (_creation)
+        {
+            return _context ??= new MemberContext(setup, HostStart)
+            {
+                IsTestHost = Isolation is not null,
+                TagEditing = editor => EditTagsAsync(editor, CancellationToken.None),
+            };
+        }
+    }
+
+    private void AttachExtensions()
+    {
+        foreach (var attach in services.GetKeyedServices<ExtensionStarter>(name))
+        {
+            attach(services, Context);
+        }
+
+        AppDomain.CurrentDomain.ProcessExit += FinishAtExit;
+    }
+
+    /// <summary>A tool may return from its main method without stopping its host, and what it has sent must still arrive.</summary>
+    private void FinishAtExit(object? sender, EventArgs arguments)
+    {
+        var limit = 2 * Settings.LeaveTimeout;
+        _context?.FinishAsync(Ending.Exit, CancellationToken.None).Wait(limit);
+    }
+
+    /// <summary>A host can be disposed without being stopped. If it was stopped, its last requests may have made new work.</summary>
+    private async Task FinishBeforeDisposalAsync()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= FinishAtExit;
+
+        if (_context is { } context)
+        {
+            using var limit = new CancellationTokenSource(PeerState.ShutdownTime);
+            await context.FinishAsync(Ending.Stop, limit.Token).ConfigureAwait(false);
+        }
+    }
+}

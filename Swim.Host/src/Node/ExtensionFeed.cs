@@ -1,0 +1,70 @@
+namespace Swim.Host;
+
+/// <summary>Tells the extensions of a member when its view has changed. It looks once after each call of the member that may have changed it.</summary>
+/// <param name="post">Has the messenger do something later. Changes take that way, so that the messenger knows them before any extension.</param>
+internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
+{
+    private readonly HashSet<NodeIdentity> _changed = [];
+    private volatile Target? _target;
+    private volatile bool _hasJoined;
+    private MemberView _told = MemberView.NotStarted;
+
+    /// <summary>Whether the member has joined and has the metadata of the others, or acts alone. Any thread may read it.</summary>
+    public bool HasJoined => _hasJoined;
+
+    /// <summary>Any thread may call it.</summary>
+    public void Begin(AttachedExtensions extensions, Func<MemberView> read) =>
+        _target = new Target(extensions, read);
+
+    public void Joined()
+    {
+        _hasJoined = true;
+        LookSoon();
+    }
+
+    public void LookSoon()
+    {
+        if (_target is { Extensions.IsEmpty: false })
+        {
+            DueAt = 0;
+        }
+        else
+        {
+            // An extension that is attached later reads the view by itself, and must be told of any change after that.
+            _told = MemberView.NotStarted;
+        }
+    }
+
+    public void Published(ClusterEvent published) => _target?.Extensions.Tell(published);
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        LookSoon();
+
+        if (DueAt == 0)
+        {
+            _changed.Add(occurred.Identity);
+            _changed.Add(occurred.HasBefore ? occurred.Before.Identity : occurred.Identity);
+        }
+    }
+
+    public override void Probed(in SwimProbe probe) => LookSoon();
+
+    public override void Noticed(Finding finding) => LookSoon();
+
+    public override void Tick()
+    {
+        var target = _target!;
+        var view = target.Read();
+
+        if (_changed.Count > 0 || !view.HasFactsOf(_told))
+        {
+            NodeIdentity[] changed = [.. _changed];
+            _changed.Clear();
+            _told = view;
+            post(_ => target.Extensions.Tell(changed));
+        }
+    }
+
+    private sealed record Target(AttachedExtensions Extensions, Func<MemberView> Read);
+}

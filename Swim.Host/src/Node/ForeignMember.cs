@@ -1,0 +1,69 @@
+namespace Swim.Host;
+
+/// <summary>Gives a context a cluster that the application has implemented, such as a fake in a test. It has no channels.</summary>
+/// <param name="cluster">The cluster, which has started.</param>
+/// <param name="ended">Is called when its events end.</param>
+internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IContextMember
+{
+    private volatile bool _hasJoined;
+
+    public SwimNodeOptions? Options => null;
+
+    public DateTimeOffset? LastAnsweredProbe => null;
+
+    public MemberView ReadView()
+    {
+        var hasJoined = _hasJoined;
+        var isJoining = cluster.IsJoining;
+        var snapshot = cluster.Snapshot;
+        var areOthersGone = cluster.Hints.Any(hint => hint.Kind == SwimHintKind.OthersGone);
+        var phase =
+            snapshot.ConnectionState == ConnectionState.Defunct ? MemberPhase.Left
+            : isJoining ? MemberPhase.Joining
+            : hasJoined ? MemberPhase.Joined
+            : MemberPhase.Syncing;
+        return new MemberView(phase, snapshot) { Reach = areOthersGone ? Reach.OthersGone : Reach.Normal };
+    }
+
+    public void Feed(AttachedExtensions extensions)
+    {
+        _ = FollowAsync(extensions);
+        _ = JoinAsync(extensions);
+    }
+
+    public void SetHint(SwimHintKind kind, string subject, string? text) =>
+        cluster.SetHint(kind, subject, text);
+
+    public async Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        Func<ReadOnlyMemory<byte>, bool>? mayReplace
+    ) => await cluster.SetStateAsync(key, value).ConfigureAwait(false);
+
+    public async Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
+        await cluster.PublishAsync(name, payload).ConfigureAwait(false);
+
+    public void EditMetadata(Action<OwnMetadata> edit) { }
+
+    private async Task FollowAsync(AttachedExtensions extensions)
+    {
+        try
+        {
+            await foreach (var watched in cluster.WatchAsync().ConfigureAwait(false))
+            {
+                extensions.Tell(watched.Event is { } occurred ? [occurred.Identity] : []);
+            }
+        }
+        finally
+        {
+            ended();
+        }
+    }
+
+    private async Task JoinAsync(AttachedExtensions extensions)
+    {
+        await cluster.WaitWhileJoiningAsync().ConfigureAwait(false);
+        _hasJoined = true;
+        extensions.Tell([]);
+    }
+}

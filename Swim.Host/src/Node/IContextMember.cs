@@ -1,0 +1,29 @@
+namespace Swim.Host;
+
+/// <summary>The member behind a <see cref="MemberContext"/>: a hosted one, or a cluster that the application has implemented.</summary>
+internal interface IContextMember
+{
+    /// <inheritdoc cref="IMemberContext.Options"/>
+    SwimNodeOptions? Options { get; }
+
+    /// <inheritdoc cref="IMemberContext.LastAnsweredProbe"/>
+    DateTimeOffset? LastAnsweredProbe { get; }
+
+    /// <summary>Any thread may call it.</summary>
+    MemberView ReadView();
+
+    /// <summary>Tells the extensions of all that happens from now on.</summary>
+    void Feed(AttachedExtensions extensions);
+
+    /// <inheritdoc cref="IMemberContext.SetHint"/>
+    void SetHint(SwimHintKind kind, string subject, string? text);
+
+    /// <inheritdoc cref="IMemberContext.SetStateAsync"/>
+    Task SetStateAsync(string key, ReadOnlyMemory<byte> value, Func<ReadOnlyMemory<byte>, bool>? mayReplace);
+
+    /// <inheritdoc cref="IMemberContext.PublishEventAsync"/>
+    Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload);
+
+    /// <summary>Changes what the member says of itself, if it can.</summary>
+    void EditMetadata(Action<OwnMetadata> edit);
+}

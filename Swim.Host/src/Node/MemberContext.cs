@@ -1,0 +1,261 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>What a member's messenger and extensions need, and what is known before the member starts.</summary>
+internal sealed record MemberSetup(
+    MessagingOptions Messaging,
+    TimeProvider Clock,
+    IMeterFactory? Meters,
+    string? NodeName,
+    ILogger Logger,
+    IScheduler Scheduler
+)
+{
+    public static MemberSetup Of(SwimNodeOptions options, IScheduler scheduler) =>
+        new(
+            options.Messaging,
+            options.TimeProvider,
+            options.MeterFactory,
+            options.NodeName,
+            options.CreateLogger(),
+            scheduler
+        );
+}
+
+/// <summary>
+/// The messenger and the extensions of one member, and the order in which they start and end. A service makes it before its node. The owner
+/// calls <see cref="Attach(AssembledMember, Action{Action}, Dialer)"/> and <see cref="Start"/>, then <see cref="FinishAsync"/> before the
+/// member leaves, and at last <see cref="EndAsync"/>.
+/// </summary>
+internal sealed class MemberContext : IMemberContext, IServiceContext
+{
+    private readonly Lock _lock = new();
+    private readonly AttachedExtensions _extensions = new();
+    private readonly ConcurrentDictionary<Type, Lazy<object>> _shared = [];
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly IScheduler _scheduler;
+    private IContextMember? _attached;
+    private volatile IContextMember? _member;
+    private volatile bool _isStopped;
+
+    public MemberContext(MemberSetup setup, HostStart? hostStart = null)
+    {
+        _scheduler = setup.Scheduler;
+        HostStart = hostStart ?? new HostStart(() => setup.Logger);
+        Meter = new MemberMeter(setup.Meters, setup.NodeName);
+        Messenger = new NodeMessenger(setup, Meter, HostStart);
+    }
+
+    public NodeMessenger Messenger { get; }
+
+    public MemberMeter Meter { get; }
+
+    public HostStart HostStart { get; }
+
+    public ISwimCluster? Cluster { get; private set; }
+
+    public bool IsTestHost { get; init; }
+
+    /// <summary>Publishes the tags of a service with a new editor; null for a node without a service.</summary>
+    public Func<TagEditor, Task>? TagEditing { get; init; }
+
+    public Task Started => _started.Task;
+
+    public SwimNodeOptions? Options => _member?.Options;
+
+    public MessagingOptions Messaging => Messenger.Options;
+
+    public TimeProvider Clock => Messenger.Clock;
+
+    public DateTimeOffset? LastAnsweredProbe => _member?.LastAnsweredProbe;
+
+    public MemberView View
+    {
+        get
+        {
+            var view = _member?.ReadView() ?? MemberView.NotStarted;
+            return _isStopped ? view with { Phase = MemberPhase.Stopped } : view;
+        }
+    }
+
+    private TimeSpan LeaveTimeout => Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout;
+
+    /// <summary>The context of a cluster that the application has implemented, and that has started.</summary>
+    public static MemberContext OfForeign(ISwimCluster cluster)
+    {
+        var options = new SwimNodeOptions { BindEndPoint = cluster.Identity.EndPoint };
+        var context = new MemberContext(MemberSetup.Of(options, new PoolScheduler()));
+        context._attached = new ForeignMember(cluster, context.Stop);
+        context.Start(cluster);
+        return context;
+    }
+
+    /// <summary>Gives the messenger its member, before that takes its first step.</summary>
+    /// <inheritdoc cref="NodeMessenger.Attach"/>
+    public void Attach(AssembledMember parts, Action<Action> post, Dialer dial)
+    {
+        _attached = new OwnMember(parts, post, _scheduler);
+        Meter.Follow(parts.Member.Options.MeterFactory, parts.Member.Options.NodeName);
+        Messenger.Attach(parts, post, dial);
+    }
+
+    /// <summary>Shows the member to its extensions.</summary>
+    /// <param name="cluster">Its public side.</param>
+    public void Start(ISwimCluster? cluster)
+    {
+        lock (_lock)
+        {
+            Cluster = cluster;
+            _member = _attached;
+            _member!.Feed(_extensions);
+            _extensions.Tell(AllMembers());
+        }
+
+        HostStart.End();
+        _started.TrySetResult();
+    }
+
+    /// <summary>Asks all extensions to finish their work, and waits until they have, their time is up, or the token is cancelled.</summary>
+    public Task FinishAsync(Ending ending, CancellationToken cancellationToken) =>
+        _member is null
+            ? Task.CompletedTask
+            : Task.WhenAll(
+                _extensions.All.Select(driver => driver.FinishAsync(ending, LeaveTimeout, cancellationToken))
+            );
+
+    /// <summary>Ends the extensions and then the messenger of a member that is about to stop.</summary>
+    /// <param name="isOrderly">False for a member that is to look like a crash, and so hands nothing over and says no farewell.</param>
+    /// <param name="limit">Is cancelled when the time for leaving is up.</param>
+    public async Task EndAsync(bool isOrderly, CancellationToken limit)
+    {
+        if (View.Phase == MemberPhase.Left)
+        {
+            // The other half of the time is for the farewell.
+            using var half = new CancellationTokenSource(LeaveTimeout / 2, _scheduler.Clock);
+            using var first = CancellationTokenSource.CreateLinkedTokenSource(half.Token, limit);
+            await FinishAsync(Ending.Stop, first.Token).ConfigureAwait(false);
+        }
+
+        Stop();
+
+        if (isOrderly)
+        {
+            await Messenger.StopAsync(LeaveTimeout, limit).ConfigureAwait(false);
+        }
+
+        Messenger.Close();
+    }
+
+    /// <summary>Stops the extensions at once, because the member has ended or will never start.</summary>
+    public void Stop()
+    {
+        lock (_lock)
+        {
+            _isStopped = true;
+        }
+
+        HostStart.End();
+        _started.TrySetException(new ObjectDisposedException(nameof(ISwimCluster)));
+
+        // It is read, so that it is no unobserved exception when no caller waits for it.
+        _ = _started.Task.Exception;
+        _extensions.All.ForEach(driver => driver.Stop());
+    }
+
+    public ExtensionDriver<T> Attach<T>(
+        Func<IExtensionEffects, T> create,
+        TopicUse? topic = null,
+        TimeProvider? clock = null
+    )
+        where T : Extension
+    {
+        var setup = new DriverSetup(
+            this,
+            _scheduler,
+            clock ?? Clock,
+            Messenger.Logger,
+            topic,
+            (use, wake) => new NodeTopic(this, Messenger, use, wake),
+            _extensions.Remove
+        );
+        var driver = new ExtensionDriver<T>(setup, create);
+
+        lock (_lock)
+        {
+            _extensions.Add(driver);
+
+            if (_isStopped)
+            {
+                driver.Post(driver.Stop);
+            }
+            else if (_member is not null)
+            {
+                driver.Tell(AllMembers());
+            }
+        }
+
+        return driver;
+    }
+
+    public PeerState StateOf(NodeIdentity process) =>
+        new(View.Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
+
+    public ILogger CreateLogger(ILogger logger) =>
+        new NamingLog(_scheduler.Queue(logger))
+        {
+            Names = () => View.Snapshot is { } snapshot ? new KnownNames(snapshot) : null,
+        };
+
+    public Task FlushLogAsync() => _scheduler.FlushLogAsync();
+
+    public T GetOrAdd<T>(Func<IMemberContext, T> create)
+        where T : class => (T)_shared.GetOrAdd(typeof(T), _ => new Lazy<object>(() => create(this))).Value;
+
+    public Task<ReadOnlyMemory<byte>> CallAsync(
+        NodeIdentity to,
+        string name,
+        ReadOnlyMemory<byte> payload,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        MessageBounds.RequirePayload(payload.Length, nameof(payload));
+        return Messenger.CallReservedAsync(to, name, payload, timeout, cancellationToken).AsTask();
+    }
+
+    public void AddCapability(string name) => Messenger.AddReservedCapability(name);
+
+    public void SetHint(SwimHintKind kind, string subject, string? text) =>
+        _member?.SetHint(kind, subject, text);
+
+    public Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        Func<ReadOnlyMemory<byte>, bool>? mayReplace = null
+    ) => Request(member => member.SetStateAsync(key, value, mayReplace));
+
+    public Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
+        Request(member => member.PublishEventAsync(name, payload));
+
+    public Task EditTagsAsync(TagEditor editor) => Request(_ => TagEditing!(editor));
+
+    public void RequestTraits() => _member?.EditMetadata(metadata => metadata.RequestTraits());
+
+    public void PublishOwnership() => _member?.EditMetadata(metadata => metadata.PublishOwnership());
+
+    private Task Request(Func<IContextMember, Task> request) =>
+        _member is { } member && !_isStopped
+            ? request(member)
+            : Task.FromException(
+                new ObjectDisposedException(nameof(ISwimCluster), "The member does not run.")
+            );
+
+    private NodeIdentity[] AllMembers()
+    {
+        var snapshot = View.Snapshot!;
+        return [snapshot.Identity, .. snapshot.Members.Select(member => member.Identity)];
+    }
+}

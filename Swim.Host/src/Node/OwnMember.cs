@@ -1,0 +1,93 @@
+namespace Swim.Host;
+
+/// <summary>Gives a context a hosted member, whether a node runs it or the virtual cluster.</summary>
+/// <param name="parts">The member.</param>
+/// <param name="post">Has the member's loop do something.</param>
+/// <param name="scheduler">Completes the tasks of requests, because no caller's code may run in the loop.</param>
+internal sealed class OwnMember(AssembledMember parts, Action<Action> post, IScheduler scheduler)
+    : IContextMember
+{
+    public SwimNodeOptions Options => Member.Options;
+
+    public DateTimeOffset? LastAnsweredProbe => Member.Telemetry.LastAnsweredProbe;
+
+    private HostedMember Member => parts.Member;
+
+    /// <summary>The phase is read before the snapshot, which must have what a join has brought. The doubts are read last, so none is missed.</summary>
+    public MemberView ReadView()
+    {
+        var hasJoined = parts.ExtensionFeed.HasJoined;
+        var isJoining = parts.Arrival.IsJoining;
+        var snapshot = Member.Snapshot;
+        var diagnosis = parts.Diagnosis;
+        var refusal = Member.Metadata.OfferRefusal;
+        var phase =
+            snapshot.ConnectionState == ConnectionState.Defunct ? MemberPhase.Left
+            : hasJoined ? MemberPhase.Joined
+            : isJoining && snapshot.Members.Count == 0 ? MemberPhase.Joining
+            : MemberPhase.Syncing;
+
+        return new MemberView(phase, snapshot)
+        {
+            Reach =
+                (diagnosis.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
+                | (diagnosis.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
+                | (diagnosis.Joining.IsUnanswered ? Reach.SeedsUnanswered : Reach.Normal)
+                | (diagnosis.Hints.Has(SwimHintKind.OthersGone) ? Reach.OthersGone : Reach.Normal),
+            HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
+            OfferRefusal = refusal,
+            Misconfiguration = diagnosis.Misconfiguration,
+        };
+    }
+
+    public void Feed(AttachedExtensions extensions) => parts.ExtensionFeed.Begin(extensions, ReadView);
+
+    public void SetHint(SwimHintKind kind, string subject, string? text) =>
+        parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());
+
+    public Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        Func<ReadOnlyMemory<byte>, bool>? mayReplace
+    )
+    {
+        var written = new TaskCompletionSource();
+        post(() => parts.FirstSync.After(() => Run(Write, written)));
+        return written.Task;
+
+        void Write()
+        {
+            if (
+                mayReplace is null
+                || !Member.Snapshot.TryGetState(key, out var present)
+                || mayReplace(present)
+            )
+            {
+                Member.Instance.SetState(key, value, Member.Runtime);
+            }
+        }
+    }
+
+    public Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload)
+    {
+        var published = new TaskCompletionSource();
+        post(() => Run(() => Member.Instance.PublishEvent(name, payload, Member.Runtime), published));
+        return published.Task;
+    }
+
+    public void EditMetadata(Action<OwnMetadata> edit) => post(() => edit(Member.Metadata));
+
+    private void Run(Action request, TaskCompletionSource ended)
+    {
+        try
+        {
+            ObjectDisposedException.ThrowIf(Member.IsStopped, typeof(SwimNode));
+            request();
+            scheduler.Post(ended.SetResult);
+        }
+        catch (Exception exception)
+        {
+            scheduler.Post(() => ended.SetException(exception));
+        }
+    }
+}

@@ -1,0 +1,98 @@
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>The thread pool and the clock of one process. Nothing runs while the process is paused, or after its end.</summary>
+/// <param name="cluster">The cluster.</param>
+/// <param name="process">The process.</param>
+/// <param name="drift">How much faster than true time its clocks run, such as 0.01.</param>
+internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess process, double drift = 0)
+    : TimeProvider,
+        IScheduler
+{
+    private readonly Queue<Action> _posted = [];
+
+    public TimeProvider Clock => this;
+
+    /// <summary>Whether its timers ring up to two milliseconds early, as real ones can.</summary>
+    public bool RingsEarly { get; init; }
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public override long GetTimestamp() => process.Now.Ticks + (long)(process.Now.Ticks * drift);
+
+    public override DateTimeOffset GetUtcNow() =>
+        process.Now.TimeOfDay.AddTicks(GetTimestamp() - process.Now.Ticks);
+
+    public override ITimer CreateTimer(
+        TimerCallback callback,
+        object? state,
+        TimeSpan dueTime,
+        TimeSpan period
+    )
+    {
+        var timer = new VirtualTimer(this, () => callback(state));
+        timer.Change(dueTime, period);
+        return timer;
+    }
+
+    public void Post(Action work)
+    {
+        _posted.Enqueue(work);
+        cluster.After(0, RunPosted);
+    }
+
+    public void Cancel(CancellationTokenSource source) => source.Cancel();
+
+    public ILogger Queue(ILogger logger) => logger;
+
+    public Task FlushLogAsync() => Task.CompletedTask;
+
+    private void PostAfter(TimeSpan wait, Action work) =>
+        cluster.At(cluster.Ticks + (long)Math.Ceiling(wait.Ticks / (1 + drift)), () => Post(work));
+
+    private void RunPosted()
+    {
+        if (process.IsPaused)
+        {
+            cluster.At(process.PausedUntil, RunPosted);
+        }
+        else if (process.IsRunning)
+        {
+            _posted.Dequeue()();
+        }
+    }
+
+    private sealed class VirtualTimer(VirtualScheduler scheduler, Action ring) : ITimer
+    {
+        private int _changes;
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            var change = ++_changes;
+            var isEarly = scheduler.RingsEarly && dueTime.TotalMilliseconds > 5;
+
+            if (dueTime != Timeout.InfiniteTimeSpan)
+            {
+                scheduler.PostAfter(dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0), Ring);
+            }
+
+            return true;
+
+            void Ring()
+            {
+                if (change == _changes)
+                {
+                    Change(period > TimeSpan.Zero ? period : Timeout.InfiniteTimeSpan, period);
+                    ring();
+                }
+            }
+        }
+
+        public void Dispose() => _changes++;
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return default;
+        }
+    }
+}
