@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -6,7 +5,6 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.AspNetCore.Tests;
 
@@ -100,22 +98,19 @@ public sealed class OpenDashboardTests
     )
     {
         await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });
-        using var log = new DashboardLog();
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseServer(new AddressOnlyServer(address));
-        builder.Logging.AddProvider(log);
-        builder.Services.AddRoutingCore().AddSingleton<ISwimCluster>(node);
-        builder.Services.AddAuthorization(options =>
+        await using var host = new TestWebHost();
+        host.Builder.WebHost.UseServer(new AddressOnlyServer(address));
+        host.Builder.Services.AddSingleton<ISwimCluster>(node);
+        host.Builder.Services.AddAuthorization(options =>
             options.FallbackPolicy = hasFallbackPolicy
                 ? new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build()
                 : null
         );
 
-        await using var app = builder.Build();
-        map(app);
-        await app.StartAsync(Deadline.Token);
-        await app.StopAsync(Deadline.Token);
-        return [.. log.Entries];
+        map(host.App);
+        await host.StartAsync(Deadline.Token);
+        await host.StopAsync(Deadline.Token);
+        return [.. host.Log.Of("Swim.AspNetCore").Select(entry => entry.Message)];
     }
 
     /// <summary>Says that it listens at an address, so that no test opens a port to the network.</summary>
@@ -133,31 +128,6 @@ public sealed class OpenDashboardTests
             where TContext : notnull => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public void Dispose() { }
-    }
-
-    private sealed class DashboardLog : ILoggerProvider, ILogger
-    {
-        public ConcurrentQueue<string> Entries { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) =>
-            categoryName == "Swim.AspNetCore"
-                ? this
-                : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => Entries.Enqueue(formatter(state, exception));
 
         public void Dispose() { }
     }

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Builder;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Backplane;
 
@@ -219,7 +218,7 @@ public sealed class BackplaneParityTests : IAsyncDisposable
         return (writer, reader);
     }
 
-    private async Task<WebApplication> StartAsync(
+    private async Task<TestWebHost> StartAsync(
         string backplane,
         Func<ISwimBuilder, IFusionCacheBuilder[]> add
     )

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Builder;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Serialization.SystemTextJson;
 
@@ -27,7 +26,7 @@ internal static class Fusion
     }
 
     public static IFusionCache Cache(
-        this WebApplication instance,
+        this TestWebHost instance,
         string name = FusionCacheOptions.DefaultCacheName
     ) => instance.Services.GetRequiredService<IFusionCacheProvider>().GetCache(name);
 

@@ -268,7 +268,7 @@ public sealed class FusionCacheTests : IAsyncDisposable
         var instance = await _instances.StartAsync(swim =>
         {
             swim.Services.PostConfigure<SwimOptions>(options =>
-                options.ConfigureNode = node => node with { Streams = false }
+                options.ConfigureNode = node => node with { Config = Nodes.Patient, Streams = false }
             );
             swim.AddCache().WithSwimBackplane(Instances.NeverExpire);
         });

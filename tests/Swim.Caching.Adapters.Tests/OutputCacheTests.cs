@@ -17,7 +17,7 @@ public sealed class OutputCacheTests : IAsyncDisposable
     [Fact]
     public async Task An_eviction_reaches_all_instances_and_spares_other_tags()
     {
-        WebApplication[] all = [await StartAsync(), await StartAsync(), await StartAsync()];
+        TestWebHost[] all = [await StartAsync(), await StartAsync(), await StartAsync()];
         await Task.WhenAll(all.SelectMany(one => new[] { GetAsync(one, "a"), GetAsync(one, "b") }));
         _data = "new";
         Assert.Equal("old", await GetAsync(all[2], "a"));
@@ -180,16 +180,16 @@ public sealed class OutputCacheTests : IAsyncDisposable
         await _instances.DisposeAsync();
     }
 
-    private static IOutputCacheStore Store(WebApplication instance) =>
+    private static IOutputCacheStore Store(TestWebHost instance) =>
         instance.Services.GetRequiredService<IOutputCacheStore>();
 
-    private static async Task<bool> IsStoredAsync(WebApplication instance, string key, int size = 1)
+    private static async Task<bool> IsStoredAsync(TestWebHost instance, string key, int size = 1)
     {
         await Store(instance).SetAsync(key, new byte[size], null, TimeSpan.FromHours(1), Deadline.Token);
         return await Store(instance).GetAsync(key, Deadline.Token) is not null;
     }
 
-    private Task<WebApplication> StartAsync(
+    private Task<TestWebHost> StartAsync(
         Action<ClusterCacheOptions>? configure = null,
         string? seed = null
     ) =>
@@ -220,15 +220,13 @@ public sealed class OutputCacheTests : IAsyncDisposable
         app.MapDelete("/{tag}", (string tag, IOutputCacheStore store) => store.EvictByTagAsync(tag, default));
     }
 
-    private Task<string> GetAsync(WebApplication instance, string page) =>
-        _client.GetStringAsync($"{instance.Urls.First()}/{page}", Deadline.Token);
+    private Task<string> GetAsync(TestWebHost instance, string page) =>
+        _client.GetStringAsync($"{instance.Url}/{page}", Deadline.Token);
 
-    private async Task EvictAsync(WebApplication instance, string tag) =>
-        (
-            await _client.DeleteAsync($"{instance.Urls.First()}/{tag}", Deadline.Token)
-        ).EnsureSuccessStatusCode();
+    private async Task EvictAsync(TestWebHost instance, string tag) =>
+        (await _client.DeleteAsync($"{instance.Url}/{tag}", Deadline.Token)).EnsureSuccessStatusCode();
 
-    private Task ShowsAsync(WebApplication instance, string page, string data) =>
+    private Task ShowsAsync(TestWebHost instance, string page, string data) =>
         Instances.UntilAsync(async () => await GetAsync(instance, page) == data, $"{page} shows {data}");
 
     private sealed class PageTags : IOutputCachePolicy

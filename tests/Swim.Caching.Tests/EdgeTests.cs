@@ -36,7 +36,7 @@ public sealed class EdgeTests
         await using var only = new Instance(setup: new Setup { Shared = shared });
         HybridCache? asked = null;
         shared.Reading = _ => Task.FromResult(asked ??= AskOnce());
-        await only.Host.StartAsync(Deadline.Token);
+        await only.StartAsync(Deadline.Token);
 
         Assert.Same(only.Cache, asked);
 
@@ -88,7 +88,7 @@ public sealed class EdgeTests
                     .AddKeyedClusterCache("rates"),
         };
         await using var only = await Instance.StartAsync(setup: setup);
-        var global = only.Host.Services.GetRequiredKeyedService<ISwimMessenger>("global");
+        var global = only.Services.GetRequiredKeyedService<ISwimMessenger>("global");
 
         await Deadline.UntilAsync(
             () => global.GetReceivers("cache.default/rates").Count == 1,

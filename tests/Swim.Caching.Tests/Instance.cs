@@ -1,6 +1,4 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Testing;
 
 namespace Swim.Caching.Tests;
 
@@ -35,65 +33,47 @@ internal sealed record Setup
 }
 
 /// <summary>An instance of a service with both caches, in a real host on a loopback port.</summary>
-internal sealed class Instance : IAsyncDisposable
+internal sealed class Instance : TestHost
 {
-    private bool _isDisposed;
-
     /// <summary>Builds the host, and does not start it.</summary>
     public Instance(Instance? seed = null, Setup? setup = null)
     {
         setup ??= new Setup();
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.AddProvider(new FakeLoggerProvider(Log));
-        var swim = builder.Services.AddSwim(options =>
-        {
-            options.Bind = "127.0.0.1:0";
-            options.Preset = SwimPreset.Local;
-            options.LeaveTimeout = Deadline.Generous;
-            options.ConfigureNode = node => node with { Config = Patient(node.Config) };
-            options.Seeds.Add($"{seed?.Cluster.LocalEndPoint}");
-            setup.Member?.Invoke(options);
-        });
-        AddSecondLevel(builder.Services, setup);
+        var swim = AddMember(seed?.Cluster).Configure(options => setup.Member?.Invoke(options));
+        AddSecondLevel(Builder.Services, setup);
         setup.Before?.Invoke(swim);
         swim.AddClusterCache(setup.Configure).AddClusterMemoryCache(setup.Configure, keyPrefix: "a");
-        builder.Services.AddHybridCache();
+        Builder.Services.AddHybridCache();
         setup.After?.Invoke(swim);
-
-        Host = builder.Build();
-        Meters = new Meters(Host.Services);
+        Meters = Measure("swim.cache.");
     }
-
-    public IHost Host { get; }
 
     public Meters Meters { get; }
 
-    public FakeLogCollector Log { get; } = new();
+    public bool AreAllTrusted =>
+        Meters.Observe("swim.cache.trusted") is { Length: > 0 } gauges && gauges.All(gauge => gauge == 1);
 
-    public ISwimCluster Cluster => Host.Services.GetRequiredService<ISwimCluster>();
-
-    public HybridCache Cache => Host.Services.GetRequiredService<HybridCache>();
+    public HybridCache Cache => Services.GetRequiredService<HybridCache>();
 
     /// <summary>Only its keys that begin with <c>a</c> are shared.</summary>
-    public IMemoryCache Memory => Host.Services.GetRequiredService<IMemoryCache>();
+    public IMemoryCache Memory => Services.GetRequiredService<IMemoryCache>();
 
     public Backplane Backplane => ((ClusterHybridCache)Cache).Backplane;
 
     /// <summary>What the caches have logged as warnings and errors.</summary>
     public IEnumerable<string> Warnings =>
-        from record in Log.GetSnapshot()
-        where record.Level >= LogLevel.Warning && record.Category == typeof(BackplaneService).FullName
+        from record in Log.Of(typeof(BackplaneService).FullName!)
+        where record.Level >= LogLevel.Warning
         select record.Message;
 
     /// <summary>Completes when its caches have caught up, so that no earlier removal can still arrive.</summary>
     public static async Task<Instance> StartAsync(Instance? seed = null, Setup? setup = null)
     {
-        var instance = new Instance(seed, setup);
-        await instance.Host.StartAsync(Deadline.Token);
+        var instance = await new Instance(seed, setup).StartedAsync();
         await (seed is null ? Task.CompletedTask : KnowEachOtherAsync(seed, instance));
         await Deadline.UntilAsync(
-            () => instance.Meters.AreAllTrusted,
-            () => $"it joins and catches up: {string.Join('\n', instance.Log.GetSnapshot())}"
+            () => instance.AreAllTrusted,
+            () => $"it joins and catches up: {instance.Log}"
         );
         return instance;
     }
@@ -101,7 +81,10 @@ internal sealed class Instance : IAsyncDisposable
     public static Task KnowEachOtherAsync(Instance one, Instance other) =>
         Deadline.UntilAsync(() => one.Knows(other) && other.Knows(one), () => "they know each other");
 
-    public HybridCache Keyed(object key) => Host.Services.GetRequiredKeyedService<HybridCache>(key);
+    /// <summary>The sum of a metric for one cache.</summary>
+    public double Sum(string metric, string cache = "cache.default") => Meters.Sum(metric, cache);
+
+    public HybridCache Keyed(object key) => Services.GetRequiredKeyedService<HybridCache>(key);
 
     /// <inheritdoc cref="Reading.GetAsync"/>
     public Task<string> GetAsync(string key, string value) => Cache.GetAsync(key, value);
@@ -112,10 +95,8 @@ internal sealed class Instance : IAsyncDisposable
     /// <summary>Waits until the HybridCache has applied this number of removals of other instances.</summary>
     public Task AppliesAsync(int count) =>
         Deadline.UntilAsync(
-            () => Meters.Sum("swim.cache.removals.applied") >= count,
-            () =>
-                $"{count} removals are applied, and not {Meters.Sum("swim.cache.removals.applied")}: "
-                + string.Join('\n', Log.GetSnapshot().Where(record => record.Level >= LogLevel.Information))
+            () => Sum("swim.cache.removals.applied") >= count,
+            () => $"{count} removals are applied, and not {Sum("swim.cache.removals.applied")}: {Log}"
         );
 
     public Task WarnsAsync(string text) =>
@@ -127,23 +108,6 @@ internal sealed class Instance : IAsyncDisposable
     /// <summary>Clears the memory of the HybridCache in the same way that an unreadable message would.</summary>
     public void Clear() =>
         Backplane.Receive(new SwimMessage(SwimMessageKind.Message, Backplane.Topic, default, default));
-
-    /// <summary>Disposes the host without stopping it.</summary>
-    public async Task AbandonAsync()
-    {
-        _isDisposed = true;
-        await ((IAsyncDisposable)Host).DisposeAsync();
-        Meters.Dispose();
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (!_isDisposed)
-        {
-            await Host.StopAsync(Deadline.Token);
-            await AbandonAsync();
-        }
-    }
 
     private static void AddSecondLevel(IServiceCollection services, Setup setup)
     {
@@ -163,14 +127,6 @@ internal sealed class Instance : IAsyncDisposable
             services.AddDistributedMemoryCache();
         }
     }
-
-    /// <summary>No member is declared down, however busy the machine is.</summary>
-    private static SwimConfig Patient(SwimConfig config) =>
-        config with
-        {
-            SuspectToDownAfter = TimeSpan.FromMinutes(10),
-            AccountableAccusers = false,
-        };
 
     private bool Knows(Instance other) =>
         Cluster.GetMetadata(other.Cluster.Identity).Tags.ContainsKey(Backplane.Topic);

@@ -22,7 +22,7 @@ public sealed class MemoryCacheTests
         await Deadline.UntilAsync(() => second.Memory.Get("a1") is null, () => "a1 goes");
         Assert.Equal([null, null, null, "old"], keys.Append("a2").Select(first.Memory.Get));
         Assert.Equal(["old", "old", null, "old"], keys.Append("a2").Select(second.Memory.Get));
-        Assert.Equal(1, first.Meters.Sum("swim.cache.removals.sent", Topic));
+        Assert.Equal(1, first.Sum("swim.cache.removals.sent", Topic));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class MemoryCacheTests
         // An event that has no removals asks for a clearing.
         await first.Cluster.PublishAsync(Topic, new byte[] { 1, 0, 200 }, Deadline.Token);
         await Deadline.UntilAsync(
-            () => second.Meters.Sum("swim.cache.clearings", Topic) == 1,
+            () => second.Sum("swim.cache.clearings", Topic) == 1,
             () => "it is cleared"
         );
         source.SetResult("old");

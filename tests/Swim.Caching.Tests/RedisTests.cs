@@ -70,7 +70,7 @@ public sealed class RedisTests : IAsyncLifetime
         );
 
         Assert.Equal("old", await second.GetAsync("kept", "new"));
-        Assert.Equal(0, second.Meters.Sum("swim.cache.clearings"));
+        Assert.Equal(0, second.Sum("swim.cache.clearings"));
     }
 
     /// <summary>The pauses are those of the users who are played, and no result depends on their length.</summary>

@@ -165,7 +165,7 @@ public sealed class RegistrationTests
         await using var only = new Instance(null, setup);
 
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            only.Host.StartAsync(Deadline.Token)
+            only.StartAsync(Deadline.Token)
         );
         await only.AbandonAsync();
         Assert.Contains("another IMemoryCache", error.Message);

@@ -68,7 +68,7 @@ public sealed class RemovalTests
         );
         await only.Cache.RemoveByTagAsync([null!, " "], Deadline.Token);
         Assert.Equal("old", await only.GetAsync("a1", "new"));
-        Assert.Equal(0, only.Meters.Sum("swim.cache.removals.sent"));
+        Assert.Equal(0, only.Sum("swim.cache.removals.sent"));
     }
 
     [Fact]
@@ -100,9 +100,9 @@ public sealed class RemovalTests
             null,
             new() { Member = member => member.Streams = otherHasStreams }
         );
-        await first.Host.StartAsync(Deadline.Token);
+        await first.StartAsync(Deadline.Token);
         await using var second = new Instance(first, new() { Member = member => member.Streams = false });
-        await second.Host.StartAsync(Deadline.Token);
+        await second.StartAsync(Deadline.Token);
         await Instance.KnowEachOtherAsync(first, second);
 
         foreach (var (from, to, tag) in new[] { (first, second, "a"), (second, first, "b") })
@@ -111,7 +111,7 @@ public sealed class RemovalTests
             await Deadline.UntilAsync(
                 () =>
                     from.Cache.RemoveAsync("probe", CancellationToken.None).IsCompleted
-                    && to.Meters.Sum("swim.cache.removals.applied") > 0,
+                    && to.Sum("swim.cache.removals.applied") > 0,
                 () => "a first removal arrives"
             );
             await Task.WhenAll(to.GetAsync($"{tag}1", "old"), to.GetAsync($"{tag}2", "old"));
@@ -142,7 +142,7 @@ public sealed class RemovalTests
         }
 
         await Deadline.UntilAsync(
-            () => second.Meters.Sum("swim.cache.removals.applied") >= count || WasSkipped(),
+            () => second.Sum("swim.cache.removals.applied") >= count || WasSkipped(),
             () => "all removals are applied, or the instance is skipped"
         );
         await Task.WhenAll(cached.Select(key => second.LoadsAsync(key, "new")));

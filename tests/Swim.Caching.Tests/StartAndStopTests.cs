@@ -25,7 +25,7 @@ public sealed class StartAndStopTests
 
         await using var tool = new Instance(first);
         await (removesBeforeStart ? tool.Cache.ChangeAsync("key") : ValueTask.CompletedTask);
-        await tool.Host.StartAsync(Deadline.Token);
+        await tool.StartAsync(Deadline.Token);
         await (removesBeforeStart ? ValueTask.CompletedTask : tool.Cache.ChangeAsync("key"));
         var identity = tool.Cluster.Identity;
         await (stops ? tool.DisposeAsync().AsTask() : tool.AbandonAsync());
@@ -47,7 +47,7 @@ public sealed class StartAndStopTests
     {
         using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         await using var tool = new Instance(null, new() { Member = Configure });
-        await tool.Host.StartAsync(Deadline.Token);
+        await tool.StartAsync(Deadline.Token);
         await (removes ? tool.Cache.ChangeAsync("key") : ValueTask.CompletedTask);
         await tool.DisposeAsync().Within("it stops");
 
@@ -58,7 +58,7 @@ public sealed class StartAndStopTests
 
         void Configure(SwimOptions member)
         {
-            member.Seeds[0] = $"{silent.Client.LocalEndPoint}";
+            member.Seeds.Add($"{silent.Client.LocalEndPoint}");
             member.LeaveTimeout = TimeSpan.FromSeconds(1);
         }
     }
@@ -96,8 +96,8 @@ public sealed class StartAndStopTests
 
         await using var newcomer = new Instance(staying);
         await newcomer.GetAsync("kept", "first");
-        await newcomer.Host.StartAsync(Deadline.Token);
-        await Deadline.UntilAsync(() => newcomer.Meters.AreAllTrusted, () => "it catches up");
+        await newcomer.StartAsync(Deadline.Token);
+        await Deadline.UntilAsync(() => newcomer.AreAllTrusted, () => "it catches up");
         var identity = old.Cluster.Identity;
         await old.DisposeAsync();
 
@@ -117,7 +117,7 @@ public sealed class StartAndStopTests
         using var faulty = new MeterListener();
         faulty.SetMeasurementEventCallback<long>((_, _, _, _) => throw new InvalidOperationException());
         faulty.EnableMeasurementEvents(
-            failing.Meters.Attributes.Keys.Single(one => one.Name == "swim.cache.removals.applied")
+            failing.Meters.Instruments.Single(one => one.Name == "swim.cache.removals.applied")
         );
 
         var removing = healthy.Cache.ChangeAsync("key");
@@ -131,7 +131,7 @@ public sealed class StartAndStopTests
     /// <summary>Waits until an instance has read the mark that ends the messages of another one.</summary>
     private static async Task ForgetsAsync(Instance instance, NodeIdentity gone)
     {
-        var messenger = instance.Host.Services.GetRequiredService<ISwimMessenger>();
+        var messenger = instance.Services.GetRequiredService<ISwimMessenger>();
         var topic = instance.Backplane.Topic;
         await Deadline.UntilAsync(
             () => !messenger.GetReceivers(topic).Contains(gone),

@@ -16,7 +16,7 @@ public sealed class ToolWithoutChannelsTests
         await service.GetAsync("a1", "old");
 
         await using var tool = new Instance(service, WithoutChannels);
-        await tool.Host.StartAsync(Deadline.Token);
+        await tool.StartAsync(Deadline.Token);
         await tool.Cache.ChangeAsync("key");
         await tool.DisposeAsync();
         await service.LoadsAsync("a1", "new");
@@ -41,7 +41,7 @@ public sealed class ToolWithoutChannelsTests
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
-        await tool.Host.StartAsync(Deadline.Token);
+        await tool.StartAsync(Deadline.Token);
         await stepping.Within("it joins");
         await tool.DisposeAsync();
         await service.LoadsAsync("a1", "new");
@@ -63,7 +63,7 @@ public sealed class ToolWithoutChannelsTests
         var withoutSyncs = new Setup
         {
             Member = member =>
-                member.ConfigureNode = node => node with { Config = node.Config with { Syncs = false } },
+                member.ConfigureNode = node => node with { Config = Nodes.Patient with { Syncs = false } },
         };
         await using var service = await Instance.StartAsync(setup: withoutSyncs);
         var setup = new Setup
@@ -73,7 +73,7 @@ public sealed class ToolWithoutChannelsTests
                 swim.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UtcNow)),
         };
         await using var tool = new Instance(service, setup);
-        await tool.Host.StartAsync(Deadline.Token);
+        await tool.StartAsync(Deadline.Token);
         await tool.Cache.ChangeAsync("key");
         await tool.Cluster.WaitUntilActiveAsync(Deadline.Token);
 
@@ -95,7 +95,7 @@ public sealed class ToolWithoutChannelsTests
         await using var service = await Instance.StartAsync();
         await service.GetAsync("a1", "old");
         await using var tool = new Instance(service, setup);
-        await tool.Host.StartAsync(Deadline.Token);
+        await tool.StartAsync(Deadline.Token);
 
         // The first event shows that the cache is ready, so that only the second can delay its end.
         await tool.Cache.ChangeAsync("key");
@@ -114,7 +114,7 @@ public sealed class ToolWithoutChannelsTests
     }
 
     private static IEnumerable<BackplaneService> CachesOf(Instance instance) =>
-        instance.Host.Services.GetServices<IHostedService>().OfType<BackplaneService>();
+        instance.Services.GetServices<IHostedService>().OfType<BackplaneService>();
 
     /// <summary>A broadcast handler runs in the loop of its member, so this one holds up all operations until it is ended.</summary>
     private sealed class BusyMember : IBroadcastHandler<NodeIdentity, BusyMember.Key>, IDisposable

@@ -59,7 +59,7 @@ public sealed class WaitingTests
         write.SetResult();
         await removing.Within("the removal ends");
         Assert.False(shared.Has("a1"));
-        Assert.True(other.Meters.Sum("swim.cache.removals.applied") >= 2, "The copies are removed.");
+        Assert.True(other.Sum("swim.cache.removals.applied") >= 2, "The copies are removed.");
     }
 
     [Fact]

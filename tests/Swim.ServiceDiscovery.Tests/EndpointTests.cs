@@ -139,8 +139,8 @@ public sealed class EndpointTests
     {
         await using var peers = new Peers();
         peers.Start(("service.catalog", "http://10.0.0.1:80 8080"));
-        await using var caller = await Caller.StartAsync(peers, services => services.AddFakeLogging());
-        var log = caller.Services.GetFakeLogCollector();
+        await using var caller = await Caller.StartAsync(peers);
+        var log = caller.Log;
         await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
         await Deadline.UntilAsync(() => Warnings().Any(), () => "it is named");
         Assert.Contains("service.catalog, 'http://10.0.0.1:80 8080'", Assert.Single(Warnings()).Message);

@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -46,17 +45,15 @@ internal sealed class DashboardServer : IAsyncDisposable
         Action<WebApplication>? mapOwnRoutes = null
     )
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services.AddRoutingCore();
-        builder.Services.AddSingleton(cluster);
+        var host = new TestWebHost();
+        host.Builder.Services.AddSingleton(cluster);
 
         if (clock is not null)
         {
-            builder.Services.AddSingleton(clock);
+            host.Builder.Services.AddSingleton(clock);
         }
 
-        var app = builder.Build();
+        var app = host.App;
         app.MapSwim(pattern, options);
         mapOwnRoutes?.Invoke(app);
         await app.StartAsync(Deadline.Token);

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Swim.Caching;
 using Swim.Partitioning;
 using Swim.ServiceDiscovery;
@@ -22,13 +21,7 @@ internal sealed class Shop : IAsyncDisposable
 
     public const string CacheTopic = "cache.prices";
 
-    // No member goes down, however busy the machine is. Probes stay frequent, because a lease waits for the first answer to one.
-    private static readonly SwimConfig Patient = SwimConfig.Local() with
-    {
-        SuspectToDownAfter = Deadline.Longest,
-    };
-
-    private readonly List<IHost> _hosts = [];
+    private readonly List<TestHost> _hosts = [];
     private readonly List<DashboardServer> _dashboards = [];
 
     public SwimNode Bare { get; private set; } = null!;
@@ -45,7 +38,7 @@ internal sealed class Shop : IAsyncDisposable
             new()
             {
                 BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-                Config = Patient,
+                Config = Nodes.Patient,
                 Name = "agent",
             }
         );
@@ -98,7 +91,7 @@ internal sealed class Shop : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_dashboards.Select(dashboard => dashboard.DisposeAsync().AsTask()));
-        await Task.WhenAll(_hosts.Select(host => ((IAsyncDisposable)host).DisposeAsync().AsTask()));
+        await Task.WhenAll(_hosts.Select(host => host.AbandonAsync()));
         await Bare.DisposeAsync();
     }
 
@@ -110,22 +103,11 @@ internal sealed class Shop : IAsyncDisposable
 
     private async Task AddInstanceAsync(int number, Action<ISwimBuilder> configure)
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton(Work);
-        configure(
-            builder.Services.AddSwim(options =>
-            {
-                options.Bind = "127.0.0.1:0";
-                options.Name = $"web-{number}";
-                options.Seeds.Add($"{Bare.Identity.EndPoint}");
-                options.ConfigureNode = node => node with { Config = Patient };
-            })
-        );
-        var host = builder.Build();
-        _hosts.Add(host);
-        await host.StartAsync(Deadline.Token);
-        var cluster = host.Services.GetRequiredService<ISwimCluster>();
-        _dashboards.Add(await DashboardServer.StartAsync(cluster, new() { AllowControl = true }));
+        var host = new TestHost();
+        host.Builder.Services.AddSingleton(Work);
+        configure(host.AddMember(Bare).Configure(options => options.Name = $"web-{number}"));
+        _hosts.Add(await host.StartedAsync());
+        _dashboards.Add(await DashboardServer.StartAsync(host.Cluster, new() { AllowControl = true }));
     }
 
     private sealed class NamedJob(

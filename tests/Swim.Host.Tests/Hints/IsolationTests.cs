@@ -18,7 +18,7 @@ public sealed class IsolationTests : NodeTests
             services.AddHealthChecks().AddSwim();
         });
         await host.StartAsync(Deadline.Token);
-        var survivor = host.Cluster();
+        var survivor = host.Cluster;
         await survivor.SeesAsync(2);
 
         // A member that has never had an answer blames its seeds instead.

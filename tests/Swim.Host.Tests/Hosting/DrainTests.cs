@@ -11,23 +11,23 @@ public sealed class DrainTests
     [Fact]
     public async Task Others_know_that_a_member_drains_while_its_services_still_run()
     {
-        using var first = await TestHost.StartAsync();
+        using var first = await TestHost.StartMemberAsync();
         var worker = new Worker();
         using var second = TestHost.Create(services =>
         {
             services
-                .AddSwim(options => TestHost.Quicken(options, first.Cluster()))
+                .AddSwim(options => TestHost.Quicken(options, first.Cluster))
                 .Configure(options => options.DrainTime = Long)
                 .AddTags(_ => new Dictionary<string, string> { ["zone"] = "eu-1" });
             services.AddHealthChecks().AddSwim();
             services.AddSingleton<IHostedService>(worker);
         });
         await second.StartAsync(Deadline.Token);
-        await first.Cluster().SeesAsync(1);
-        await second.Cluster().SeesAsync(1); // else it has no member to tell, and leaves at once
+        await first.Cluster.SeesAsync(1);
+        await second.Cluster.SeesAsync(1); // else it has no member to tell, and leaves at once
 
-        await using var events = await first.Cluster().FollowAsync();
-        var member = second.Cluster().Identity;
+        await using var events = await first.Cluster.FollowAsync();
+        var member = second.Cluster.Identity;
         using var limit = new CancellationTokenSource();
         var stopping = second.StopAsync(limit.Token);
         MemberMetadata said;
@@ -45,10 +45,11 @@ public sealed class DrainTests
         Assert.Contains("draining", health.Description);
 
         // A service that is still busy may say what it likes.
-        await second
-            .Cluster()
-            .UpdateTagsAsync(new Dictionary<string, string> { ["load"] = "low" }, Deadline.Token);
-        var tags = second.Cluster().GetMetadata(member).Tags;
+        await second.Cluster.UpdateTagsAsync(
+            new Dictionary<string, string> { ["load"] = "low" },
+            Deadline.Token
+        );
+        var tags = second.Cluster.GetMetadata(member).Tags;
         Assert.Equal(["draining", "load", "zone"], tags.Keys.Order());
 
         await limit.CancelAsync();
@@ -64,27 +65,27 @@ public sealed class DrainTests
         using var host = TestHost.Create(member => member.Configure(options => options.DrainTime = Long));
         await host.StartAsync(Deadline.Token);
         await host.StopAsync(Deadline.Token).Within("it stops");
-        Assert.Equal(ConnectionState.Defunct, host.Cluster().ConnectionState);
+        Assert.Equal(ConnectionState.Defunct, host.Cluster.ConnectionState);
     }
 
     [Fact]
     public async Task A_member_leaves_after_its_drain_time()
     {
         var time = TimeSpan.FromMilliseconds(200);
-        using var first = await TestHost.StartAsync();
+        using var first = await TestHost.StartMemberAsync();
         using var second = TestHost.Create(
             member => member.Configure(options => options.DrainTime = time),
-            first.Cluster()
+            first.Cluster
         );
         await second.StartAsync(Deadline.Token);
-        await second.Cluster().SeesAsync(1);
+        await second.Cluster.SeesAsync(1);
 
         var watch = Stopwatch.StartNew();
         await second.StopAsync(Deadline.Token).Within("it stops");
 
         // Timers count in ticks of some milliseconds, and end up to one early.
         Assert.True(watch.Elapsed >= time * 0.9, $"it stopped after {watch.Elapsed}");
-        Assert.True(second.Cluster().Snapshot.HasLeft);
+        Assert.True(second.Cluster.Snapshot.HasLeft);
         await first.StopAsync(Deadline.Token);
     }
 

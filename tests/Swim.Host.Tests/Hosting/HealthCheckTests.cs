@@ -6,27 +6,27 @@ public sealed class HealthCheckTests
     [Fact]
     public async Task Health_follows_the_life_of_a_member()
     {
-        using var first = await TestHost.StartAsync();
+        using var first = await TestHost.StartMemberAsync();
         using var host = TestHost.Create(services =>
         {
             services
-                .AddSwim(options => TestHost.Quicken(options, first.Cluster()))
+                .AddSwim(options => TestHost.Quicken(options, first.Cluster))
                 .Configure(options => options.MinimumMembers = 3);
             services.AddHealthChecks().AddSwim();
         });
 
         await IsAsync(host, HealthStatus.Unhealthy, "not started, or stopped");
         await host.StartAsync(Deadline.Token);
-        await host.Cluster().SeesAsync(1);
+        await host.Cluster.SeesAsync(1);
         await IsAsync(host, HealthStatus.Degraded, "2 of at least 3 members");
 
-        using var third = await TestHost.StartAsync(first.Cluster());
-        await host.Cluster().SeesAsync(2);
+        using var third = await TestHost.StartMemberAsync(first.Cluster);
+        await host.Cluster.SeesAsync(2);
         var report = await IsAsync(host, HealthStatus.Healthy, "3 members");
         Assert.Equal(3, report.Data["members"]);
         Assert.Equal("Active", report.Data["connection"]);
 
-        await host.Cluster().LeaveAsync(Deadline.Token);
+        await host.Cluster.LeaveAsync(Deadline.Token);
         await IsAsync(host, HealthStatus.Unhealthy, "left the cluster");
         await host.StopAsync(Deadline.Token);
         await IsAsync(host, HealthStatus.Unhealthy, "not started, or stopped");
@@ -63,7 +63,7 @@ public sealed class HealthCheckTests
         });
         await host.StartAsync(Deadline.Token);
 
-        var text = (await host.Cluster().HintAsync(SwimHintKind.NoAnswer)).Text;
+        var text = (await host.Cluster.HintAsync(SwimHintKind.NoAnswer)).Text;
         var report = await IsAsync(
             host,
             HealthStatus.Degraded,
@@ -74,7 +74,7 @@ public sealed class HealthCheckTests
     }
 
     private static async Task<HealthReportEntry> IsAsync(
-        IHost host,
+        TestHost host,
         HealthStatus status,
         string description,
         string check = "swim"

@@ -8,13 +8,13 @@ public sealed class HostingTests
     [Fact]
     public async Task Services_join_when_they_start_and_leave_when_they_stop()
     {
-        using var first = await TestHost.StartAsync();
-        using var second = await TestHost.StartAsync(first.Cluster());
-        await first.Cluster().SeesAsync(1);
-        await second.Cluster().WaitUntilActiveAsync(Deadline.Token);
+        using var first = await TestHost.StartMemberAsync();
+        using var second = await TestHost.StartMemberAsync(first.Cluster);
+        await first.Cluster.SeesAsync(1);
+        await second.Cluster.WaitUntilActiveAsync(Deadline.Token);
 
-        await using var events = await first.Cluster().FollowAsync();
-        var other = second.Cluster().Identity;
+        await using var events = await first.Cluster.FollowAsync();
+        var other = second.Cluster.Identity;
         await second.StopAsync(Deadline.Token).Within("the second stops");
         var (left, _) = await events.UntilAsync(SwimEventKind.MemberDown);
         Assert.Equal(other, left.Identity);
@@ -128,11 +128,11 @@ public sealed class HostingTests
     public async Task One_service_can_be_in_several_clusters()
     {
         using var blue = new Collected("blue");
-        using var others = await TestHost.StartAsync();
+        using var others = await TestHost.StartMemberAsync();
         using var host = TestHost.Create(services =>
         {
             services.AddSingleton<IMeterFactory>(blue);
-            services.AddSwim("blue").Configure(options => TestHost.Quicken(options, others.Cluster()));
+            services.AddSwim("blue").Configure(options => TestHost.Quicken(options, others.Cluster));
             services.AddSwim("green").Configure(options => TestHost.Quicken(options));
         });
         await host.StartAsync(Deadline.Token);
@@ -181,13 +181,13 @@ public sealed class HostingTests
         await first.StartAsync(Deadline.Token);
         using var second = TestHost.Create(
             member => member.AddBroadcastHandler<EntryKey>(_ => new Store()),
-            first.Cluster()
+            first.Cluster
         );
         await second.StartAsync(Deadline.Token);
-        await second.Cluster().WaitUntilActiveAsync(Deadline.Token);
-        Assert.True(await second.Cluster().BroadcastAsync(Store.Item(1, 1, 42), Deadline.Token));
+        await second.Cluster.WaitUntilActiveAsync(Deadline.Token);
+        Assert.True(await second.Cluster.BroadcastAsync(Store.Item(1, 1, 42), Deadline.Token));
         Assert.Equal([42], await store.Arrival(1, 1).Within("the item arrives"));
-        Assert.False(await first.Cluster().BroadcastAsync(Store.Item(1, 1), Deadline.Token));
+        Assert.False(await first.Cluster.BroadcastAsync(Store.Item(1, 1), Deadline.Token));
         await second.StopAsync(Deadline.Token);
         await first.StopAsync(Deadline.Token);
     }

@@ -32,11 +32,11 @@ public sealed class LifetimeTests
     public async Task Who_waits_for_a_member_that_never_starts_is_told()
     {
         var host = TestHost.Create((ISwimBuilder _) => { });
-        var waiting = host.Cluster().WaitUntilActiveAsync(Deadline.Token);
+        var waiting = host.Cluster.WaitUntilActiveAsync(Deadline.Token);
         Assert.False(waiting.IsCompleted);
-        var early = Assert.Throws<InvalidOperationException>(() => host.Cluster().Members);
+        var early = Assert.Throws<InvalidOperationException>(() => host.Cluster.Members);
         Assert.Contains("starts after", early.Message);
-        await ((IAsyncDisposable)host).DisposeAsync();
+        await host.AbandonAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting).Within("it is told");
     }
 

@@ -146,7 +146,7 @@ public sealed class OwnSettingsTests : IDisposable
 
         using var host = Create(settings, binds: false, options => options.Seeds.Add($"{seed}"));
         await host.StartAsync(Deadline.Token);
-        await host.Cluster().SeesAsync(1);
+        await host.Cluster.SeesAsync(1);
         await host.StopAsync(Deadline.Token);
         Assert.Contains("the program has set its own", Assert.Single(Warnings));
     }
@@ -189,10 +189,10 @@ public sealed class OwnSettingsTests : IDisposable
 
     private List<string> Warnings => _log.Entries(DoubtfulSetting).ConvertAll(entry => entry.Message);
 
-    private static async Task<string> RefusalOfAsync(IHost host) =>
+    private static async Task<string> RefusalOfAsync(TestHost host) =>
         (await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Deadline.Token))).Message;
 
-    private IHost Create(string settings, bool binds, Action<SwimOptions>? configure = null)
+    private TestHost Create(string settings, bool binds, Action<SwimOptions>? configure = null)
     {
         File.WriteAllText(_folder["keys"], Key);
         var values = $"{settings}|Bind=127.0.0.1:0"

@@ -134,12 +134,12 @@ public sealed class OwnerLifetimeTests : NodeTests
 
         // It comes after a farewell that was asked for already, and would be refused then.
         var refusal = await Record.ExceptionAsync(() =>
-            host.Cluster().PublishAsync("still here", "", Deadline.Token)
+            host.Cluster.PublishAsync("still here", "", Deadline.Token)
         );
         job.MayEnd.SetResult();
         await stopping;
         Assert.Null(refusal);
-        Assert.True(host.Cluster().Snapshot.HasLeft);
+        Assert.True(host.Cluster.Snapshot.HasLeft);
     }
 
     private sealed class Lingering : IClusterJob

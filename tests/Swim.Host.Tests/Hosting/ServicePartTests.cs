@@ -25,7 +25,7 @@ public sealed class ServicePartTests : NodeTests
             options.ConfigureNode = node => node with { SeedProviders = [seed] }
         );
 
-        await host.Cluster().SeesAsync(1);
+        await host.Cluster.SeesAsync(1);
     }
 
     [Fact]
@@ -34,12 +34,12 @@ public sealed class ServicePartTests : NodeTests
         using var host = await StartWithHealthCheckAsync(options => options.Name = "web");
         var filter = new MemberFilter { Names = ["db"] };
 
-        var answers = host.Cluster().QueryAsync("ping", filter: filter, cancellationToken: Deadline.Token);
+        var answers = host.Cluster.QueryAsync("ping", filter: filter, cancellationToken: Deadline.Token);
 
         Assert.Empty(await answers.ToListAsync(Deadline.Token));
         await Assert.ThrowsAsync<ArgumentException>(
             "lifetime",
-            () => host.Cluster().SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
+            () => host.Cluster.SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
         );
     }
 
@@ -84,9 +84,9 @@ public sealed class ServicePartTests : NodeTests
         using var host = await StartWithHealthCheckAsync(options =>
             options.Seeds.Add($"{other.LocalEndPoint}")
         );
-        await host.Cluster().SeesAsync(1);
+        await host.Cluster.SeesAsync(1);
 
-        host.Cluster().SetHint(SwimHintKind.CutOff, "", "It is cut off.");
+        host.Cluster.SetHint(SwimHintKind.CutOff, "", "It is cut off.");
 
         Assert.Equal(1, (await host.HealthAsync()).Data["members"]);
     }
@@ -142,10 +142,10 @@ public sealed class ServicePartTests : NodeTests
 
         await host.StartAsync(Deadline.Token);
 
-        Assert.Equal(host.Cluster().Identity, host.Services.GetRequiredService<IdentityPage>().Identity);
+        Assert.Equal(host.Cluster.Identity, host.Services.GetRequiredService<IdentityPage>().Identity);
     }
 
-    private static async Task<IHost> StartWithHealthCheckAsync(Action<SwimOptions> configure)
+    private static async Task<TestHost> StartWithHealthCheckAsync(Action<SwimOptions> configure)
     {
         var host = TestHost.Create(services =>
         {

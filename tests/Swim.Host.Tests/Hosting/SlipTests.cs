@@ -62,13 +62,13 @@ public sealed class SlipTests : IDisposable
         await host.StartAsync(Deadline.Token);
         var stopping = host.StopAsync(patience.Token);
         await Deadline.UntilAsync(
-            () => host.Cluster().GetMetadata(host.Cluster().Identity).IsDraining,
+            () => host.Cluster.GetMetadata(host.Cluster.Identity).IsDraining,
             () => "it drains"
         );
         await patience.CancelAsync();
         await stopping;
         Assert.Contains(_log.Entries(), entry => entry.Message.Contains("ShutdownTimeout"));
-        Assert.True(host.Cluster().Snapshot.HasLeft);
+        Assert.True(host.Cluster.Snapshot.HasLeft);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class SlipTests : IDisposable
         await deaf.UntilAsync(Deaf.Runs, 1, "the job begins");
         var stopping = Task.Run(() => host.StopAsync(patience.Token), Deadline.Token);
         await Deadline.UntilAsync(
-            () => host.Cluster().GetMetadata(host.Cluster().Identity).IsDraining,
+            () => host.Cluster.GetMetadata(host.Cluster.Identity).IsDraining,
             () => "it drains"
         );
         stall.SetResult();
@@ -152,11 +152,11 @@ public sealed class SlipTests : IDisposable
         await _log.UntilAsync(Deaf.DoesNotEnd, 1, "the job is named");
         await patience.CancelAsync();
         await stopping.Within("the host stops");
-        Assert.True(host.Cluster().Snapshot.HasLeft);
+        Assert.True(host.Cluster.Snapshot.HasLeft);
         await Task.Run(host.Dispose, Deadline.Token).Within("the host ends", Deadline.Generous / 2);
     }
 
-    private IHost Create(string settings, Action<ISwimBuilder>? add = null)
+    private TestHost Create(string settings, Action<ISwimBuilder>? add = null)
     {
         File.WriteAllText(_folder["file"], Key);
         var values = $"Swim:Bind=127.0.0.1:0|{settings}"

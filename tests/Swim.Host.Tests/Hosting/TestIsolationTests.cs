@@ -55,7 +55,7 @@ public sealed class TestIsolationTests : NodeTests
 
         foreach (var host in hosts)
         {
-            var own = host.Cluster();
+            var own = host.Cluster;
             var names = own
                 .Members.Select(other => other.Identity)
                 .Append(own.Identity)
@@ -68,11 +68,11 @@ public sealed class TestIsolationTests : NodeTests
         await hosts[0].StopAsync(Deadline.Token).Within("a host stops without draining");
         using var replacement = await JoinAsync();
         await cluster.WaitUntilFormedAsync(Deadline.Token).Within("a new host replaces it");
-        Assert.Equal(2, replacement.Cluster().Members.Count);
-        Assert.Empty(stranger.Cluster().Members);
+        Assert.Equal(2, replacement.Cluster.Members.Count);
+        Assert.Empty(stranger.Cluster.Members);
         Array.ForEach(hosts, host => host.Dispose());
 
-        Task<IHost> JoinAsync() => StartAsync(services => Add(services.IsolateSwim(cluster)));
+        Task<TestHost> JoinAsync() => StartAsync(services => Add(services.IsolateSwim(cluster)));
 
         static void Add(IServiceCollection services)
         {
@@ -97,7 +97,7 @@ public sealed class TestIsolationTests : NodeTests
         var ran = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var stop = new CancellationTokenSource();
         var job = ClusterJob.RunAsync(
-            host.Cluster(),
+            host.Cluster,
             _ => Task.FromResult(ran.TrySetResult()),
             options,
             null,
@@ -125,10 +125,10 @@ public sealed class TestIsolationTests : NodeTests
         using var host = await StartAsync(services =>
             services.IsolateSwim(configure: options => options.MembersFile = Folder["members"]).AddSwim()
         );
-        Assert.Equal(Folder["members"], ((SwimService)host.Cluster()).NodeOptions.MembersPath);
+        Assert.Equal(Folder["members"], ((SwimService)host.Cluster).NodeOptions.MembersPath);
     }
 
-    private static async Task<IHost> StartAsync(Action<IServiceCollection> configure)
+    private static async Task<TestHost> StartAsync(Action<IServiceCollection> configure)
     {
         var host = TestHost.Create(configure);
         await host.StartAsync(Deadline.Token).Within("the host starts");

@@ -6,7 +6,7 @@ namespace Swim.Host.Tests.Messaging;
 /// <summary>Handlers that a service registers, and what its telemetry shows of them.</summary>
 public sealed class HandlerTests : IAsyncDisposable
 {
-    private readonly List<IHost> _hosts = [];
+    private readonly List<TestHost> _hosts = [];
     private readonly TestLog _log = new();
     private readonly Collected _collected = new(null);
 
@@ -14,7 +14,7 @@ public sealed class HandlerTests : IAsyncDisposable
     {
         foreach (var host in _hosts)
         {
-            await ((IAsyncDisposable)host).DisposeAsync();
+            await host.AbandonAsync();
         }
 
         _collected.Dispose();
@@ -88,7 +88,7 @@ public sealed class HandlerTests : IAsyncDisposable
         await Deadline.UntilAsync(() => running == 20, () => $"all calls run, and not {running}");
 
         var stopping = _hosts[0].StopAsync(Deadline.Token);
-        await _hosts[1].Cluster().SeesAsync(0);
+        await _hosts[1].Cluster.SeesAsync(0);
         release.SetResult();
 
         Assert.Equal(
@@ -110,7 +110,7 @@ public sealed class HandlerTests : IAsyncDisposable
     {
         var first = await StartAsync(_ => { });
         using var subscription = Messenger(first).Subscribe("bye");
-        var second = Create(swim => swim.Services.AddHostedService<Farewells>(), first.Cluster());
+        var second = Create(swim => swim.Services.AddHostedService<Farewells>(), first.Cluster);
         using var early = Messenger(second).Subscribe("hello");
         await second.StartAsync(Deadline.Token);
         await early.WaitUntilReadyAsync(Deadline.Token);
@@ -206,7 +206,8 @@ public sealed class HandlerTests : IAsyncDisposable
         bool IsOurs(string span) => span.EndsWith(name, StringComparison.Ordinal);
     }
 
-    private static ISwimMessenger Messenger(IHost host) => host.Services.GetRequiredService<ISwimMessenger>();
+    private static ISwimMessenger Messenger(TestHost host) =>
+        host.Services.GetRequiredService<ISwimMessenger>();
 
     private static ValueTask Echo(IServiceProvider services, SwimMessage call, CancellationToken token)
     {
@@ -214,7 +215,7 @@ public sealed class HandlerTests : IAsyncDisposable
         return default;
     }
 
-    private IHost Create(Action<ISwimBuilder> configure, params ISwimCluster[] seeds)
+    private TestHost Create(Action<ISwimBuilder> configure, params ISwimCluster[] seeds)
     {
         _hosts.Add(
             TestHost.Create(
@@ -233,7 +234,7 @@ public sealed class HandlerTests : IAsyncDisposable
         return _hosts[^1];
     }
 
-    private async Task<IHost> StartAsync(Action<ISwimBuilder> configure, params ISwimCluster[] seeds)
+    private async Task<TestHost> StartAsync(Action<ISwimBuilder> configure, params ISwimCluster[] seeds)
     {
         var host = Create(configure, seeds);
         await host.StartAsync(Deadline.Token);
@@ -247,10 +248,10 @@ public sealed class HandlerTests : IAsyncDisposable
     )
     {
         var server = await StartAsync(configure);
-        var sender = Messenger(await StartAsync(_ => { }, server.Cluster()));
+        var sender = Messenger(await StartAsync(_ => { }, server.Cluster));
         await MessengerTests.KnowsAsync(sender, name);
-        await server.Cluster().SeesAsync(1);
-        return (sender, server.Cluster().Identity);
+        await server.Cluster.SeesAsync(1);
+        return (sender, server.Cluster.Identity);
     }
 
     private sealed class Recorder(ConcurrentQueue<string> seen) : IMessageHandler, IDisposable

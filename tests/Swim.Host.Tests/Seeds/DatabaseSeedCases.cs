@@ -5,7 +5,7 @@ namespace Swim.Host.Tests.Seeds;
 /// <summary>What holds for seeds in every kind of database. Each test has a table of its own.</summary>
 public abstract class DatabaseSeedCases : IAsyncDisposable
 {
-    private readonly List<IHost> _hosts = [];
+    private readonly List<TestHost> _hosts = [];
 
     private protected string Table { get; } = $"seeds_{Guid.NewGuid():N}";
 
@@ -22,16 +22,16 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
 
         foreach (var host in hosts)
         {
-            await host.Cluster().SeesAsync(4);
+            await host.Cluster.SeesAsync(4);
         }
 
         Assert.Equal(hosts.Select(AddressOf).Order(), Addresses());
 
-        static async Task<bool> ActsAloneAsync(IHost host)
+        static async Task<bool> ActsAloneAsync(TestHost host)
         {
             await host.StartAsync(Deadline.Token);
-            await host.Cluster().WaitWhileJoiningAsync(Deadline.Token).Within("it has joined");
-            return host.Cluster().Members.Count == 0;
+            await host.Cluster.WaitWhileJoiningAsync(Deadline.Token).Within("it has joined");
+            return host.Cluster.Members.Count == 0;
         }
     }
 
@@ -40,9 +40,9 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
     {
         var (staying, going) = (await StartAsync(), await StartAsync());
         await UntilListedAsync(staying, going);
-        await going.Cluster().LeaveAsync(Deadline.Token);
+        await going.Cluster.LeaveAsync(Deadline.Token);
         await UntilListedAsync(staying);
-        await going.Cluster().RejoinAsync(Deadline.Token);
+        await going.Cluster.RejoinAsync(Deadline.Token);
         await UntilListedAsync(staying, going);
 
         await going.StopAsync(Deadline.Token);
@@ -92,7 +92,7 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         Execute(DocumentedTable());
         Execute($"INSERT INTO {Table} VALUES ('swim', '{crashed.EndPoint}', '{Environment.MachineName}', 1)");
         var host = await StartAsync();
-        await host.Cluster().WaitWhileJoiningAsync(Deadline.Token).Within("it acts alone");
+        await host.Cluster.WaitWhileJoiningAsync(Deadline.Token).Within("it acts alone");
         await UntilListedAsync(host);
     }
 
@@ -108,8 +108,8 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
 
         var before = await StartAsync(options => Rename(options, "old", "new"));
         var after = await StartAsync(options => Rename(options, "new", "old"));
-        await before.Cluster().SeesAsync(1);
-        await after.Cluster().SeesAsync(1);
+        await before.Cluster.SeesAsync(1);
+        await after.Cluster.SeesAsync(1);
         Assert.Empty(log.Entries(TestLog.AskingSeed));
 
         static void Rename(SwimOptions options, string name, string accepted)
@@ -125,14 +125,14 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
 
         foreach (var host in _hosts)
         {
-            await ((IAsyncDisposable)host).DisposeAsync();
+            await host.AbandonAsync();
         }
     }
 
-    private protected static string AddressOf(IHost host) => host.Cluster().Identity.EndPoint.ToString();
+    private protected static string AddressOf(TestHost host) => host.Cluster.Identity.EndPoint.ToString();
 
     /// <summary>A host that would wait for a day before it acts alone, and asks its seeds again only when the provider says so.</summary>
-    private protected IHost Create(
+    private protected TestHost Create(
         Action<SwimOptions>? configure = null,
         DbDataSource? source = null,
         TestLog? log = null,
@@ -153,7 +153,7 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         return host;
     }
 
-    private protected async Task<IHost> StartAsync(
+    private protected async Task<TestHost> StartAsync(
         Action<SwimOptions>? configure = null,
         DbDataSource? source = null,
         TestLog? log = null,
@@ -185,7 +185,7 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         command.ExecuteNonQuery();
     }
 
-    private protected Task UntilListedAsync(params IHost[] hosts) =>
+    private protected Task UntilListedAsync(params TestHost[] hosts) =>
         Deadline.UntilAsync(
             () => Addresses().SequenceEqual(hosts.Select(AddressOf).Order()),
             () => $"the table lists {hosts.Length}, and not {string.Join(", ", Addresses())}"

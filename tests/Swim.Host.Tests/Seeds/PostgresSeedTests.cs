@@ -57,7 +57,7 @@ public sealed class PostgresSeedTests : DatabaseSeedCases, IClassFixture<Postgre
 
         Execute(DocumentedTable());
         Execute($"GRANT SELECT, INSERT, UPDATE, DELETE ON {Table} TO {Table}");
-        await first.Cluster().SeesAsync(1);
+        await first.Cluster.SeesAsync(1);
         await UntilListedAsync(first, second);
     }
 
@@ -70,10 +70,10 @@ public sealed class PostgresSeedTests : DatabaseSeedCases, IClassFixture<Postgre
         var source = Connect($"Port={relayed.Port}");
         var (first, second) = (await StartAsync(source: source, log: log), await StartAsync(source: source));
         await log.UntilAsync(TestLog.Hint, 1, "it says why it has no seeds");
-        Assert.True(first.Cluster().IsJoining);
+        Assert.True(first.Cluster.IsJoining);
 
         relay.PassOnTo(new(IPAddress.Loopback, new NpgsqlConnectionStringBuilder(_connectionString).Port));
-        await second.Cluster().SeesAsync(1);
+        await second.Cluster.SeesAsync(1);
         Assert.Single(log.Entries(TestLog.SeedsUnavailable));
     }
 

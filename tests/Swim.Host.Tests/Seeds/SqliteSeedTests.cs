@@ -22,7 +22,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
         var second = await StartAsync(add: swim =>
             swim.AddDatabaseSeeds(SqliteFactory.Instance, ConnectionString, Quicken)
         );
-        await first.Cluster().SeesAsync(1);
+        await first.Cluster.SeesAsync(1);
         Assert.Null(second.Services.GetService<DbDataSource>());
     }
 
@@ -77,19 +77,19 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     {
         var (source, log) = (new Switchable(Source.CreateConnection), new TestLog());
         var (first, second) = (await StartAsync(source: source, log: log), await StartAsync(source: source));
-        await first.Cluster().SeesAsync(1);
+        await first.Cluster.SeesAsync(1);
         source.IsDown = true;
         await Deadline.UntilAsync(() => source.Refusals >= 6, () => "the members keep trying");
 
         var third = await StartAsync(source: source);
         var fourth = await StartAsync(options => options.Seeds.Add(AddressOf(third)), source);
-        await fourth.Cluster().SeesAsync(1);
+        await fourth.Cluster.SeesAsync(1);
         await log.UntilAsync(TestLog.SeedsUnavailable, 1, "the outage is logged");
         Assert.Equal(HealthStatus.Healthy, (await first.HealthAsync()).Status);
-        Assert.Single(second.Cluster().Members);
+        Assert.Single(second.Cluster.Members);
 
         source.IsDown = false;
-        await first.Cluster().SeesAsync(3);
+        await first.Cluster.SeesAsync(3);
         var warning = Assert.Single(log.Entries(), entry => entry.Exception is not null);
         Assert.Contains(Table, warning.Exception!.Message);
     }
@@ -101,12 +101,12 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
         var replica = new Switchable(() => new SqliteConnection(location));
         DbDataSource[] sources = [Source, Source, replica, replica];
         var hosts = await Task.WhenAll(sources.Select(source => StartAsync(source: source)));
-        await Task.WhenAll(hosts.Select(host => host.Cluster().SeesAsync(1)));
+        await Task.WhenAll(hosts.Select(host => host.Cluster.SeesAsync(1)));
         var openings = replica.Openings;
         await Deadline.UntilAsync(() => replica.Openings > openings + 20, () => "all have read again");
 
         location = ConnectionString;
-        await Task.WhenAll(hosts.Select(host => host.Cluster().SeesAsync(3)));
+        await Task.WhenAll(hosts.Select(host => host.Cluster.SeesAsync(3)));
     }
 
     [Fact]
@@ -117,10 +117,10 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
         var source = new Switchable(Source.CreateConnection);
         var first = await StartAsync(add: swim => swim.AddDatabaseSeeds(_ => source, Slow));
         await Deadline.UntilAsync(() => source.Openings >= 10, () => "it has read five times");
-        Assert.True(first.Cluster().IsJoining);
+        Assert.True(first.Cluster.IsJoining);
 
         await StartAsync();
-        await first.Cluster().SeesAsync(1);
+        await first.Cluster.SeesAsync(1);
 
         void Slow(DatabaseSeedOptions options)
         {
@@ -149,7 +149,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
         var ahead = await StartAsync(add: swim =>
             swim.AddDatabaseSeeds(_ => Source, Quicken).Services.AddSingleton<TimeProvider>(new ClockAhead())
         );
-        await ahead.Cluster().SeesAsync(1);
+        await ahead.Cluster.SeesAsync(1);
         await UntilListedAsync(first, ahead);
     }
 
@@ -162,11 +162,11 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
             swim.AddSeeds(_ => new DatabaseSeedProvider(Source, options) { Machine = "elsewhere" })
         );
         await Deadline.UntilAsync(
-            () => later.Cluster().Hints.Any(hint => hint.Text.Contains("Set Bind to :7946")),
+            () => later.Cluster.Hints.Any(hint => hint.Text.Contains("Set Bind to :7946")),
             () => "it has a hint"
         );
-        Assert.NotNull(((SwimService)later.Cluster()).Running!.Misconfiguration);
-        Assert.Empty(later.Cluster().Members);
+        Assert.NotNull(((SwimService)later.Cluster).Running!.Misconfiguration);
+        Assert.Empty(later.Cluster.Members);
     }
 
     [Fact]

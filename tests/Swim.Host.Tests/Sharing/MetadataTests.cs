@@ -100,7 +100,7 @@ public sealed class MetadataTests : NodeTests
             )
         );
         await host.StartAsync(Deadline.Token);
-        var cluster = host.Cluster();
+        var cluster = host.Cluster;
         var metadata = cluster.GetMetadata(cluster.Identity);
         Assert.Equal("web-1", metadata.Name);
         Assert.Equal(Metadata.Tags(("zone", "eu-1")), metadata.Tags);

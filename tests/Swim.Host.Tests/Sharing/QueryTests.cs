@@ -44,7 +44,7 @@ public sealed class QueryTests : NodeTests
         await host.StartAsync(Deadline.Token);
         var answer = Assert.Single(
             await AskAsync(
-                host.Cluster().QueryAsync("version", timeout: Long, cancellationToken: Deadline.Token)
+                host.Cluster.QueryAsync("version", timeout: Long, cancellationToken: Deadline.Token)
             )
         );
         Assert.Equal(7, answer.Payload.Span[0]);

@@ -6,8 +6,8 @@ public sealed class ChangeTests
     [Fact]
     public async Task The_first_change_has_all_members_and_each_further_one_what_changed()
     {
-        await using var other = TestHost.StartNode();
-        await using var cluster = TestHost.StartNode(other);
+        await using var other = TestService.StartNode();
+        await using var cluster = TestService.StartNode(other);
         await cluster.WaitUntilActiveAsync(Deadline.Token);
         await using var ownership = ClusterOwnership.Start(cluster);
         await using var changes = ownership.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
@@ -19,7 +19,7 @@ public sealed class ChangeTests
         Assert.Null(first.Before.OwnerOf("any"));
         Assert.False(first.Before.IsMine("any"));
 
-        await using var third = TestHost.StartNode(cluster);
+        await using var third = TestService.StartNode(cluster);
         var joined = await changes.NextAsync();
         Assert.Equal((1, 2), (joined.Before.Epoch, joined.After.Epoch));
         Assert.Equal([third.Identity], joined.Joined);
@@ -35,14 +35,14 @@ public sealed class ChangeTests
     [Fact]
     public async Task A_slow_reader_gets_several_changes_as_one()
     {
-        await using var cluster = TestHost.StartNode();
+        await using var cluster = TestService.StartNode();
         await using var ownership = ClusterOwnership.Start(cluster);
         await using var changes = ownership.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
         await changes.NextAsync();
 
-        await using var other = TestHost.StartNode(cluster);
+        await using var other = TestService.StartNode(cluster);
         await ownership.UntilAsync("two members", map => map.Members.Count == 2);
-        await using var third = TestHost.StartNode(cluster);
+        await using var third = TestService.StartNode(cluster);
         await ownership.UntilAsync("three members", map => map.Members.Count == 3);
 
         var both = await changes.NextAsync();
@@ -92,8 +92,8 @@ public sealed class ChangeTests
     [Fact]
     public async Task A_member_that_left_owns_nothing_and_the_sequence_ends_with_the_member()
     {
-        await using var other = TestHost.StartNode();
-        await using var cluster = TestHost.StartNode(other);
+        await using var other = TestService.StartNode();
+        await using var cluster = TestService.StartNode(other);
         await cluster.WaitUntilActiveAsync(Deadline.Token);
         await using var ownership = ClusterOwnership.Start(cluster);
         await ownership.UntilAsync("two members", map => map.Members.Count == 2);

@@ -36,7 +36,7 @@ public sealed class OptionsTests
     {
         var options = new OwnershipOptions();
         set(options);
-        await using var cluster = TestHost.StartNode();
+        await using var cluster = TestService.StartNode();
         var refused = Assert.Throws<ArgumentException>(() => ClusterOwnership.Start(cluster, options));
         Assert.StartsWith(message, refused.Message);
     }
@@ -47,7 +47,7 @@ public sealed class OptionsTests
     {
         var options = new ClusterJobOptions();
         set(options);
-        await using var cluster = TestHost.StartNode();
+        await using var cluster = TestService.StartNode();
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             ClusterJob.RunAsync(cluster, _ => Task.CompletedTask, options, cancellationToken: Deadline.Token)
         );

@@ -10,10 +10,10 @@ public sealed class HostingTests
     [Fact]
     public async Task Members_agree_by_their_tags_and_one_without_them_owns_nothing()
     {
-        using var first = await TestHost.StartAsync(AddCaches, "role=cache weight=1");
-        using var heavy = await TestHost.StartAsync(AddCaches, "role=cache weight=3", first);
-        using var other = await TestHost.StartAsync(AddCaches, "role=web", first);
-        IHost[] all = [first, heavy, other];
+        using var first = await TestService.StartAsync(AddCaches, "role=cache weight=1");
+        using var heavy = await TestService.StartAsync(AddCaches, "role=cache weight=3", first);
+        using var other = await TestService.StartAsync(AddCaches, "role=web", first);
+        TestHost[] all = [first, heavy, other];
 
         foreach (var host in all)
         {
@@ -33,17 +33,15 @@ public sealed class HostingTests
         );
 
         // The weight 0 takes the keys from a member before it stops.
-        await heavy
-            .Cluster()
-            .UpdateTagsAsync(
-                new Dictionary<string, string> { ["role"] = "cache", ["weight"] = "0" },
-                Deadline.Token
-            );
+        await heavy.Cluster.UpdateTagsAsync(
+            new Dictionary<string, string> { ["role"] = "cache", ["weight"] = "0" },
+            Deadline.Token
+        );
 
         foreach (var host in all)
         {
             var map = await host.Ownership().UntilAsync("one owns all", map => map.Members.Count == 1);
-            Assert.Equal(first.Cluster().Identity, map.OwnerOf("any"));
+            Assert.Equal(first.Cluster.Identity, map.OwnerOf("any"));
         }
 
         foreach (var host in all)
@@ -56,10 +54,10 @@ public sealed class HostingTests
     public async Task The_job_moves_to_the_next_oldest_after_it_ended_at_a_member_that_stops()
     {
         var log = new RunLog();
-        using var first = await TestHost.StartAsync(builder => AddJob(builder, log));
-        using var second = await TestHost.StartAsync(builder => AddJob(builder, log), "", first);
+        using var first = await TestService.StartAsync(builder => AddJob(builder, log));
+        using var second = await TestService.StartAsync(builder => AddJob(builder, log), "", first);
         await Deadline.UntilAsync(
-            () => second.Cluster().Members.Count == 1 && log.Running == first.Cluster().Identity,
+            () => second.Cluster.Members.Count == 1 && log.Running == first.Cluster.Identity,
             () => $"the oldest runs it, and not {log.Running}"
         );
 
@@ -67,7 +65,7 @@ public sealed class HostingTests
         log.Overlaps = 0;
         await first.StopAsync(Deadline.Token).Within("the first stops");
         await Deadline.UntilAsync(
-            () => log.Running == second.Cluster().Identity,
+            () => log.Running == second.Cluster.Identity,
             () => $"the second runs it, and not {log.Running}"
         );
         await second.StopAsync(Deadline.Token).Within("the second stops");
@@ -79,7 +77,7 @@ public sealed class HostingTests
     public async Task Options_out_of_bounds_fail_the_start_of_the_host()
     {
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
-            TestHost.StartAsync(builder =>
+            TestService.StartAsync(builder =>
                 builder.Services.AddSwim().AddOwnership(options => options.LoadBound = 0)
             )
         );
@@ -89,7 +87,7 @@ public sealed class HostingTests
     [Fact]
     public async Task Clusters_with_names_have_ownerships_of_their_own()
     {
-        using var host = await TestHost.StartAsync(builder =>
+        using var host = await TestService.StartAsync(builder =>
         {
             foreach (var name in new[] { "blue", "green" })
             {
@@ -110,7 +108,7 @@ public sealed class HostingTests
         await host.StopAsync(Deadline.Token);
     }
 
-    private static void AddJob(HostApplicationBuilder builder, RunLog log)
+    private static void AddJob(IHostApplicationBuilder builder, RunLog log)
     {
         builder.Services.AddSingleton(log);
         builder
@@ -149,7 +147,7 @@ public sealed class HostingTests
         }
     }
 
-    private static void AddCaches(Microsoft.Extensions.Hosting.HostApplicationBuilder builder) =>
+    private static void AddCaches(IHostApplicationBuilder builder) =>
         builder
             .Services.AddSwim()
             .AddOwnership(options =>

@@ -10,14 +10,14 @@ public sealed class SharedClusterTests
     [Fact]
     public async Task A_member_without_ownership_that_owns_keys_is_a_hint_until_it_goes()
     {
-        using var first = await TestHost.StartAsync(AddOwnership);
-        using var second = await TestHost.StartAsync(AddOwnership, "", first);
-        using var other = await TestHost.StartAsync(
+        using var first = await TestService.StartAsync(AddOwnership);
+        using var second = await TestService.StartAsync(AddOwnership, "", first);
+        using var other = await TestService.StartAsync(
             builder => builder.Services.AddSwim(),
             "role=mail",
             first
         );
-        var expected = $"handle them: {other.Cluster().LocalEndPoint} has no ownership. Set Swim:InstanceOf";
+        var expected = $"handle them: {other.Cluster.LocalEndPoint} has no ownership. Set Swim:InstanceOf";
 
         await Deadline.UntilAsync(
             () => HintOf(first).Contains(expected),
@@ -31,8 +31,8 @@ public sealed class SharedClusterTests
     [Fact]
     public async Task Another_service_with_an_ownership_of_its_own_is_a_hint()
     {
-        using var shop = await TestHost.StartAsync(AddOwnership, "service.shop=http://*:80");
-        using var mail = await TestHost.StartAsync(AddOwnership, "service.mail=http://*:81", shop);
+        using var shop = await TestService.StartAsync(AddOwnership, "service.shop=http://*:80");
+        using var mail = await TestService.StartAsync(AddOwnership, "service.mail=http://*:81", shop);
 
         await Deadline.UntilAsync(
             () => HintOf(shop).Contains("is another service"),
@@ -43,27 +43,27 @@ public sealed class SharedClusterTests
     [Fact]
     public async Task InstanceOf_limits_the_owners_and_the_count_of_the_health_check()
     {
-        using var first = await TestHost.StartAsync(builder => AddInstance(builder, "shop"));
-        using var mail = await TestHost.StartAsync(builder => AddInstance(builder, "mail"), "", first);
+        using var first = await TestService.StartAsync(builder => AddInstance(builder, "shop"));
+        using var mail = await TestService.StartAsync(builder => AddInstance(builder, "mail"), "", first);
         await Deadline.UntilAsync(
-            () => first.Cluster().GetMetadata(mail.Cluster().Identity).Tags.Count > 0,
+            () => first.Cluster.GetMetadata(mail.Cluster.Identity).Tags.Count > 0,
             () => "the other service is known"
         );
         Assert.Equal(HealthStatus.Degraded, await HealthOf(first));
 
-        using var second = await TestHost.StartAsync(builder => AddInstance(builder, "shop"), "", first);
+        using var second = await TestService.StartAsync(builder => AddInstance(builder, "shop"), "", first);
 
         var map = await first
             .Ownership()
-            .UntilAsync("the second owns keys", map => map.Members.Contains(second.Cluster().Identity));
+            .UntilAsync("the second owns keys", map => map.Members.Contains(second.Cluster.Identity));
         Assert.Equal(2, map.Members.Count);
         Assert.Equal(HealthStatus.Healthy, await HealthOf(first));
     }
 
-    private static void AddOwnership(HostApplicationBuilder builder) =>
+    private static void AddOwnership(IHostApplicationBuilder builder) =>
         builder.Services.AddSwim().AddOwnership();
 
-    private static void AddInstance(HostApplicationBuilder builder, string service)
+    private static void AddInstance(IHostApplicationBuilder builder, string service)
     {
         builder.Configuration["Swim:InstanceOf"] = service;
         builder.Configuration["Swim:MinimumMembers"] = "2";
@@ -71,11 +71,11 @@ public sealed class SharedClusterTests
         AddOwnership(builder);
     }
 
-    private static async Task<HealthStatus> HealthOf(IHost host) =>
+    private static async Task<HealthStatus> HealthOf(TestHost host) =>
         (
             await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Deadline.Token)
         ).Status;
 
-    private static string HintOf(IHost host) =>
-        string.Concat(host.Cluster().Hints.Where(hint => hint.Kind == SwimHintKind.ForeignOwner));
+    private static string HintOf(TestHost host) =>
+        string.Concat(host.Cluster.Hints.Where(hint => hint.Kind == SwimHintKind.ForeignOwner));
 }

@@ -177,7 +177,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
                 return JobService.UntilCancelledAsync(token);
             },
             options,
-            _log,
+            _log.Logger,
             stop
         );
 

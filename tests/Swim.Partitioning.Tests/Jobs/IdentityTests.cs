@@ -42,13 +42,13 @@ public sealed class IdentityTests
     [Fact]
     public async Task Functions_without_a_name_are_one_job_whatever_their_methods_are_called()
     {
-        await using var first = TestHost.StartNode();
-        await using var second = TestHost.StartNode(first);
+        await using var first = TestService.StartNode();
+        await using var second = TestService.StartNode(first);
         using var stop = new CancellationTokenSource();
         var log = new KeptLog();
         var running = ClusterJob.RunAsync(first, OldNameAsync, _options, null, stop.Token);
         await RunsAsync(1);
-        _ = ClusterJob.RunAsync(second, NewNameAsync, _options, log, Deadline.Token);
+        _ = ClusterJob.RunAsync(second, NewNameAsync, _options, log.Logger, Deadline.Token);
 
         await log.SaysAsync("which holds its lease");
         Assert.Single(_runs);
@@ -65,8 +65,8 @@ public sealed class IdentityTests
     [Trait("Tier", "Long")]
     public async Task A_job_that_was_stopped_starts_again_in_its_process(bool hasOtherVoter)
     {
-        await using var node = TestHost.StartNode();
-        await using var other = TestHost.StartNode(node);
+        await using var node = TestService.StartNode();
+        await using var other = TestService.StartNode(node);
         using var stop = new CancellationTokenSource();
         using var stopOther = new CancellationTokenSource();
         var running = ClusterJob.RunAsync(node, OldNameAsync, _options, null, stop.Token);
@@ -76,7 +76,7 @@ public sealed class IdentityTests
         if (hasOtherVoter)
         {
             var log = new KeptLog();
-            runningAtOther = ClusterJob.RunAsync(other, NewNameAsync, _options, log, stopOther.Token);
+            runningAtOther = ClusterJob.RunAsync(other, NewNameAsync, _options, log.Logger, stopOther.Token);
             await log.SaysAsync("which holds its lease");
         }
 
@@ -96,7 +96,7 @@ public sealed class IdentityTests
     [Fact]
     public async Task Long_names_that_differ_at_their_ends_keep_their_own_runs()
     {
-        await using var node = TestHost.StartNode();
+        await using var node = TestService.StartNode();
         string[] names = [new string('x', 200) + "1", new string('x', 200) + "2"];
 
         foreach (var name in names)
@@ -113,7 +113,7 @@ public sealed class IdentityTests
     [Fact]
     public async Task A_member_that_has_no_name_left_for_a_lease_warns_and_runs_the_job()
     {
-        await using var node = TestHost.StartNode();
+        await using var node = TestService.StartNode();
         var log = new KeptLog();
 
         for (var name = 0; name < MessagingOptions.MaxNames; name++)
@@ -121,7 +121,7 @@ public sealed class IdentityTests
             _ = node.Messenger.Subscribe($"topic{name}");
         }
 
-        _ = ClusterJob.RunAsync(node, OldNameAsync, _options, log, Deadline.Token);
+        _ = ClusterJob.RunAsync(node, OldNameAsync, _options, log.Logger, Deadline.Token);
 
         await log.SaysAsync("It has no lease, so each side of a partition runs it");
         await RunsAsync(1);

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Partitioning.Tests.Jobs;
@@ -11,22 +9,25 @@ public sealed class RunEndTests
     private const int FileFailed = 10;
     private const int DoesNotEnd = 11;
 
-    private readonly IdLog _log = new();
+    private readonly KeptLog _log = new();
 
     [Fact]
     public async Task A_run_that_returns_has_its_token_cancelled_at_once_and_without_a_warning()
     {
-        await using var node = TestHost.StartNode();
+        await using var node = TestService.StartNode();
         using var stop = new CancellationTokenSource();
         var clock = new FakeTimeProvider();
         var began = new TaskCompletionSource();
         var mayReturn = new TaskCompletionSource();
         var cancelled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var options = new ClusterJobOptions { SettleTime = TimeSpan.FromMilliseconds(1) };
-        var running = new JobRunner(JobIdentity.Named("report"), RunAsync, options, clock, _log).RunAsync(
-            node,
-            stop.Token
-        );
+        var running = new JobRunner(
+            JobIdentity.Named("report"),
+            RunAsync,
+            options,
+            clock,
+            _log.Logger
+        ).RunAsync(node, stop.Token);
         await Deadline.UntilAsync(HasBegun, () => "the job begins");
 
         // The clock stands still from here on, so no timer can make the runner look.
@@ -60,7 +61,7 @@ public sealed class RunEndTests
     public void A_file_that_cannot_be_written_is_logged_once_for_each_outage()
     {
         using var folder = new Folder();
-        var file = new LastRunFile("report", folder["state/report"], _log);
+        var file = new LastRunFile("report", folder["state/report"], _log.Logger);
 
         file.Save(RanOnDay(1));
         file.Save(RanOnDay(2));
@@ -81,7 +82,7 @@ public sealed class RunEndTests
     [InlineData("ran 0001-01-01T00:00:00Z", false)]
     public async Task Only_a_run_after_1970_is_the_last_run(string mark, bool isRun)
     {
-        await using var node = TestHost.StartNode();
+        await using var node = TestService.StartNode();
 
         await node.SetStateAsync(RunMark.KeyOf("report"), mark, Deadline.Token);
 
@@ -105,10 +106,14 @@ public sealed class RunEndTests
         var ranAt = new TaskCompletionSource<NodeIdentity>(
             TaskCreationOptions.RunContinuationsAsynchronously
         );
-        using var oldest = await TestHost.StartAsync(builder => Add(builder.Services, "other"));
-        using var named = await TestHost.StartAsync(builder => Add(builder.Services, "chosen"), "", oldest);
+        using var oldest = await TestService.StartAsync(builder => Add(builder.Services, "other"));
+        using var named = await TestService.StartAsync(
+            builder => Add(builder.Services, "chosen"),
+            "",
+            oldest
+        );
 
-        Assert.Equal(named.Cluster().Identity, await ranAt.Task.Within("the job runs"));
+        Assert.Equal(named.Cluster.Identity, await ranAt.Task.Within("the job runs"));
 
         void Add(IServiceCollection services, string name) =>
             services
@@ -129,23 +134,5 @@ public sealed class RunEndTests
             ranAt.TrySetResult(cluster.Identity);
             return Task.CompletedTask;
         }
-    }
-
-    private sealed class IdLog : ILogger
-    {
-        public ConcurrentQueue<int> Ids { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => Ids.Enqueue(eventId.Id);
     }
 }

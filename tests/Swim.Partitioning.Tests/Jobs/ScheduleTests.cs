@@ -69,16 +69,20 @@ public sealed class ScheduleTests
     [Fact]
     public async Task Services_say_what_they_wait_for_and_then_all_know_the_last_run()
     {
-        using var withoutJob = await TestHost.StartAsync(builder => builder.Services.AddSwim());
-        using var first = await TestHost.StartAsync(builder => Add(builder.Services), "", withoutJob);
+        using var withoutJob = await TestService.StartAsync(builder => builder.Services.AddSwim());
+        using var first = await TestService.StartAsync(builder => Add(builder.Services), "", withoutJob);
         await HintsAsync("it needs 2 members, and this one sees 1", holds: true);
         await HintsAsync("No member owns keys", holds: true);
 
-        using var second = await TestHost.StartAsync(builder => Add(builder.Services), "role=cache", first);
+        using var second = await TestService.StartAsync(
+            builder => Add(builder.Services),
+            "role=cache",
+            first
+        );
         await HintsAsync("The job Report waits", holds: false);
         await HintsAsync("No member owns keys", holds: false);
         await Deadline.UntilAsync(
-            () => ClusterJob.LastRunOf(second.Cluster(), "Report") is not null,
+            () => ClusterJob.LastRunOf(second.Cluster, "Report") is not null,
             () => "the second knows of a run"
         );
         await second.StopAsync(Deadline.Token);
@@ -87,7 +91,7 @@ public sealed class ScheduleTests
 
         Task HintsAsync(string text, bool holds) =>
             Deadline.UntilAsync(
-                () => first.Cluster().Hints.Any(hint => hint.Text.Contains(text)) == holds,
+                () => first.Cluster.Hints.Any(hint => hint.Text.Contains(text)) == holds,
                 () => $"'{text}' is {holds}"
             );
 

@@ -1,25 +1,21 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.Partitioning.Tests.Support;
 
 /// <summary>A service with jobs, which keeps its log and its runs. Disposing stops it.</summary>
-internal sealed class JobService : IAsyncDisposable
+internal sealed class JobService : TestHost
 {
     /// <summary>A schedule that is not due during a test, because it names a day half a year away.</summary>
     public static readonly string NotSoon = $"0 0 1 {DateTime.UtcNow.AddMonths(6).Month} *";
 
     public static readonly TimeSpan ShortSettleTime = TimeSpan.FromMilliseconds(50);
 
-    private IHost _host = null!;
-
-    public IServiceProvider Services => _host.Services;
-
-    public ISwimCluster Cluster => _host.Cluster();
-
-    public KeptLog Log { get; } = new();
+    private JobService(Action<ISwimBuilder> add, JobService? seed)
+    {
+        Builder.Services.AddSingleton(this).AddHealthChecks().AddSwimJobs();
+        add(AddMember(seed?.Cluster));
+    }
 
     /// <summary>The runs of <see cref="Report"/> that have begun here, as they were injected.</summary>
     public ConcurrentQueue<JobRun> Runs { get; } = [];
@@ -27,24 +23,19 @@ internal sealed class JobService : IAsyncDisposable
     /// <summary>What a run of <see cref="Report"/> does.</summary>
     public Func<CancellationToken, Task> Work { get; set; } = _ => Task.CompletedTask;
 
-    public static async Task<JobService> StartAsync(Action<ISwimBuilder> add, JobService? seed = null)
-    {
-        var service = new JobService();
-        await service.StartHostAsync(add, seed);
-        return service;
-    }
+    public static Task<JobService> StartAsync(Action<ISwimBuilder> add, JobService? seed = null) =>
+        new JobService(add, seed).StartedAsync();
 
     /// <summary>Starts a service with the job <see cref="Report"/>, which by default runs only on request.</summary>
-    public static async Task<JobService> WithReportAsync(
+    public static Task<JobService> WithReportAsync(
         Action<ClusterJobOptions>? configure = null,
         JobService? seed = null,
         Func<CancellationToken, Task>? work = null
     )
     {
-        var service = new JobService();
+        var service = new JobService(swim => swim.AddClusterJob<Report>(Configure), seed);
         service.Work = work ?? service.Work;
-        await service.StartHostAsync(swim => swim.AddClusterJob<Report>(Configure), seed);
-        return service;
+        return service.StartedAsync();
 
         void Configure(ClusterJobOptions options)
         {
@@ -79,25 +70,7 @@ internal sealed class JobService : IAsyncDisposable
         IReadOnlyList<JobRunRecord> Recent() => ClusterJob.RecentRunsOf(Cluster, name);
     }
 
-    public Task StopAsync() => _host.StopAsync(Deadline.Token).Within("the service stops");
-
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync();
-        await ((IAsyncDisposable)_host).DisposeAsync();
-    }
-
-    private async Task StartHostAsync(Action<ISwimBuilder> add, JobService? seed) =>
-        _host = await TestHost.StartAsync(
-            builder =>
-            {
-                builder.Logging.AddProvider(Log);
-                builder.Services.AddSingleton(this).AddHealthChecks().AddSwimJobs();
-                add(builder.Services.AddSwim());
-            },
-            "",
-            seed is null ? [] : [seed._host]
-        );
+    public Task StopAsync() => StopAsync(Deadline.Token).Within("the service stops");
 }
 
 /// <summary>The job of a <see cref="JobService"/>.</summary>

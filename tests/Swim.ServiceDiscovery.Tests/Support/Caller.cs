@@ -1,34 +1,24 @@
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Swim.ServiceDiscovery.Tests.Support;
 
 /// <summary>A service that calls others by name.</summary>
-internal sealed class Caller(IHost host) : IAsyncDisposable
+internal sealed class Caller : TestHost
 {
-    public IServiceProvider Services => host.Services;
-
-    public ISwimCluster Cluster => Services.GetRequiredService<ISwimCluster>();
-
-    public static async Task<Caller> StartAsync(
+    public static Task<Caller> StartAsync(
         Peers peers,
         Action<IServiceCollection>? configure = null,
         params (string Key, string Value)[] configuration
     )
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.ClearProviders();
-        builder.Configuration.AddInMemoryCollection(
-            configuration.ToDictionary(entry => entry.Key, entry => (string?)entry.Value)
-        );
-        builder.Services.AddSwim(peers.Quicken);
-        builder.Services.AddServiceDiscovery().AddSwimServiceEndpointProvider();
-        configure?.Invoke(builder.Services);
-        var host = builder.Build();
-        await host.StartAsync(Deadline.Token).Within("the caller starts");
-        return new Caller(host);
+        var caller = new Caller();
+        var services = caller.Builder.Services;
+        caller.Builder.Configuration.AddConfiguration(Configuration(configuration));
+        services.AddSwim(peers.Quicken);
+        services.AddServiceDiscovery().AddSwimServiceEndpointProvider();
+        configure?.Invoke(services);
+        return caller.StartedAsync();
     }
 
     /// <summary>
@@ -55,11 +45,5 @@ internal sealed class Caller(IHost host) : IAsyncDisposable
                 $"{name} is at [{string.Join(", ", wanted)}] and not at {source}"
             );
         }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await host.StopAsync(Deadline.Token).Within("the caller stops");
-        await ((IAsyncDisposable)host).DisposeAsync();
     }
 }

@@ -30,15 +30,8 @@ internal sealed class Peers : IAsyncDisposable
     /// <summary>Lets a service join these.</summary>
     public void Quicken(SwimOptions options)
     {
-        options.Bind = "127.0.0.1:0";
-        options.ConfigureNode = node => node with { Config = Nodes.Patient };
-        options.JoinRetryMax = TimeSpan.FromMilliseconds(200);
+        TestHost.Quicken(options, _nodes.FirstOrDefault());
         options.DrainTime = TimeSpan.Zero;
-
-        foreach (var node in _nodes.Take(1))
-        {
-            options.Seeds.Add(node.Identity.EndPoint.ToString());
-        }
     }
 
     public static Dictionary<string, string> ToTags(params (string Key, string Value)[] tags) =>

@@ -32,7 +32,12 @@ internal sealed class Detour : IAsyncDisposable
         }
     }
 
-    public void Advertise(SwimOptions options) => options.Advertise = _datagrams.EndPoint.ToString();
+    /// <summary>It also restores the default configuration, because a patient member would not notice a cut.</summary>
+    public void Advertise(SwimOptions options)
+    {
+        options.Advertise = _datagrams.EndPoint.ToString();
+        options.ConfigureNode = node => node;
+    }
 
     public void Connect(LoginSite site)
     {

@@ -1,14 +1,11 @@
-using System.Net;
 using System.Security.Claims;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Testing;
 using Swim.AspNetCore;
 
 namespace Swim.Web.Tests.DataProtection;
@@ -27,72 +24,52 @@ internal sealed record SiteSetup
 }
 
 /// <summary>One instance of an application with a cookie login and a form, on Kestrel and with a real member.</summary>
-internal sealed class LoginSite : IAsyncDisposable
+internal sealed class LoginSite : TestWebHost
 {
     private static readonly string ClusterKey = SwimKey.Create().Reveal();
     private static readonly HttpClient Http = new(
         new SocketsHttpHandler { UseCookies = false, UseProxy = false }
     );
 
-    private bool _isDisposed;
-
     public LoginSite(SiteSetup setup)
+        : base(
+            new WebApplicationOptions
+            {
+                ApplicationName = setup.Application,
+                ContentRootPath = setup.ContentRoot,
+            }
+        )
     {
-        var builder = WebApplication.CreateEmptyBuilder(
-            new() { ApplicationName = setup.Application, ContentRootPath = setup.ContentRoot }
-        );
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Logging.SetMinimumLevel(LogLevel.Trace).AddProvider(new FakeLoggerProvider(Log));
-        builder.Services.AddRouting();
-        var protection = builder.Services.AddDataProtection();
+        Builder.Logging.SetMinimumLevel(LogLevel.Trace);
+        var protection = Builder.Services.AddDataProtection();
 
         if (setup.UsesSwim)
         {
             _ = setup.Directory is { } directory
                 ? protection.PersistKeysToSwim(new DirectoryInfo(directory))
                 : protection.PersistKeysToSwim();
-            builder.Services.AddSwim(options => Configure(options, setup));
+            AddMember().Configure(options => Configure(options, setup));
         }
 
         setup.Protection?.Invoke(protection);
 
         // These come last, because each adds Data Protection again.
-        builder.Services.AddAuthentication().AddCookie();
-        builder.Services.AddAntiforgery();
-        App = builder.Build();
+        Builder.Services.AddAuthentication().AddCookie();
+        Builder.Services.AddAntiforgery();
         Map(App, setup);
     }
 
-    public WebApplication App { get; }
+    public XmlKeyManager Keys => (XmlKeyManager)Services.GetRequiredService<IKeyManager>();
 
-    public FakeLogCollector Log { get; } = new();
-
-    public ISwimCluster Cluster => App.Services.GetRequiredService<ISwimCluster>();
-
-    public XmlKeyManager Keys => (XmlKeyManager)App.Services.GetRequiredService<IKeyManager>();
-
-    public IDataProtector Protector => App.Services.GetDataProtector("test");
+    public IDataProtector Protector => Services.GetDataProtector("test");
 
     public Guid[] KeyIds => [.. Keys.GetAllKeys().Select(key => key.KeyId).Order()];
 
     public IEnumerable<string> Problems =>
         Cluster.Hints.Where(hint => hint.Kind == SwimHintKind.LoginsAtRisk).Select(hint => hint.Text);
 
-    public static async Task<LoginSite> StartAsync(SiteSetup? setup = null)
-    {
-        var site = new LoginSite(setup ?? new());
-
-        try
-        {
-            await site.App.StartAsync(Deadline.Token);
-            return site;
-        }
-        catch
-        {
-            await site.App.DisposeAsync();
-            throw;
-        }
-    }
+    public static Task<LoginSite> StartAsync(SiteSetup? setup = null) =>
+        new LoginSite(setup ?? new()).StartedAsync();
 
     public Guid CreateKey() =>
         Keys.CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90)).KeyId;
@@ -117,7 +94,7 @@ internal sealed class LoginSite : IAsyncDisposable
         string? token = null
     )
     {
-        using var request = new HttpRequestMessage(method, App.Urls.Single() + path);
+        using var request = new HttpRequestMessage(method, Url + path);
 
         if (cookie is not null)
         {
@@ -137,19 +114,8 @@ internal sealed class LoginSite : IAsyncDisposable
         return (await response.Content.ReadAsStringAsync(Deadline.Token), set);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (!_isDisposed)
-        {
-            _isDisposed = true;
-            await App.StopAsync(Deadline.Token);
-            await App.DisposeAsync();
-        }
-    }
-
     private static void Configure(SwimOptions options, SiteSetup setup)
     {
-        options.Bind = "127.0.0.1:0";
         options.DrainTime = TimeSpan.Zero;
         options.LeaveTimeout = TimeSpan.FromSeconds(5);
 
@@ -158,11 +124,8 @@ internal sealed class LoginSite : IAsyncDisposable
             options.Keys.Add(ClusterKey);
         }
 
-        if (setup.Seed is { } seed)
-        {
-            options.Seeds.Add(seed.Cluster.Identity.EndPoint.ToString());
-        }
-
+        // The seed may advertise a detour, so its address is that of its identity.
+        options.Seeds.Add($"{setup.Seed?.Cluster.Identity.EndPoint}");
         setup.Swim?.Invoke(options);
     }
 

@@ -42,7 +42,7 @@ public sealed class HubCrashTests : HubFarm
         await survivor.Clients.All.SendAsync("Text", "after the crash", Deadline.Token);
         await ownClient.ExpectAsync("after the crash");
         await Deadline.UntilAsync(
-            () => survivor.Log.Any(entry => entry.Id.Id == 202),
+            () => survivor.Warnings.Any(entry => entry.Id.Id == 202),
             () => "the crash is logged"
         );
         Assert.Equal(1, survivor.Count("losses/vanished"));

@@ -135,7 +135,7 @@ public sealed class HubLifetimeTests : HubFarm
         }
 
         await staying.WaitForTablesAsync(1);
-        Assert.Empty(staying.Log);
+        Assert.Empty(staying.Warnings);
     }
 
     [Fact]

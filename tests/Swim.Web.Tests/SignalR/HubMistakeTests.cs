@@ -70,7 +70,7 @@ public sealed class HubMistakeTests : HubFarm
         await server.Clients.All.SendAsync("Text", "hello", Deadline.Token);
 
         await client.ExpectAsync("hello");
-        Assert.Equal(209, Assert.Single(server.Log).Id.Id);
+        Assert.Equal(209, Assert.Single(server.Warnings).Id.Id);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class HubMistakeTests : HubFarm
         await json.ExpectAsync("only JSON", "both");
         await binary.ExpectAsync("both");
         Assert.Contains("'messagepack'", error.Message);
-        Assert.Equal(205, Assert.Single(full.Log).Id.Id);
+        Assert.Equal(205, Assert.Single(full.Warnings).Id.Id);
         Assert.Equal(1, full.Count("losses/protocol"));
     }
 
@@ -167,6 +167,6 @@ public sealed class HubMistakeTests : HubFarm
         await client.ExpectAsync("hello");
         Assert.Contains("reads version 1", error.Message);
         Assert.Equal(frames.Length + 1, server.Count("losses/unreadable"));
-        Assert.Contains("It has version 2", Assert.Single(server.Log).Message);
+        Assert.Contains("It has version 2", Assert.Single(server.Warnings).Message);
     }
 }

@@ -184,7 +184,7 @@ public sealed class HubRoutingTests : HubFarm
 
         await client.ExpectAsync("hello");
         Assert.Equal(1, sender.Count("losses/gap"));
-        Assert.Equal(202, Assert.Single(sender.Log).Id.Id);
+        Assert.Equal(202, Assert.Single(sender.Warnings).Id.Id);
         await sender.WaitForTablesAsync(1);
     }
 
@@ -205,7 +205,7 @@ public sealed class HubRoutingTests : HubFarm
         await sender.App.StopAsync(Deadline.Token);
 
         Assert.Equal(2, sender.Count("losses/not_sent"));
-        Assert.Contains(sender.Log, entry => entry.Id.Id == 201);
+        Assert.Contains(sender.Warnings, entry => entry.Id.Id == 201);
     }
 
     [Theory]

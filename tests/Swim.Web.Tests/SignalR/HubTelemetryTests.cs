@@ -13,7 +13,7 @@ public sealed class HubTelemetryTests : HubFarm
         var rows = Regex.Matches(page, @"^\| `(swim\.[\w.]+)` \| counter \| `(.+?)`", RegexOptions.Multiline);
 
         Assert.Equal(
-            server.Instruments.Select(instrument => $"{instrument.Name} {instrument.Unit}"),
+            server.Meters.Instruments.Select(instrument => $"{instrument.Name} {instrument.Unit}"),
             rows.Select(row => $"{row.Groups[1]} {row.Groups[2]}")
         );
     }

@@ -39,7 +39,7 @@ public sealed class SlowClientTests : HubFarm
 
         await SendToAllAsync(server, await ConnectAsync(server));
 
-        Assert.Equal(204, Assert.Single(server.Log).Id.Id);
+        Assert.Equal(204, Assert.Single(server.Warnings).Id.Id);
         Assert.True(server.Count("losses/slow_client") > 0);
         await Assert.ThrowsAsync<WebSocketException>(() => ReadAsync(slow, type: 0));
     }

@@ -1,28 +1,26 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Diagnostics.Metrics.Testing;
-using Microsoft.Extensions.Logging;
 using Swim.Partitioning;
 
 namespace Swim.Web.Tests.Forwarding.Support;
 
 /// <summary>One instance of an application that forwards requests, with a real server.</summary>
-internal sealed class Shard(string name, WebApplication app) : IAsyncDisposable
+internal sealed class Shard : TestWebHost
 {
-    private readonly MetricCollector<long> _requests = Collect(app, "swim.forwarding.requests");
-    private readonly MetricCollector<long> _retries = Collect(app, "swim.forwarding.retries");
+    private readonly Meters _meters;
 
-    public string Name => name;
+    public Shard(string name, Action<Shard> configure)
+        : base(WebApplication.CreateSlimBuilder())
+    {
+        Name = name;
+        configure(this);
+        _meters = Measure("swim.forwarding.");
+    }
 
-    public WebApplication App => app;
+    public string Name { get; }
 
-    public string Url => app.Urls.First();
-
-    public ISwimCluster Cluster => app.Services.GetRequiredService<ISwimCluster>();
-
-    public IOwnership Ownership => app.Services.GetRequiredService<IOwnership>();
+    public IOwnership Ownership => Services.GetRequiredService<IOwnership>();
 
     /// <summary>The bodies of the requests that <see cref="EchoAsync"/> has run here.</summary>
     public ConcurrentQueue<string> Handled { get; } = [];
@@ -32,32 +30,15 @@ internal sealed class Shard(string name, WebApplication app) : IAsyncDisposable
     {
         var body = await new StreamReader(request.Body).ReadToEndAsync(request.HttpContext.RequestAborted);
         Handled.Enqueue(body);
-        return $"{name}:{body}";
+        return $"{Name}:{body}";
     }
 
-    public int Requests(string outcome) => Count(_requests, outcome);
+    public int Requests(string outcome) => (int)_meters.Sum("swim.forwarding.requests", outcome);
 
-    public int Retries(string reason) => Count(_retries, reason);
+    public int Retries(string reason) => (int)_meters.Sum("swim.forwarding.retries", reason);
 
     public Task RetriesAsync(string reason) =>
-        Deadline.UntilAsync(() => Retries(reason) > 0, () => $"{name} retries because of {reason}");
+        Deadline.UntilAsync(() => Retries(reason) > 0, () => $"{Name} retries because of {reason}");
 
-    public IEnumerable<string> Logged(int id) =>
-        from entry in app.Services.GetFakeLogCollector().GetSnapshot()
-        where entry.Category == "Swim.Yarp" && entry.Id.Id == id
-        select entry.Message;
-
-    public async ValueTask DisposeAsync()
-    {
-        await app.StopAsync(Deadline.Token).Within($"{name} stops");
-        await app.DisposeAsync();
-        _requests.Dispose();
-        _retries.Dispose();
-    }
-
-    private static MetricCollector<long> Collect(WebApplication app, string instrument) =>
-        new(app.Services.GetRequiredService<IMeterFactory>(), "Swim", instrument);
-
-    private static int Count(MetricCollector<long> collector, string attribute) =>
-        collector.GetMeasurementSnapshot().Count(measurement => measurement.Tags.Values.Contains(attribute));
+    public IEnumerable<string> Logged(int id) => Log.Of("Swim.Yarp", id).Select(entry => entry.Message);
 }

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Swim.Partitioning;
 
 namespace Swim.Web.Tests.Forwarding.Support;
@@ -31,30 +30,7 @@ internal sealed class Shards : IAsyncDisposable
 
     public async Task<Shard> StartAsync(bool forwards = true)
     {
-        var name = $"{(char)('a' + _all.Count)}";
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders().AddFakeLogging();
-        builder.Configuration["Urls"] = "http://127.0.0.1:0";
-        builder.Configuration["Swim:Bind"] = "127.0.0.1:0";
-        builder.Configuration["Swim:Name"] = name;
-        builder.Configuration["Swim:Keys"] = _key;
-        builder.Configuration["Swim:Seeds"] = _all.FirstOrDefault()?.Cluster.LocalEndPoint.ToString();
-        var config = SwimConfig.Local() with
-        {
-            SuspectToDownAfter = TimeSpan.FromMinutes(10),
-            AccountableAccusers = false,
-        };
-        var swim = builder
-            .Services.AddSwim(options => options.ConfigureNode = node => node with { Config = config })
-            .AddOwnership(options => options.WeightTag = name);
-
-        if (forwards)
-        {
-            swim.AddOwnerForwarding(options => options.RetryTimeout = Deadline.Generous);
-        }
-
-        Configure?.Invoke(builder, swim);
-        var shard = new Shard(name, builder.Build());
+        var shard = new Shard($"{(char)('a' + _all.Count)}", shard => AddServices(shard, forwards));
         _all.Add(shard);
         Map?.Invoke(shard.App, shard);
 
@@ -65,8 +41,7 @@ internal sealed class Shards : IAsyncDisposable
                 .ForwardToOwner("id");
         }
 
-        await shard.App.StartAsync(Deadline.Token).Within($"{name} starts");
-        return shard;
+        return await shard.StartedAsync();
     }
 
     /// <summary>Makes the viewers take one instance for the owner of all keys, or none if it is null.</summary>
@@ -101,6 +76,22 @@ internal sealed class Shards : IAsyncDisposable
     {
         Client.Dispose();
         await Task.WhenAll(_all.Select(shard => shard.DisposeAsync().AsTask()));
+    }
+
+    private void AddServices(Shard shard, bool forwards)
+    {
+        shard.Builder.Configuration["Swim:Name"] = shard.Name;
+        shard.Builder.Configuration["Swim:Keys"] = _key;
+        var swim = shard
+            .AddMember(_all.FirstOrDefault()?.Cluster)
+            .AddOwnership(options => options.WeightTag = shard.Name);
+
+        if (forwards)
+        {
+            swim.AddOwnerForwarding(options => options.RetryTimeout = Deadline.Generous);
+        }
+
+        Configure?.Invoke(shard.Builder, swim);
     }
 }
 
