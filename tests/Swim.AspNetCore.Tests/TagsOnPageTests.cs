@@ -34,6 +34,7 @@ public sealed class TagsOnPageTests(Chromium browser) : PageTests(browser)
             ("job.Shop.Billing.MonthlyStatements", "on"),
             ("job.type", "batch"),
             ("cache.stock", "on"),
+            ("memory-cache.prices", "on"),
             ("service.stock", "http://10.1.0.2:8080")
         );
         var page = await OpenAsync(Cluster);
@@ -47,7 +48,7 @@ public sealed class TagsOnPageTests(Chromium browser) : PageTests(browser)
             [
                 "Services: stock",
                 "Jobs: Invoices, Shop.Billing.MonthlyStatements",
-                "Caches: stock",
+                "Caches: prices, stock",
                 "job.type=batch",
             ],
             await page.Row($"{Other.EndPoint}").Locator(".said span").AllInnerTextsAsync()

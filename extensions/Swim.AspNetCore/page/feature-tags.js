@@ -3,7 +3,7 @@
 const kinds = [
   { title: "Services", pattern: /^service\.(.+)$/s, isFlag: false },
   { title: "Jobs", pattern: /^job\.(.+)$/s, isFlag: true },
-  { title: "Caches", pattern: /^(?:fusion-|output-)?cache\.(.+)$/s, isFlag: true },
+  { title: "Caches", pattern: /^(?:fusion-|memory-|output-)?cache\.(.+)$/s, isFlag: true },
 ];
 
 /**
