@@ -101,10 +101,22 @@ let private processes: Test list =
             Expect.equal (run.Exit()) 2 "misused"
     ]
 
+let private sizes: Test =
+    testCase "a page has its sizes in the units of the browser"
+    <| fun () ->
+        let table =
+            Json.JsonElement.Parse
+                """{ "columns": [ { "field": "size", "title": "Size", "kind": "bytes" } ],
+                     "rows": [ { "size": 1023 }, { "size": 1024 }, { "size": 1536 }, { "size": 1048576 } ] }"""
+
+        let lines = Pages.PageText.lines true [ table ] table |> List.map _.Trim()
+        Expect.equal lines [ "SIZE"; "1023 B"; "1 KiB"; "1.5 KiB"; "1 MiB" ] "the lines"
+
 let tests: Test =
     testList
         "output"
         [
+            sizes
             yield! queue
             if OperatingSystem.IsLinux() then
                 long testList "of processes" processes

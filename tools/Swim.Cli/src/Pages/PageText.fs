@@ -61,6 +61,13 @@ module PageText =
         elif seconds < 7200.0 then figure (seconds / 60.0) + " min"
         else figure (seconds / 3600.0) + " h"
 
+    let private size (bytes: float) : string =
+        let kibibytes = bytes / 1024.0
+
+        if kibibytes < 1.0 then figure bytes + " B"
+        elif kibibytes < 1024.0 then figure kibibytes + " KiB"
+        else figure (kibibytes / 1024.0) + " MiB"
+
     let private time (value: JsonElement) : string =
         match value.TryGetDateTimeOffset() with
         | true, time ->
@@ -87,7 +94,7 @@ module PageText =
         | "member", _ -> members (PageField.itemsOf value)
         | "time", JsonValueKind.String -> time value
         | "number", JsonValueKind.Number -> figure (value.GetDouble())
-        | "bytes", JsonValueKind.Number -> figure (value.GetDouble()) + " B"
+        | "bytes", JsonValueKind.Number -> size (value.GetDouble())
         | "seconds", JsonValueKind.Number -> duration (value.GetDouble())
         | "share", JsonValueKind.Number -> figure (100.0 * value.GetDouble()) + "%"
         | _ -> PageField.itemsOf value |> List.map _.ToString() |> String.concat ", "
