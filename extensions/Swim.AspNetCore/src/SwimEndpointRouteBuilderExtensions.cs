@@ -31,7 +31,7 @@ public static class SwimEndpointRouteBuilderExtensions
         this IEndpointRouteBuilder endpoints,
         string pattern = "/swim",
         SwimDashboardOptions? options = null
-    ) => endpoints.MapSwim(pattern, services => services.GetRequiredService<ISwimCluster>(), options);
+    ) => endpoints.MapSwim(pattern, RegisteredMember, options);
 
     /// <summary>Maps the dashboard page and its JSON endpoints for the given member.</summary>
     /// <param name="endpoints">The application to map the dashboard into.</param>
@@ -79,4 +79,10 @@ public static class SwimEndpointRouteBuilderExtensions
         OpenDashboardWarning.Register(endpoints.ServiceProvider, group, options);
         return group;
     }
+
+    private static ISwimCluster RegisteredMember(IServiceProvider services) =>
+        services.GetService<ISwimCluster>()
+        ?? throw new InvalidOperationException(
+            "MapSwim needs a member of a cluster. Call builder.Services.AddSwim(), or pass a member to MapSwim."
+        );
 }
