@@ -4,11 +4,8 @@ namespace Swim.JobFaults;
 internal sealed class StuckException(string message) : Exception(message);
 
 /// <summary>Members on machines of their own, and one spare machine for a newcomer.</summary>
-internal sealed class Cluster(string name, int size, string logs) : IAsyncDisposable
+internal sealed class Cluster(string name, int size, string logs) : ProcessCluster<MemberProcess>
 {
-    private readonly Dictionary<int, MemberProcess> _members = [];
-    private int _starts;
-
     public int Size => size;
 
     public int SpareMachine => size;
@@ -16,8 +13,6 @@ internal sealed class Cluster(string name, int size, string logs) : IAsyncDispos
     public Network Network { get; } = new(name);
 
     public History History { get; } = new(Path.Combine(logs, $"{name}.log"));
-
-    public MemberProcess this[int machine] => _members[machine];
 
     public static async Task WaitAsync(string what, double seconds, Func<bool> isDone)
     {
@@ -38,7 +33,7 @@ internal sealed class Cluster(string name, int size, string logs) : IAsyncDispos
     public int? HolderOf(string job)
     {
         var holder = History.RunsOf(job).LastOrDefault()?.Begin.Member;
-        return _members
+        return Places
             .Where(member => member.Value.Name == holder)
             .Select(member => (int?)member.Key)
             .FirstOrDefault();
@@ -55,24 +50,28 @@ internal sealed class Cluster(string name, int size, string logs) : IAsyncDispos
             $"--Swim:Bind={Network.AddressOf(machine)}:7946",
             $"--Swim:Seeds={string.Join(',', seeds)}",
         ];
-        _members[machine] = new MemberProcess(
-            $"m{machine + 1}p{++_starts}",
-            [.. Network.On(machine), .. Sandbox.Self, MemberService.Command, .. settings],
-            History
-        );
+        string[] command =
+        [
+            .. Network.On(machine),
+            .. ChildProcess.OwnCommand,
+            MemberService.Command,
+            .. settings,
+        ];
+        Add(new MemberProcess($"m{machine + 1}p{Started.Count + 1}", command, History), machine);
     }
 
     public async Task KillAsync(int machine)
     {
-        _members.Remove(machine, out var member);
-        await member!.EndAsync(Signal.Kill);
+        var member = this[machine];
+        Remove(machine);
+        await member.EndAsync(Signal.Kill);
     }
 
     public async Task StopAsync(int machine)
     {
-        var member = _members[machine];
+        var member = this[machine];
         var code = await member.EndAsync(Signal.Terminate);
-        _members.Remove(machine);
+        Remove(machine);
 
         if (code != 0)
         {
@@ -100,7 +99,7 @@ internal sealed class Cluster(string name, int size, string logs) : IAsyncDispos
         await Network.HealAsync();
         History.Note("the network is whole");
 
-        foreach (var machine in Enumerable.Range(0, size).Except(_members.Keys).ToList())
+        foreach (var machine in Enumerable.Range(0, size).Except(Places.Keys).ToList())
         {
             Start(machine);
         }
@@ -114,15 +113,16 @@ internal sealed class Cluster(string name, int size, string logs) : IAsyncDispos
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_members.Values.Select(member => member.EndAsync(Signal.Kill)));
+        await Task.WhenAll(Members.Select(member => member.EndAsync(Signal.Kill)));
+        await base.DisposeAsync();
         Network.Dispose();
         History.Dispose();
     }
 
     private bool SeeEachOther() =>
-        _members.Values.FirstOrDefault(member => member.HasExited) is { } crashed
+        Members.FirstOrDefault(member => member.HasExited) is { } crashed
             ? throw new StuckException($"{crashed.Name} has exited by itself.")
-            : _members.Values.All(member => member.Sees == _members.Count);
+            : Members.All(member => member.Sees == Places.Count);
 }

@@ -120,7 +120,7 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
 
     private async Task<Process> StartProxyAsync()
     {
-        var proxy = Tool.Start([.. Network.On(_victim), .. Sandbox.Self, Proxy.Command]);
+        var proxy = Tool.Start([.. Network.On(_victim), .. ChildProcess.OwnCommand, Proxy.Command]);
         var line = await proxy.StandardOutput.ReadLineAsync().WaitAsync(Tool.Deadline);
         scene.Cluster.History.Note(
             $"the proxy is {line ?? throw new StuckException("The proxy has not started.")}"

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 
@@ -14,23 +13,18 @@ internal enum Signal
 }
 
 /// <summary>A process that runs <see cref="MemberService"/>, and whose output goes to the history.</summary>
-internal sealed class MemberProcess
+internal sealed class MemberProcess : ChildProcess
 {
-    private readonly Process _process;
     private readonly History _history;
-    private readonly Task _output;
     private volatile int _sees;
     private volatile bool _knowsHolder;
 
     public MemberProcess(string name, string[] command, History history)
+        : base([.. command, $"--Process={name}"], Tool.Deadline)
     {
         Name = name;
         _history = history;
-        _process = Tool.Start([.. command, $"--Process={name}"]);
-        _output = Task.WhenAll(
-            ReadAsync(_process.StandardOutput, Record),
-            ReadAsync(_process.StandardError, Log)
-        );
+        Follow(Record, Log);
     }
 
     public string Name { get; }
@@ -41,15 +35,13 @@ internal sealed class MemberProcess
     /// <summary>Whether its job has heard from the holder. It would otherwise take the cluster for a new one if all others stopped.</summary>
     public bool KnowsHolder => _knowsHolder;
 
-    public bool HasExited => _process.HasExited;
-
     public void Send(Signal signal)
     {
         _history.Note($"{Name} gets the signal {signal}");
 
         if (!HasExited)
         {
-            _ = Kill(_process.Id, signal);
+            _ = Kill(Id, signal);
         }
     }
 
@@ -58,26 +50,18 @@ internal sealed class MemberProcess
     {
         Send(signal);
         var sentAt = Entry.Now;
-        await Task.WhenAll(_output, _process.WaitForExitAsync()).WaitAsync(Tool.Deadline);
+        var code = await ExitAsync();
 
         if (signal == Signal.Kill)
         {
             _history.Add(new Entry(sentAt, Name, EntryKind.Killed));
         }
 
-        return _process.ExitCode;
+        return code;
     }
 
     [DllImport("libc", EntryPoint = "kill")]
     private static extern int Kill(int process, Signal signal);
-
-    private static async Task ReadAsync(StreamReader stream, Action<string> handle)
-    {
-        while (await stream.ReadLineAsync() is { } line)
-        {
-            handle(line);
-        }
-    }
 
     private void Log(string line)
     {

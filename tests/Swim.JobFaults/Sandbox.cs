@@ -11,12 +11,6 @@ internal static class Sandbox
 {
     public const string Command = "sandboxed";
 
-    /// <summary>The command that starts this build.</summary>
-    public static string[] Self =>
-        Path.GetFileName(Environment.ProcessPath) == "dotnet"
-            ? [Environment.ProcessPath!, typeof(Sandbox).Assembly.Location]
-            : [Environment.ProcessPath!];
-
     public static async Task<int> RunAsync(string[] arguments)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
@@ -28,7 +22,10 @@ internal static class Sandbox
 
         string[] namespaces = ["--net", "--pid", "--mount-proc", "--fork", "--kill-child"];
         await Tool.RunAsync(["unshare", .. namespaces, "nft", "list", "ruleset"]);
-        var start = new ProcessStartInfo("unshare", [.. namespaces, .. Self, Command, .. arguments]);
+        var start = new ProcessStartInfo(
+            "unshare",
+            [.. namespaces, .. ChildProcess.OwnCommand, Command, .. arguments]
+        );
 
         // The runtime names its diagnostic sockets by process ids, which are not unique across namespaces.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";

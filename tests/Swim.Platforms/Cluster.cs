@@ -5,7 +5,7 @@ namespace Swim.Platforms;
 /// <summary>Starts the processes of the members, and owns them and their folders.</summary>
 /// <param name="programs">The programs that the members take in turn. If there are none, they run this one.</param>
 /// <param name="signs">Whether the members sign their packets.</param>
-internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : IDisposable
+internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : ProcessCluster<MemberProcess>
 {
     public const int Size = 3;
 
@@ -13,14 +13,9 @@ internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : IDis
 
     // The name has a blank because a user's folder on Windows often has one.
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("swim day ");
-    private readonly MemberProcess[] _members = new MemberProcess[Size];
-    private readonly List<MemberProcess> _started = [];
 
     /// <summary>The key that the cluster starts with.</summary>
     public string FirstKey { get; } = SwimKey.Create().Reveal();
-
-    /// <summary>The latest process of each member.</summary>
-    public IReadOnlyList<MemberProcess> Members => _members;
 
     /// <summary>Starts a member. A member that ran before finds its files again.</summary>
     public void Start(int index, params string[] settings)
@@ -36,7 +31,7 @@ internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : IDis
 
         string[] command =
         [
-            .. programs.Count > 0 ? [programs[index % programs.Count]] : OwnCommand(),
+            .. programs.Count > 0 ? [programs[index % programs.Count]] : ChildProcess.OwnCommand,
             "member",
             $"--Swim:Name={name}",
             "--Swim:KeysFile=keys",
@@ -47,14 +42,13 @@ internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : IDis
             .. settings,
         ];
 
-        _members[index] = new MemberProcess(folder, command);
-        _started.Add(_members[index]);
+        Add(new MemberProcess(folder, command), index);
     }
 
     /// <summary>Prints the end of each log, because a CI machine does not keep files.</summary>
     public void PrintLogs()
     {
-        foreach (var member in _started)
+        foreach (var member in Started)
         {
             Console.WriteLine($"\nThe end of the log of {member.Name}:");
             Console.WriteLine(string.Join(Environment.NewLine, member.Log.TakeLast(PrintedLogLines)));
@@ -64,13 +58,4 @@ internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : IDis
     }
 
     public void DeleteFiles() => _root.Delete(recursive: true);
-
-    public void Dispose() => _started.ForEach(member => member.Dispose());
-
-    private static string[] OwnCommand()
-    {
-        var program = Environment.ProcessPath!;
-        var isSharedHost = Path.GetFileNameWithoutExtension(program) == "dotnet";
-        return isSharedHost ? [program, typeof(Cluster).Assembly.Location] : [program];
-    }
 }

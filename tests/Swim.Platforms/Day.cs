@@ -20,11 +20,11 @@ internal sealed class Day(Cluster cluster)
 
     private IPEndPoint? _crashedAddress;
 
-    private MemberProcess First => cluster.Members[0];
+    private MemberProcess First => cluster[0];
 
-    private MemberProcess Second => cluster.Members[1];
+    private MemberProcess Second => cluster[1];
 
-    private MemberProcess Third => cluster.Members[2];
+    private MemberProcess Third => cluster[2];
 
     /// <summary>Prints a line for each step, and returns false at the first one that fails.</summary>
     public async Task<bool> RunAsync()
@@ -150,7 +150,7 @@ internal sealed class Day(Cluster cluster)
     {
         await WaitForAllFilesAsync("members", text => text.Contains("127.0.0.1:"));
         _crashedAddress = await AddressOfAsync(First);
-        await First.KillAsync();
+        await First.KillAsync(withChildren: false);
         await Second.WaitForAnswerAsync("others", "1");
         await Third.WaitForAnswerAsync("others", "1");
         await Second.WaitForAnswerAsync($"why {_crashedAddress}", "Crashed");

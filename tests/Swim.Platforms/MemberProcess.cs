@@ -1,28 +1,17 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 
 namespace Swim.Platforms;
 
 /// <summary>A process that runs <see cref="MemberService"/>, controlled through its standard streams.</summary>
-internal sealed class MemberProcess : IDisposable
+internal sealed class MemberProcess : ChildProcess
 {
-    private readonly Process _process;
     private readonly ConcurrentQueue<string> _log = new();
 
     public MemberProcess(string folder, string[] command)
+        : base(command, Wait.Deadline, folder)
     {
         Folder = folder;
-        _process = Process.Start(
-            new ProcessStartInfo(command[0], command[1..])
-            {
-                WorkingDirectory = folder,
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
-        _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
-        _process.BeginErrorReadLine();
+        Follow(output: null, _log.Enqueue);
     }
 
     /// <summary>The working directory, which has the member's files.</summary>
@@ -36,10 +25,10 @@ internal sealed class MemberProcess : IDisposable
     /// <summary>Sends a command and returns the answer. Throws if the command threw in the member.</summary>
     public async Task<string> AskAsync(string command)
     {
-        await _process.StandardInput.WriteLineAsync(command);
+        await TypeAsync(command);
 
         // An emulator may print lines of its own, which have neither prefix.
-        while (await _process.StandardOutput.ReadLineAsync().WaitAsync(Wait.Deadline) is { } line)
+        while (await ReadLineAsync() is { } line)
         {
             if (line.StartsWith(MemberService.AnswerPrefix, StringComparison.Ordinal))
             {
@@ -80,26 +69,13 @@ internal sealed class MemberProcess : IDisposable
     /// <summary>Stops the service in an orderly way, and checks the exit code.</summary>
     public async Task StopAsync()
     {
-        await _process.StandardInput.WriteLineAsync("stop");
-        await _process.WaitForExitAsync().WaitAsync(Wait.Deadline);
+        await TypeAsync("stop");
+        var code = await ExitAsync();
 
-        if (_process.ExitCode != 0)
+        if (code != 0)
         {
-            throw new IOException($"The process of {Name} exited with code {_process.ExitCode}.");
+            throw new IOException($"The process of {Name} exited with code {code}.");
         }
-    }
-
-    /// <summary>Kills the process, and waits until its port is free.</summary>
-    public Task KillAsync()
-    {
-        _process.Kill();
-        return _process.WaitForExitAsync().WaitAsync(Wait.Deadline);
-    }
-
-    public void Dispose()
-    {
-        _process.Kill();
-        _process.Dispose();
     }
 
     private async Task<string?> ReadAsync(string file)

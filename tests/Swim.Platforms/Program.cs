@@ -25,7 +25,7 @@ if (programs.Count > Cluster.Size || !programs.All(File.Exists))
     return 2;
 }
 
-using var cluster = new Cluster([.. programs.Select(Path.GetFullPath)], signs);
+await using var cluster = new Cluster([.. programs.Select(Path.GetFullPath)], signs);
 
 if (!await new Day(cluster).RunAsync())
 {

@@ -5,7 +5,7 @@ using System.Diagnostics;
 namespace Swim.TestKit;
 
 /// <summary>A <c>swim agent</c> as a process of its own, and what it prints.</summary>
-public sealed class AgentProcess : IAsyncDisposable
+public sealed class AgentProcess : ChildProcess
 {
     private static readonly ConcurrentDictionary<AgentProcess, bool> Running = new();
 
@@ -24,18 +24,16 @@ public sealed class AgentProcess : IAsyncDisposable
 
     private readonly Lock _lock = new();
     private readonly List<AgentEvent> _events = [];
-    private readonly List<string> _errors = [];
-    private readonly Process _process;
-    private readonly Task _reading;
+    private readonly ConcurrentQueue<string> _errors = [];
     private TaskCompletionSource _printed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // A test run that is aborted must not leave processes behind.
     static AgentProcess() => AppDomain.CurrentDomain.ProcessExit += (_, _) => KillAll();
 
-    private AgentProcess(Process process)
+    private AgentProcess(string[] command)
+        : base(command, Deadline.Generous)
     {
-        _process = process;
-        _reading = Task.WhenAll(ReadEventsAsync(), ReadErrorsAsync());
+        Follow(TakeEvent, _errors.Enqueue);
         Running.TryAdd(this, true);
     }
 
@@ -52,16 +50,7 @@ public sealed class AgentProcess : IAsyncDisposable
     }
 
     /// <summary>The lines on stderr so far.</summary>
-    public IReadOnlyList<string> Errors
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return [.. _errors];
-            }
-        }
-    }
+    public IReadOnlyList<string> Errors => [.. _errors];
 
     /// <summary>Starts <c>swim agent --json</c> with these arguments.</summary>
     public static AgentProcess Start(params IEnumerable<string> arguments) =>
@@ -91,58 +80,30 @@ public sealed class AgentProcess : IAsyncDisposable
                 }
             }
 
-            var next = await Task.WhenAny(printed, _reading).Within($"{what}; {this}");
+            var next = await Task.WhenAny(printed, Following).Within($"{what}; {this}");
             Assert.True(next == printed || printed.IsCompleted, $"it ended before {what}; {this}");
         }
     }
 
-    /// <summary>Sends a signal by its name, such as STOP: the numbers differ between systems.</summary>
-    public async Task SignalAsync(string signal)
-    {
-        Needs.Unix("signals");
-        using var kill = Process.Start("/bin/sh", ["-c", $"kill -{signal} {_process.Id}"]);
-        await kill.WaitForExitAsync(Deadline.Token).Within($"{signal} is sent");
-        Assert.Equal(0, kill.ExitCode);
-    }
-
-    /// <summary>Waits until the process exited and all of its output was read.</summary>
-    /// <returns>The exit code.</returns>
-    public async Task<int> ExitAsync()
-    {
-        await _process.WaitForExitAsync(Deadline.Token).Within($"it exits; {this}");
-        await _reading.Within("its output ends");
-        return _process.ExitCode;
-    }
-
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         foreach (var line in Events.Select(entry => entry.ToString()).Concat(Errors))
         {
-            TestContext.Current.TestOutputHelper?.WriteLine($"{_process.Id}: {line}");
+            TestContext.Current.TestOutputHelper?.WriteLine($"{Id}: {line}");
         }
 
         Running.TryRemove(this, out _);
-        _process.Kill(entireProcessTree: true);
-        await ExitAsync();
-        _process.Dispose();
+        await base.DisposeAsync();
     }
 
     public override string ToString() =>
-        $"process {_process.Id} printed [{string.Join(" ", Events)}] and [{string.Join(" ", Errors)}]";
+        $"process {Id} printed [{string.Join(" ", Events)}] and [{string.Join(" ", Errors)}]";
 
     // The launcher replaces itself by the command, so the process has one id from start to end.
     private static AgentProcess Start(string[] launcher, IEnumerable<string> arguments)
     {
         var tool = BuiltProgram.PathOf("tools/Swim.Cli", "swim");
-        string[] words = [.. launcher, "dotnet", tool, "agent", "--json", .. arguments];
-
-        var start = new ProcessStartInfo(words[0], words[1..])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-
-        return new AgentProcess(Process.Start(start)!);
+        return new AgentProcess([.. launcher, "dotnet", tool, "agent", "--json", .. arguments]);
     }
 
     private static bool Succeeds(string[] words)
@@ -165,35 +126,21 @@ public sealed class AgentProcess : IAsyncDisposable
     {
         foreach (var agent in Running.Keys)
         {
-            agent._process.Kill(entireProcessTree: true);
+            _ = agent.KillAsync();
         }
     }
 
-    private async Task ReadEventsAsync()
+    private void TakeEvent(string line)
     {
-        while (await _process.StandardOutput.ReadLineAsync() is { } line)
+        TaskCompletionSource printed;
+
+        lock (_lock)
         {
-            TaskCompletionSource printed;
-
-            lock (_lock)
-            {
-                _events.Add(AgentEvent.Parse(line));
-                printed = _printed;
-                _printed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            }
-
-            printed.SetResult();
+            _events.Add(AgentEvent.Parse(line));
+            printed = _printed;
+            _printed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
-    }
 
-    private async Task ReadErrorsAsync()
-    {
-        while (await _process.StandardError.ReadLineAsync() is { } line)
-        {
-            lock (_lock)
-            {
-                _errors.Add(line);
-            }
-        }
+        printed.SetResult();
     }
 }

@@ -15,12 +15,12 @@ internal sealed record Samples(double[] DelaysMs, double[] CallsMs, int Faults)
 }
 
 /// <summary>The processes of one cache, each of which runs an <see cref="InstanceProgram"/>. Instance 0 removes, and the others watch.</summary>
-internal sealed class CacheCluster(CacheVariant variant, int instances) : IDisposable
+internal sealed class CacheCluster(CacheVariant variant, int instances)
+    : ProcessGroup<CacheCommand>("caches", $"{variant}")
 {
     private const int MaxWarmUpRounds = 10;
     private const int QuietCompilingMs = 20;
 
-    private readonly ProcessGroup _processes = new("caches", $"{variant}");
     private int _rounds;
 
     public CacheVariant Variant => variant;
@@ -30,9 +30,9 @@ internal sealed class CacheCluster(CacheVariant variant, int instances) : IDispo
     public async Task StartAsync()
     {
         await Console.Error.WriteLineAsync($"starting and warming up {instances} instances of {variant}");
-        var first = await _processes.StartAsync(new CacheSetup(variant, instances, null));
+        var first = await StartMemberAsync(new CacheSetup(variant, instances, null));
         await Task.WhenAll(
-            All.Skip(1).Select(_ => _processes.StartAsync(new CacheSetup(variant, instances, first)))
+            All.Skip(1).Select(_ => StartMemberAsync(new CacheSetup(variant, instances, first)))
         );
         await AskAllAsync<bool>(All, new CacheCommand.GetReady());
         await WarmUpAsync();
@@ -65,8 +65,6 @@ internal sealed class CacheCluster(CacheVariant variant, int instances) : IDispo
 
     public Task<HitCost[]> MeasureHitsAsync() => AskAsync<HitCost[]>(0, new CacheCommand.MeasureHits());
 
-    public void Dispose() => _processes.Dispose();
-
     private static double Milliseconds(long from, long to) =>
         Stopwatch.GetElapsedTime(from, to).TotalMilliseconds;
 
@@ -88,10 +86,4 @@ internal sealed class CacheCluster(CacheVariant variant, int instances) : IDispo
             compiledBefore = compiled;
         }
     }
-
-    private Task<T[]> AskAllAsync<T>(IEnumerable<int> asked, CacheCommand command) =>
-        Task.WhenAll(asked.Select(instance => AskAsync<T>(instance, command)));
-
-    private Task<T> AskAsync<T>(int instance, CacheCommand command) =>
-        _processes.AskAsync<CacheCommand, T>(instance, command);
 }

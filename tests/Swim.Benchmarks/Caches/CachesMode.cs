@@ -21,7 +21,7 @@ internal sealed class CachesMode(CachesOptions options)
         try
         {
             await (
-                arguments is [ProcessGroup.Option]
+                arguments is [CommandLoop.Option]
                     ? InstanceProgram.RunAsync()
                     : new CachesMode(CachesOptions.Parse(arguments)).CompareAsync()
             );
@@ -101,7 +101,7 @@ internal sealed class CachesMode(CachesOptions options)
         }
         finally
         {
-            clusters.ForEach(cluster => cluster.Dispose());
+            await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
         }
     }
 
@@ -137,7 +137,7 @@ internal sealed class CachesMode(CachesOptions options)
     private async Task MeasureWaitsAsync(int instances)
     {
         const int PerSecond = 100;
-        using var cluster = new CacheCluster(CacheVariant.WaitingSwim, instances);
+        await using var cluster = new CacheCluster(CacheVariant.WaitingSwim, instances);
         await cluster.StartAsync();
         var samples = await cluster.RunAsync(PerSecond, seconds: 4);
         _waits.Add(Row("wait", cluster, instances, PerSecond, samples.CallsMs, samples.Faults));

@@ -16,7 +16,7 @@ internal static class Endurance
         var duration = TimeSpan.FromMinutes(options.Minutes);
         var load = new Load(options.Works[0], options.Bytes[0], duration.TotalSeconds);
         var report = new Report(options.IsJson);
-        using var cluster = new ProcessCluster(options.Variants[0], options.Members[0]);
+        await using var cluster = new MessageCluster(options.Variants[0], options.Members[0]);
         await cluster.StartAsync();
 
         await Console.Error.WriteLineAsync($"idle for {Interval.TotalSeconds} s");

@@ -18,7 +18,7 @@ internal static class MessagesMode
     {
         try
         {
-            if (arguments is [ProcessGroup.Option])
+            if (arguments is [CommandLoop.Option])
             {
                 await MemberProgram.RunAsync(startCarrier);
                 return 0;
@@ -68,7 +68,7 @@ internal static class MessagesMode
         foreach (var members in options.Members.Order())
         {
             var clusters = options
-                .Variants.Select(variant => new ProcessCluster(variant, members, options.Mode))
+                .Variants.Select(variant => new MessageCluster(variant, members, options.Mode))
                 .ToList();
 
             try
@@ -88,14 +88,14 @@ internal static class MessagesMode
             }
             finally
             {
-                clusters.ForEach(cluster => cluster.Dispose());
+                await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
             }
         }
 
         return faults;
     }
 
-    private static async Task<long> MeasureAsync(ProcessCluster cluster, Load load, Report report)
+    private static async Task<long> MeasureAsync(MessageCluster cluster, Load load, Report report)
     {
         var warmUpFaults = await cluster.WarmUpAsync(load);
         var flatOut = await cluster.RunAsync(load);
@@ -115,7 +115,7 @@ internal static class MessagesMode
                 system = cluster.Variant.System,
                 encrypted = cluster.Variant.IsEncrypted,
                 work = load.Work,
-                members = cluster.Members,
+                members = cluster.Size,
                 bytes = load.Bytes,
                 medianMs = Report.Quantile(paced.DelaysMs, 0.5),
                 p99Ms = Report.Quantile(paced.DelaysMs, 0.99),

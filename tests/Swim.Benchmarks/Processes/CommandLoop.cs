@@ -2,9 +2,12 @@ using System.Text.Json;
 
 namespace Swim.Benchmarks;
 
-/// <summary>A member's end of a <see cref="ProcessGroup"/>. It ends when its input closes, so it does not outlive a benchmark that is killed.</summary>
+/// <summary>A member's end of a <see cref="ProcessGroup{TCommand}"/>. It ends when its input closes, so it does not outlive a benchmark that is killed.</summary>
 internal static class CommandLoop
 {
+    /// <summary>The second argument of each process.</summary>
+    public const string Option = "--as-member";
+
     /// <summary>Reads the first line. Returns null if the benchmark has ended before it.</summary>
     public static TSetup? ReadSetup<TSetup>()
         where TSetup : class

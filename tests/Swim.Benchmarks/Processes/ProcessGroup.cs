@@ -1,61 +1,58 @@
-using System.Diagnostics;
 using System.Text.Json;
+using Swim.TestKit;
 
 namespace Swim.Benchmarks;
 
 /// <summary>Further processes of this program, each of which answers a line of JSON with one line, through <see cref="CommandLoop"/>.</summary>
 /// <param name="mode">The first argument of each process.</param>
 /// <param name="name">What an error calls the group.</param>
-internal sealed class ProcessGroup(string mode, string name) : IDisposable
+internal abstract class ProcessGroup<TCommand>(string mode, string name) : ProcessCluster<ChildProcess>
 {
-    /// <summary>The second argument of each process.</summary>
-    public const string Option = "--as-member";
+    /// <summary>Lets the members clean up for ten seconds before it kills them.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        foreach (var member in Members)
+        {
+            member.CloseInput();
+        }
 
-    private readonly List<Process> _processes = [];
+        foreach (Task exiting in Members.Select(member => member.ExitAsync(TimeSpan.FromSeconds(10))))
+        {
+            await exiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await base.DisposeAsync();
+    }
 
     /// <summary>Starts the next member, sends it its setup, and returns the address with which it answers.</summary>
-    public Task<string> StartAsync<TSetup>(TSetup setup)
+    protected Task<string> StartMemberAsync<TSetup>(TSetup setup)
     {
-        string[] arguments = [typeof(ProcessGroup).Assembly.Location, mode, Option];
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        _processes.Add(Process.Start(start)!);
-        return AskAsync<TSetup, string>(_processes.Count - 1, setup);
+        string[] command = ["dotnet", typeof(CommandLoop).Assembly.Location, mode, CommandLoop.Option];
+        Add(new ChildProcess(command, Timeout.InfiniteTimeSpan, showsErrors: true));
+        return ExchangeAsync<string>(Started.Count - 1, JsonSerializer.Serialize(setup));
     }
 
     /// <exception cref="BenchmarkException">The member has failed or ended.</exception>
-    public async Task<TAnswer> AskAsync<TCommand, TAnswer>(int member, TCommand command)
+    protected Task<TAnswer> AskAsync<TAnswer>(int member, TCommand command) =>
+        ExchangeAsync<TAnswer>(member, JsonSerializer.Serialize(command));
+
+    protected Task<TAnswer[]> AskAllAsync<TAnswer>(IEnumerable<int> asked, TCommand command) =>
+        Task.WhenAll(asked.Select(member => AskAsync<TAnswer>(member, command)));
+
+    private async Task<TAnswer> ExchangeAsync<TAnswer>(int member, string line)
     {
-        var process = _processes[member];
+        var process = this[member];
         string? answer = null;
 
         try
         {
-            await process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(command));
-            answer = await process.StandardOutput.ReadLineAsync();
+            await process.TypeAsync(line);
+            answer = await process.ReadLineAsync();
             return JsonSerializer.Deserialize<TAnswer>(answer ?? "")!;
         }
         catch (Exception exception) when (exception is JsonException or IOException)
         {
             throw new BenchmarkException($"Member {member} of {name} failed. {answer ?? "It has ended."}");
-        }
-    }
-
-    public void Dispose()
-    {
-        _processes.ForEach(process => process.StandardInput.BaseStream.Close());
-
-        foreach (var process in _processes)
-        {
-            if (!process.WaitForExit(TimeSpan.FromSeconds(10)))
-            {
-                process.Kill(entireProcessTree: true);
-            }
-
-            process.Dispose();
         }
     }
 }

@@ -3,11 +3,9 @@ namespace Swim.Host.Tests.Support;
 /// <summary>Three agents that know each other, each a process of its own.</summary>
 /// <param name="config">The configuration that they run with, as <c>swim agent --config</c> takes it.</param>
 /// <param name="recordings">The folder for their recordings, one file for each process; null to record nothing.</param>
-internal sealed class AgentCluster(string config, string? recordings = null) : IAsyncDisposable
+internal sealed class AgentCluster(string config, string? recordings = null) : ProcessCluster<AgentProcess>
 {
     public const int Size = 3;
-
-    private readonly List<AgentProcess> _agents = [];
 
     /// <summary>Starts three agents and waits until each one sees both others.</summary>
     public async Task<Agent[]> FormAsync()
@@ -31,7 +29,7 @@ internal sealed class AgentCluster(string config, string? recordings = null) : I
         string[] join = seed is null ? [] : ["--join", seed.EndPoint];
         string[] record = recordings is null
             ? []
-            : ["--record", Path.Combine(recordings, $"agent-{_agents.Count + 1}.swimrec")];
+            : ["--record", Path.Combine(recordings, $"agent-{Started.Count + 1}.swimrec")];
         var process = AgentProcess.Start([
             "--bind",
             bind,
@@ -40,17 +38,9 @@ internal sealed class AgentCluster(string config, string? recordings = null) : I
             .. config.Split(' '),
             .. record,
         ]);
-        _agents.Add(process);
+        Add(process);
         var listening = await process.UntilAsync("it listens", entry => entry.Name == "listening");
         return new Agent(process, listening);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var agent in _agents)
-        {
-            await agent.DisposeAsync();
-        }
     }
 }
 

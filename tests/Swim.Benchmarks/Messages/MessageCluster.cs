@@ -10,15 +10,14 @@ namespace Swim.Benchmarks.Messages;
 internal sealed record Outcome(double PerSecond, long Faults, double[] DelaysMs);
 
 /// <summary>The processes of one system, each of which runs a <see cref="MemberProgram"/>.</summary>
-internal sealed class ProcessCluster(Variant variant, int members, string mode = "messages") : IDisposable
+internal sealed class MessageCluster(Variant variant, int members, string mode = "messages")
+    : ProcessGroup<Command>(mode, $"{variant}")
 {
     private const int MaxWarmUpRounds = 30;
     private const int QuietCompilingMs = 30;
 
-    private readonly ProcessGroup _processes = new(mode, $"{variant}");
-
     public Variant Variant => variant;
-    public int Members => members;
+    public int Size => members;
 
     private IEnumerable<int> Receivers => Enumerable.Range(1, members - 1);
 
@@ -26,9 +25,9 @@ internal sealed class ProcessCluster(Variant variant, int members, string mode =
     {
         await Console.Error.WriteLineAsync($"starting {members} members of {variant}");
         var key = variant.IsEncrypted ? SwimKey.Create().Reveal() : null;
-        var first = await _processes.StartAsync(new Setup(variant, 0, members, null, key));
+        var first = await StartMemberAsync(new Setup(variant, 0, members, null, key));
         await Task.WhenAll(
-            Receivers.Select(index => _processes.StartAsync(new Setup(variant, index, members, first, key)))
+            Receivers.Select(index => StartMemberAsync(new Setup(variant, index, members, first, key)))
         );
         await AskAsync<bool>(0, new Command.GetReady());
     }
@@ -83,14 +82,6 @@ internal sealed class ProcessCluster(Variant variant, int members, string mode =
     public Task<Vitals[]> ReadVitalsAsync() =>
         AskAllAsync<Vitals>(Enumerable.Range(0, members), new Command.ReadVitals());
 
-    public void Dispose() => _processes.Dispose();
-
     private async Task<double> ReadCompilingTimeAsync() =>
         (await ReadVitalsAsync()).Sum(vitals => vitals.CompilingMs);
-
-    private Task<T[]> AskAllAsync<T>(IEnumerable<int> asked, Command command) =>
-        Task.WhenAll(asked.Select(member => AskAsync<T>(member, command)));
-
-    private Task<T> AskAsync<T>(int member, Command command) =>
-        _processes.AskAsync<Command, T>(member, command);
 }
