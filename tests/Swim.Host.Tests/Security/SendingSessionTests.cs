@@ -8,7 +8,7 @@ public sealed class SendingSessionTests
     {
         var clock = new FakeTimeProvider();
         var session = new SendingSession(clock);
-        var sent = new List<DateTimeOffset>();
+        var sent = new List<long>();
         var random = new Random(1);
 
         for (var step = 0; step < 2000; step++)
@@ -16,13 +16,14 @@ public sealed class SendingSessionTests
             for (var count = random.Next(40); count > 0; count--)
             {
                 Assert.Equal((uint)sent.Count, session.Take().Number);
-                sent.Add(clock.GetUtcNow());
+                sent.Add(clock.GetUtcNow().UtcTicks);
             }
 
             clock.Advance(TimeSpan.FromMilliseconds(random.Next(60)));
             var time = TimeSpan.FromMilliseconds(random.Next(7000));
             var within = time < SendingSession.Freshness ? time : SendingSession.Freshness;
-            var first = sent.FindIndex(at => clock.GetUtcNow() - at <= within);
+            var earliest = (clock.GetUtcNow() - within).UtcTicks;
+            var first = sent.FindIndex(at => at >= earliest);
             Assert.Equal(first < 0 ? (uint)sent.Count : (uint)first, session.FirstWithin(time));
         }
     }
