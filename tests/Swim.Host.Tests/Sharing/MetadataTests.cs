@@ -74,7 +74,10 @@ public sealed class MetadataTests : NodeTests
     [Fact]
     public async Task The_longest_tags_leave_room_for_a_rotation_of_the_keys()
     {
-        var nodes = await Cluster.FormAsync(2, TestCluster.Options with { Keys = [SwimKey.Create()] });
+        using var clock = new FastClock();
+        await using var cluster = new TestCluster();
+        var options = TestCluster.Options with { Keys = [SwimKey.Create()], TimeProvider = clock };
+        var nodes = await cluster.FormAsync(2, options);
         var longest = new string('x', SharedItem.MaxLength - 26 - KeyClaim.MaxSize);
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest + "x")), Deadline.Token)

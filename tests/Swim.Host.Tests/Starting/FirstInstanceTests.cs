@@ -20,6 +20,7 @@ public sealed class FirstInstanceTests
     public async Task The_first_instance_rotates_its_keys_once_it_knows_that_it_is_alone()
     {
         using var closed = ClosedPort();
+        using var clock = new FastClock();
         var log = new TestLog();
         await using var node = SwimNode.Start(
             TestCluster.Options with
@@ -28,6 +29,7 @@ public sealed class FirstInstanceTests
                 Seeds = [SeedAddress.Parse($"{closed.LocalEndPoint}")],
                 AloneAfter = TimeSpan.FromHours(1),
                 LoggerFactory = log,
+                TimeProvider = clock,
             }
         );
         var key = await node.Keys.RotateAsync(null, Deadline.Token);
