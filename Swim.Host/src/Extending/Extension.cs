@@ -65,7 +65,10 @@ internal abstract class Extension(IExtensionEffects effects)
     /// <inheritdoc cref="IExtensionEffects.Topic"/>
     protected ITopic Topic => effects.Topic;
 
-    /// <summary>The view has changed, or the topic has become ready. The first call comes when the member has started, and names all members.</summary>
+    /// <summary>
+    /// The view has changed, the topic has become ready, or one of its receivers has returned. The first call comes when the member has started,
+    /// and names all members.
+    /// </summary>
     /// <param name="members">The processes whose record or metadata has changed since the last call. This one can be among them.</param>
     public virtual void Changed(IReadOnlyCollection<NodeIdentity> members) { }
 

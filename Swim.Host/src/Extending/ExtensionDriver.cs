@@ -59,6 +59,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     private TaskCompletionSource? _finished;
     private int _depth;
     private int _wakes;
+    private int _returns;
     private bool _hasStarted;
     private bool _wasReady;
     private bool _isStopped;
@@ -253,9 +254,10 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
             _extension.Received(message);
         }
 
-        if (!_wasReady && topic.IsReady)
+        if ((!_wasReady && topic.IsReady) || _returns != topic.Returns)
         {
-            _wasReady = true;
+            _wasReady = topic.IsReady;
+            _returns = topic.Returns;
             TellChange([]);
         }
 

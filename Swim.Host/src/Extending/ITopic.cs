@@ -51,7 +51,10 @@ internal interface ITopic
 /// <summary>The side of a topic that only the driver uses.</summary>
 internal interface ITopicReader : ITopic, IDisposable
 {
-    /// <summary>Returns null if no message waits. The driver is then woken by the next one, and when the topic becomes ready.</summary>
+    /// <summary>How often a process that was down has become one of the <see cref="ITopic.Receivers"/> again.</summary>
+    int Returns { get; }
+
+    /// <summary>Returns null if no message waits. The driver is then woken by the next one, by a return, and when the topic becomes ready.</summary>
     SwimMessage? Take();
 }
 

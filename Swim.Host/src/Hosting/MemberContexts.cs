@@ -13,7 +13,11 @@ internal static class MemberContexts
 
     /// <summary>Has an extension attached when the host begins to start, before the member does.</summary>
     public static void AddExtension(this ISwimBuilder builder, ExtensionStarter attach) =>
-        builder.Services.AddKeyedSingleton(builder.Name, attach);
+        builder.Services.AddExtension(builder.Name, attach);
+
+    /// <summary>The same for a feature that is added through another library's builder, before or after its member.</summary>
+    public static void AddExtension(this IServiceCollection services, string cluster, ExtensionStarter attach) =>
+        services.AddKeyedSingleton(cluster, attach);
 
     /// <summary>The context of the member that <c>AddSwim</c> has registered under a name, whatever wraps its public interfaces.</summary>
     public static IMemberContext GetMemberContext(this IServiceProvider services, string cluster) =>

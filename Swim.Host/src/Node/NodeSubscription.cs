@@ -25,6 +25,9 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     public bool IsReady => _subscriber.Ready.Task is { IsCompletedSuccessfully: true, Result: null };
 
+    /// <inheritdoc cref="Subscriber.Returns"/>
+    public int Returns => _subscriber.Returns;
+
     public TimeSpan UnconfirmedTime
     {
         get

@@ -27,6 +27,8 @@ internal sealed class NodeTopic : ITopicReader
 
     public bool IsReady => _subscription.IsReady;
 
+    public int Returns => _subscription.Returns;
+
     public TimeSpan UnconfirmedTime => _subscription.UnconfirmedTime;
 
     // After the member has renewed its identity, the messenger lists the previous one for a moment.

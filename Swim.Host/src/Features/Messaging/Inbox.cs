@@ -101,6 +101,15 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     /// <summary>Whether nothing more is added.</summary>
     public bool HasEnded { get; private set; }
 
+    /// <summary>How often a receiver of its name has returned. Any thread may read it.</summary>
+    public int Returns { get; private set; }
+
+    public void CountReturn()
+    {
+        Returns++;
+        WakeReader();
+    }
+
     public void BecomeReady(long now)
     {
         if (ReadyAt is null)

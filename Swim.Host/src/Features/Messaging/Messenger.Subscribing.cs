@@ -133,6 +133,15 @@ internal sealed partial class Messenger
         }
     }
 
+    /// <summary>A process that is down can be reached again as soon as it connects, and no change of membership tells of that.</summary>
+    private void TellOfReturn(Peer peer)
+    {
+        foreach (var inbox in _inboxes.Values.Where(inbox => Receives(peer, inbox.Name)))
+        {
+            inbox.Subscribers.ForEach(subscriber => subscriber.CountReturn());
+        }
+    }
+
     private void ExpectPublisher(Peer peer, Inbox inbox)
     {
         if (IsPresent(peer) && peer.Offer.SpeaksChannels)

@@ -236,6 +236,7 @@ internal sealed partial class Messenger(
                 channel.Presence = Presence.Present;
                 channel.DialAt = 0;
                 MatchTopics(channel.Peer);
+                TellOfReturn(channel.Peer);
             }
 
             return;
