@@ -16,8 +16,11 @@ internal static class MemberContexts
         builder.Services.AddExtension(builder.Name, attach);
 
     /// <summary>The same for a feature that is added through another library's builder, before or after its member.</summary>
-    public static void AddExtension(this IServiceCollection services, string cluster, ExtensionStarter attach) =>
-        services.AddKeyedSingleton(cluster, attach);
+    public static void AddExtension(
+        this IServiceCollection services,
+        string cluster,
+        ExtensionStarter attach
+    ) => services.AddKeyedSingleton(cluster, attach);
 
     /// <summary>The context of the member that <c>AddSwim</c> has registered under a name, whatever wraps its public interfaces.</summary>
     public static IMemberContext GetMemberContext(this IServiceProvider services, string cluster) =>

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
 
-/// <summary>An instance in a process of its own is killed or paused.</summary>
+/// <summary>An instance in a process of its own is killed or paused, or exits without stopping its host.</summary>
 [Trait("Tier", "Long")]
 public sealed class HubCrashTests : HubFarm
 {
@@ -52,8 +52,9 @@ public sealed class HubCrashTests : HubFarm
     public async Task An_instance_that_returns_after_it_was_declared_down_gets_all_messages_in_order()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no signal that pauses a process.");
-        var tap = new ReaderTap();
-        var survivor = await Own(new HubServer(tap.OnSwim(null))).StartAsync();
+        var survivor = await StartAsync();
+        var messenger = survivor.Services.GetRequiredService<ISwimMessenger>();
+        var tap = Own(new ReaderTap(survivor));
         using var victim = StartVictim(SeedOf(survivor));
 
         try
@@ -62,10 +63,13 @@ public sealed class HubCrashTests : HubFarm
             await survivor.WaitForTablesAsync(1);
             await SignalAsync(victim, "STOP");
             await survivor.Clients.All.SendAsync("Text", "silent", Deadline.Token);
-            tap.Pause();
-            await Deadline.UntilAsync(() => tap.GetReceivers("signalr.chat").Count == 1, () => "it is down");
+            await tap.PauseAsync();
+            await Deadline.UntilAsync(
+                () => messenger.GetReceivers("signalr.chat").Count == 1,
+                () => "it is down"
+            );
             await survivor.Clients.All.SendAsync("Text", "down", Deadline.Token);
-            tap.Resume();
+            await tap.ResumeAsync();
             await Deadline.UntilAsync(() => survivor.Count("losses/vanished") == 1, () => "the mark is read");
             await survivor.Clients.Client(client.Id).SendAsync("Text", "still down", Deadline.Token);
 
@@ -83,15 +87,44 @@ public sealed class HubCrashTests : HubFarm
         }
     }
 
+    [Fact]
+    public async Task A_tool_that_sends_and_exits_without_stopping_its_host_reaches_the_clients()
+    {
+        var server = await StartAsync();
+        var client = await ConnectAsync(server);
+        using var tool = StartVictim(SeedOf(server), nameof(Tool));
+
+        try
+        {
+            await client.ExpectAsync("from the tool");
+            await tool.WaitForExitAsync(Deadline.Token);
+        }
+        finally
+        {
+            tool.Kill();
+        }
+    }
+
+    /// <summary>This is no test, but the program of a tool. It sends before its host starts, so its send does not wait for the join.</summary>
+    [Fact(Explicit = true)]
+    public async Task Tool()
+    {
+        var seed = Environment.GetEnvironmentVariable(SeedVariable);
+        Assert.SkipWhen(seed is null, "Only the test of an exit runs this.");
+        var tool = Own(new HubServer(OnSwim(seed)));
+        await tool.Clients.All.SendAsync("Text", "from the tool", Deadline.Token);
+        await tool.StartAsync();
+        Environment.Exit(0);
+    }
+
     /// <summary>This is no test, but the program of the process that is killed. It also ends when its input closes.</summary>
     [Fact(Explicit = true)]
     public async Task Victim()
     {
         var seed = Environment.GetEnvironmentVariable(SeedVariable);
         Assert.SkipWhen(seed is null, "Only the test of a crash runs this.");
-        var tap = new ReaderTap();
-        var server = Own(new HubServer(tap.OnSwim(seed)));
-        server.App.MapGet("/pause", tap.Pause);
+        var server = Own(new HubServer(OnSwim(seed)));
+        server.App.MapGet("/pause", Own(new ReaderTap(server)).PauseAsync);
         await server.StartAsync();
         Console.WriteLine($"{UrlPrefix}{server.Url}");
         await Console.In.ReadToEndAsync(Deadline.Token);
@@ -103,7 +136,7 @@ public sealed class HubCrashTests : HubFarm
         await kill.WaitForExitAsync(Deadline.Token);
     }
 
-    private static Process StartVictim(string seed)
+    private static Process StartVictim(string seed, string program = nameof(Victim))
     {
         var type = typeof(HubCrashTests);
         string[] arguments =
@@ -114,7 +147,7 @@ public sealed class HubCrashTests : HubFarm
             "-explicit",
             "only",
             "-method",
-            $"{type.FullName}.{nameof(Victim)}",
+            $"{type.FullName}.{program}",
         ];
         var start = new ProcessStartInfo("dotnet", arguments)
         {

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Hosting;
-using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
 
@@ -63,17 +62,20 @@ public sealed class HubLifetimeTests : HubFarm
     [Fact]
     public async Task A_newcomers_first_connection_waits_until_the_others_know_the_newcomer()
     {
-        var tap = new ReaderTap();
-        var first = await Own(new HubServer(tap.OnSwim(null))).StartAsync();
-        tap.Pause();
+        var first = await StartAsync();
+        var tap = Own(new ReaderTap(first));
+        await tap.PauseAsync();
         var newcomer = await StartAsync(first);
 
         var sending = newcomer.Clients.All.SendAsync("Unheard", Deadline.Token);
         var connecting = ConnectAsync(newcomer);
 
         Assert.False(sending.IsCompleted);
-        await tap.Stalled.Within("the newcomer introduces itself");
-        tap.Resume();
+        await Deadline.UntilAsync(
+            () => newcomer.Backplane.Driver.Shared.Peers.All.Length == 1,
+            () => "the newcomer introduces itself"
+        );
+        await tap.ResumeAsync();
         var client = await connecting;
         await first.Clients.Client(client.Id).SendAsync("Text", "hello", Deadline.Token);
         await client.ExpectAsync("hello");
@@ -83,10 +85,10 @@ public sealed class HubLifetimeTests : HubFarm
     [Trait("Tier", "Long")]
     public async Task A_client_does_not_report_that_it_is_connected_before_the_instance_is_ready()
     {
-        var tap = new ReaderTap();
-        var first = await Own(new HubServer(tap.OnSwim(null))).StartAsync();
+        var first = await StartAsync();
+        var tap = Own(new ReaderTap(first));
         await ConnectAsync(first);
-        tap.Pause();
+        await tap.PauseAsync();
         var newcomer = await StartAsync(first);
         var connection = Own(
             new HubConnectionBuilder().WithUrl($"{newcomer.Url}/chat", HttpTransportType.WebSockets).Build()
@@ -94,8 +96,8 @@ public sealed class HubLifetimeTests : HubFarm
 
         await connection.StartAsync(Deadline.Token);
 
-        var isReady = newcomer.App.Services.GetRequiredService<HubBackplane>().Ready.IsCompleted;
-        tap.Resume();
+        var isReady = newcomer.Backplane.WaitUntilReadyAsync().IsCompleted;
+        await tap.ResumeAsync();
         Assert.True(isReady);
     }
 

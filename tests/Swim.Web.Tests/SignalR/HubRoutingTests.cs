@@ -121,14 +121,14 @@ public sealed class HubRoutingTests : HubFarm
     {
         var (tap, sender, owner) = await StartTappedAsync();
         HubClient[] both = [await ConnectAsync(owner), await ConnectAsync(owner)];
-        tap.Pause();
+        await tap.PauseAsync();
 
         var joins = both.Append(both[0])
             .Select(client => owner.Groups.AddToGroupAsync(client.Id, "red"))
             .ToList();
 
         Assert.All(joins, join => Assert.False(join.IsCompleted));
-        tap.Resume();
+        await tap.ResumeAsync();
         await joins[1].Within("the second join");
         await sender.Clients.Group("red").SendAsync("Text", "hello", Deadline.Token);
         await Task.WhenAll(both.Select(client => client.ExpectAsync("hello")));
@@ -143,10 +143,10 @@ public sealed class HubRoutingTests : HubFarm
         await new HeldConnection(user).ConnectAsync(owner).Within("the first connection");
         var second = new HeldConnection(user);
 
-        tap.Pause();
+        await tap.PauseAsync();
         var connecting = second.ConnectAsync(owner);
         Assert.False(connecting.IsCompleted);
-        tap.Resume();
+        await tap.ResumeAsync();
         await connecting.Within("the second connection");
 
         await sender.Clients.Client(second.ConnectionId).SendAsync("Text", "hello", Deadline.Token);
@@ -159,7 +159,7 @@ public sealed class HubRoutingTests : HubFarm
     {
         var (tap, sender, owner) = await StartTappedAsync();
         var client = await ConnectAsync(owner);
-        tap.Pause();
+        await tap.PauseAsync();
 
         await owner
             .Groups.AddToGroupAsync(client.Id, "red", Deadline.Token)
@@ -167,7 +167,7 @@ public sealed class HubRoutingTests : HubFarm
         await sender.Clients.Group("red").SendAsync("Text", "hello", Deadline.Token);
 
         await client.ExpectAsync("hello");
-        tap.Resume();
+        await tap.ResumeAsync();
     }
 
     [Fact]
@@ -177,35 +177,19 @@ public sealed class HubRoutingTests : HubFarm
         var (tap, sender, owner) = await StartTappedAsync();
         var client = await ConnectAsync(owner);
         var self = sender.Cluster.Identity;
-        tap.Loses = message => message.Sender != self && HubFrameCodec.Read(message.Payload) is RouteChange;
+        await tap.PauseAsync();
 
-        await client.JoinAsync("red");
+        var joining = client.JoinAsync("red");
+        await tap.ResumeAsync(message =>
+            message.Sender != self && HubFrameCodec.Read(message.Payload) is RouteChange
+        );
+        await joining;
         await sender.Clients.Group("red").SendAsync("Text", "hello", Deadline.Token);
 
         await client.ExpectAsync("hello");
         Assert.Equal(1, sender.Count("losses/gap"));
         Assert.Equal(202, Assert.Single(sender.Warnings).Id.Id);
         await sender.WaitForTablesAsync(1);
-    }
-
-    [Fact]
-    public async Task Messages_for_an_instance_that_stays_down_are_reported_when_they_are_dropped()
-    {
-        var (tap, sender, owner) = await StartTappedAsync();
-        var peers = sender.App.Services.GetRequiredService<HubPeers>();
-        tap.Pause();
-        tap.HidesReceivers = true;
-        peers.HandleMark(new SwimMessage(SwimMessageKind.Vanished, "hub", owner.Cluster.Identity, default));
-        var text = new string('x', OutageBuffer.MaxBytes / 3);
-
-        await sender.Clients.All.SendAsync("Text", text, Deadline.Token);
-        Assert.Equal(0, sender.Count("losses/not_sent"));
-        await sender.Clients.All.SendAsync("Text", text, Deadline.Token);
-        Assert.Equal(1, sender.Count("losses/not_sent"));
-        await sender.App.StopAsync(Deadline.Token);
-
-        Assert.Equal(2, sender.Count("losses/not_sent"));
-        Assert.Contains(sender.Warnings, entry => entry.Id.Id == 201);
     }
 
     [Theory]
@@ -234,10 +218,9 @@ public sealed class HubRoutingTests : HubFarm
 
     private async Task<(ReaderTap Tap, HubServer Tapped, HubServer Other)> StartTappedAsync()
     {
-        var tap = new ReaderTap();
-        var tapped = await Own(new HubServer(tap.OnSwim(null))).StartAsync();
+        var tapped = await StartAsync();
         var other = await StartAsync(tapped);
         await tapped.WaitForTablesAsync(1);
-        return (tap, tapped, other);
+        return (Own(new ReaderTap(tapped)), tapped, other);
     }
 }

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
@@ -36,31 +35,31 @@ public sealed class RouteTableTests
     }
 
     [Fact]
-    public async Task A_peer_confirms_the_highest_version_that_is_waited_for_and_only_that()
+    public void A_peer_confirms_the_highest_version_that_is_waited_for_and_only_that()
     {
-        var asked = Channel.CreateUnbounded<(ulong Version, TaskCompletionSource<bool> Reply)>();
-        var peer = new HubPeer(default, (_, version) => Ask(version));
-        var first = peer.ConfirmAsync(1);
-        var later = Task.WhenAll(peer.ConfirmAsync(3), peer.ConfirmAsync(2));
+        Queue<(ulong Version, Action<bool> Reply)> asked = [];
+        List<ulong> confirmed = [];
+        var rounds = new ConfirmationRounds();
+        Array.ForEach([1UL, 3UL, 2UL], Confirm);
 
-        Assert.Equal(1UL, await ConfirmNextAsync());
-        await first.Within("the first confirmation");
-        Assert.False(peer.ConfirmAsync(2).IsCompleted);
+        Assert.Equal(1UL, ConfirmNext());
+        Assert.Equal([1UL], confirmed);
+        Assert.False(rounds.HasConfirmed(2));
 
-        Assert.Equal(3UL, await ConfirmNextAsync());
-        await later.Within("the later confirmations");
+        Assert.Equal(3UL, ConfirmNext());
+        Assert.Equal([1UL, 3UL, 2UL], confirmed);
 
-        Task<bool> Ask(ulong version)
+        void Confirm(ulong version) =>
+            rounds.Confirm(
+                version,
+                () => confirmed.Add(version),
+                (wanted, reply) => asked.Enqueue((wanted, reply))
+            );
+
+        ulong ConfirmNext()
         {
-            var reply = new TaskCompletionSource<bool>();
-            asked.Writer.TryWrite((version, reply));
-            return reply.Task;
-        }
-
-        async Task<ulong> ConfirmNextAsync()
-        {
-            var (version, reply) = await asked.Reader.ReadAsync(Deadline.Token).AsTask().Within("a request");
-            reply.SetResult(true);
+            var (version, reply) = asked.Dequeue();
+            reply(true);
             return version;
         }
     }

@@ -17,37 +17,20 @@ internal sealed class HubBackplaneTelemetry
     private readonly ConcurrentDictionary<string, long> _loggedAt = new(StringComparer.Ordinal);
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
-    private readonly KeyValuePair<string, object?>[] _tags;
-    private readonly Counter<long> _sent;
-    private readonly Counter<long> _received;
-    private readonly Counter<long> _losses;
+    private readonly MemberTags _tags;
+    private readonly Instruments _instruments;
 
-    public HubBackplaneTelemetry(ILogger logger, IMeterFactory meters, string cluster, TimeProvider clock)
+    public HubBackplaneTelemetry(IMemberContext member, ILogger logger)
     {
-        _logger = logger;
-        _clock = clock;
-        _tags = cluster.Length == 0 ? [] : [new("swim.node.name", cluster)];
-        var meter = meters.Create("Swim");
-        _sent = meter.CreateCounter<long>(
-            "swim.signalr.messages.sent",
-            "{message}",
-            "Hub messages that were sent, once for each instance that they went to."
-        );
-        _received = meter.CreateCounter<long>(
-            "swim.signalr.messages.received",
-            "{message}",
-            "Hub messages that came from other instances."
-        );
-        _losses = meter.CreateCounter<long>(
-            "swim.signalr.losses",
-            "{loss}",
-            "Times that clients missed or may have missed a message, by reason."
-        );
+        _logger = member.CreateLogger(logger);
+        _clock = member.Clock;
+        _tags = member.Meter.Tags();
+        _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
     }
 
-    public void Sent() => _sent.Add(1, _tags);
+    public void Sent() => _instruments.Sent.Add(1, _tags.All);
 
-    public void Received() => _received.Add(1, _tags);
+    public void Received() => _instruments.Received.Add(1, _tags.All);
 
     public void NotSent(NodeIdentity peer, string reason)
     {
@@ -123,7 +106,7 @@ internal sealed class HubBackplaneTelemetry
     public void Failed(Exception exception) => SignalRLog.Failed(_logger, exception);
 
     private void Count(string reason, long count) =>
-        _losses.Add(count, new TagList(_tags) { { "swim.signalr.reason", reason } });
+        _instruments.Losses.Add(count, new TagList(_tags.All) { { "swim.signalr.reason", reason } });
 
     private bool CountAndMayLog(string reason, long count = 1)
     {
@@ -132,5 +115,29 @@ internal sealed class HubBackplaneTelemetry
         return _loggedAt.TryGetValue(reason, out var last)
             ? _clock.GetElapsedTime(last, now) >= LogPeriod && _loggedAt.TryUpdate(reason, now, last)
             : _loggedAt.TryAdd(reason, now);
+    }
+
+    private sealed class Instruments(Meter meter)
+    {
+        public Counter<long> Sent { get; } =
+            meter.CreateCounter<long>(
+                "swim.signalr.messages.sent",
+                "{message}",
+                "Hub messages that were sent, once for each instance that they went to."
+            );
+
+        public Counter<long> Received { get; } =
+            meter.CreateCounter<long>(
+                "swim.signalr.messages.received",
+                "{message}",
+                "Hub messages that came from other instances."
+            );
+
+        public Counter<long> Losses { get; } =
+            meter.CreateCounter<long>(
+                "swim.signalr.losses",
+                "{loss}",
+                "Times that clients missed or may have missed a message, by reason."
+            );
     }
 }

@@ -38,7 +38,8 @@ internal sealed class HubGate(HubBackplane backplane, IHostApplicationLifetime l
             }
 
             await backplane
-                .ReadyForClients.WaitAsync(MaxWait, stopping)
+                .WaitUntilReadyAsync()
+                .WaitAsync(MaxWait, stopping)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             if (stopping.IsCancellationRequested)

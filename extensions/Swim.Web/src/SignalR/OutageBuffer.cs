@@ -13,6 +13,7 @@ internal sealed class OutageBuffer
     // It is null unless the peer is down.
     private volatile List<byte[]>? _frames;
     private int _bytes;
+    private bool _isClosed;
 
     public bool IsActive => _frames is not null;
 
@@ -20,7 +21,7 @@ internal sealed class OutageBuffer
     {
         lock (_lock)
         {
-            _frames ??= [];
+            _frames ??= _isClosed ? null : [];
         }
     }
 
@@ -50,6 +51,16 @@ internal sealed class OutageBuffer
             _frames?.ForEach(handle);
             _frames = null;
             _bytes = 0;
+        }
+    }
+
+    /// <summary>Ends the last outage. A sender may still know a peer that is forgotten, and must not keep a frame that is never reported.</summary>
+    public void Close(Action<byte[]> handle)
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            End(handle);
         }
     }
 }

@@ -287,7 +287,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
         CancellationToken token
     )
     {
-        var forms = HubBackplane.Serialize(invocation, [connection.Context.Protocol], _ => true);
+        var forms = HubSender.Serialize(invocation, [connection.Context.Protocol], _ => true);
         return _hub.Results.InvokeAsync(connection, invocation.InvocationId!, forms, resultType, token);
     }
 
@@ -298,7 +298,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
         CancellationToken token
     )
     {
-        var forms = HubBackplane.Serialize(invocation, _protocols, _ => true);
+        var forms = HubSender.Serialize(invocation, _protocols, _ => true);
         var request = new ResultRequest(_hub.Name, connectionId, invocation.InvocationId!, forms);
         var reply = await _backplane.AskOwnerAsync(request, ResultTimeout, token).ConfigureAwait(false);
 

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -71,11 +70,8 @@ public static class SwimSignalRBuilderExtensions
             services.Configure(configure);
         }
 
-        services.Replace(ServiceDescriptor.Singleton(provider => CreateTelemetry(provider, cluster)));
-        services.Replace(ServiceDescriptor.Singleton(provider => CreatePeers(provider, cluster)));
-        services.TryAddSingleton(CreateBackplane);
-        services.Replace(ServiceDescriptor.Singleton(provider => CreateService(provider, cluster)));
-        services.AddHostedService(provider => provider.GetRequiredService<HubBackplaneService>());
+        services.Replace(ServiceDescriptor.Singleton(provider => CreateBackplane(provider, cluster)));
+        services.AddExtension(cluster, (provider, _) => provider.GetRequiredService<HubBackplane>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
         services.Replace(
             ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>))
@@ -83,44 +79,23 @@ public static class SwimSignalRBuilderExtensions
         return builder;
     }
 
-    private static HubBackplaneTelemetry CreateTelemetry(IServiceProvider services, string cluster) =>
-        new(
-            services
-                .GetRequiredKeyedService<SwimService>(cluster)
-                .WithNames(services.GetRequiredService<ILogger<HubBackplane>>()),
-            services.GetRequiredService<IMeterFactory>(),
-            cluster,
-            ClockOf(services)
+    private static HubBackplane CreateBackplane(IServiceProvider services, string cluster)
+    {
+        var options = services.GetRequiredService<IOptions<SwimSignalROptions>>().Value;
+        var topic = options.ValidateAndGetTopic(services.GetService<IHostEnvironment>()?.ApplicationName);
+
+        if (services.GetKeyedService<ISwimCluster>(cluster) is null)
+        {
+            throw NoMember(cluster);
+        }
+
+        return new HubBackplane(
+            services.GetMemberContext(cluster),
+            topic,
+            services.GetRequiredService<ILogger<HubBackplane>>(),
+            options.MaxClientBacklogBytes
         );
-
-    private static HubPeers CreatePeers(IServiceProvider services, string cluster) =>
-        new(
-            OptionsOf(services).ValidateAndGetTopic(services.GetService<IHostEnvironment>()?.ApplicationName),
-            services.GetKeyedService<ISwimCluster>(cluster) ?? throw NoMember(cluster),
-            services.GetRequiredKeyedService<ISwimMessenger>(cluster),
-            ClockOf(services),
-            services.GetRequiredService<HubBackplaneTelemetry>()
-        );
-
-    private static HubBackplaneService CreateService(IServiceProvider services, string cluster) =>
-        new(
-            services.GetRequiredService<HubBackplane>(),
-            services.GetRequiredService<HubPeers>(),
-            services.GetRequiredKeyedService<SwimService>(cluster)
-        );
-
-    private static HubBackplane CreateBackplane(IServiceProvider services) =>
-        new(
-            services.GetRequiredService<HubPeers>(),
-            services.GetRequiredService<HubBackplaneTelemetry>(),
-            OptionsOf(services).MaxClientBacklogBytes
-        );
-
-    private static SwimSignalROptions OptionsOf(IServiceProvider services) =>
-        services.GetRequiredService<IOptions<SwimSignalROptions>>().Value;
-
-    private static TimeProvider ClockOf(IServiceProvider services) =>
-        services.GetService<TimeProvider>() ?? TimeProvider.System;
+    }
 
     private static InvalidOperationException NoMember(string cluster)
     {

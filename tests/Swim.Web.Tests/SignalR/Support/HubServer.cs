@@ -36,8 +36,17 @@ public sealed class HubServer : TestWebHost
 
     public HubLifetimeManager<ChatHub> Manager => Services.GetRequiredService<HubLifetimeManager<ChatHub>>();
 
-    /// <summary>The warnings and errors that the backplane has logged.</summary>
-    public IReadOnlyList<FakeLogRecord> Warnings => Log.Of("Swim.Web.SignalR.HubBackplane");
+    /// <summary>The warnings and errors that the backplane has logged, including those that were still queued.</summary>
+    public IReadOnlyList<FakeLogRecord> Warnings
+    {
+        get
+        {
+            Backplane.Driver.Member.FlushLogAsync().Wait(Deadline.Token);
+            return Log.Of("Swim.Web.SignalR.HubBackplane");
+        }
+    }
+
+    internal HubBackplane Backplane => Services.GetRequiredService<HubBackplane>();
 
     /// <summary>The sum of a counter, such as <c>messages.sent</c>, or <c>losses/gap</c> for one reason.</summary>
     public long Count(string name)
@@ -49,7 +58,7 @@ public sealed class HubServer : TestWebHost
     /// <summary>Waits until this instance has the routes of so many others, because until then it sends to them in any case.</summary>
     public Task WaitForTablesAsync(int count)
     {
-        var peers = Services.GetRequiredService<HubPeers>();
+        var peers = Backplane.Driver.Shared.Peers;
         return Deadline.UntilAsync(
             () =>
                 peers.AreTablesTrusted

@@ -1,109 +1,59 @@
-using Microsoft.AspNetCore.SignalR;
+using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
 
-/// <summary>Stands between a backplane and its real messenger. It can stall the backplane's reader, or replace messages by gaps.</summary>
-public sealed class ReaderTap : ISwimMessenger, ISwimSubscription
+/// <summary>Stalls the reader of a backplane, by holding the turn of its extension on a thread of its own. Sends need no turn, so they continue.</summary>
+public sealed class ReaderTap(HubServer server) : IAsyncDisposable
 {
-    private ISwimMessenger _messenger = null!;
-    private ISwimSubscription _subscription = null!;
-    private volatile TaskCompletionSource? _resumed;
-    private volatile TaskCompletionSource _stalled = new();
+    private TaskCompletionSource<Func<SwimMessage, bool>?> _resumed = new();
+    private Task _holding = Task.CompletedTask;
 
-    /// <summary>Chooses the messages that are lost.</summary>
-    public Func<SwimMessage, bool> Loses { get; set; } = _ => false;
-
-    /// <summary>Whether the messenger lists no receivers, as if the others were down.</summary>
-    public bool HidesReceivers { get; set; }
-
-    /// <summary>Completes when the paused reader has a message that it does not get.</summary>
-    public Task Stalled => _stalled.Task;
-
-    public TimeSpan UnconfirmedTime => _subscription.UnconfirmedTime;
-
-    /// <summary>Adds a member, Swim's backplane, and this tap between them.</summary>
-    public Action<ISignalRServerBuilder> OnSwim(string? seed) =>
-        signalR =>
-        {
-            HubFarm.OnSwim(seed)(signalR);
-            var real = signalR.Services.Single(service =>
-                service.ServiceType == typeof(ISwimMessenger) && service.IsKeyedService
-            );
-            signalR.Services.AddKeyedSingleton<ISwimMessenger>(
-                "",
-                (services, key) =>
-                {
-                    _messenger = (ISwimMessenger)real.KeyedImplementationFactory!(services, key);
-                    return this;
-                }
-            );
-        };
-
-    public void Pause()
+    public Task PauseAsync()
     {
-        _stalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _resumed = new();
+        _holding = Task.Factory.StartNew(
+            () => Hold(held),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default
+        );
+        return held.Task.Within("the reader is stalled");
     }
 
-    public void Resume() => Interlocked.Exchange(ref _resumed, null)?.SetResult();
-
-    public async IAsyncEnumerator<SwimMessage> GetAsyncEnumerator(
-        CancellationToken cancellationToken = default
-    )
+    /// <param name="loses">Chooses one message that is replaced by a gap; null for none.</param>
+    public Task ResumeAsync(Func<SwimMessage, bool>? loses = null)
     {
-        await foreach (var message in _subscription.WithCancellation(cancellationToken))
+        _resumed.TrySetResult(loses);
+        return _holding;
+    }
+
+    public ValueTask DisposeAsync() => new(ResumeAsync());
+
+    private void Hold(TaskCompletionSource held)
+    {
+        var driver = server.Backplane.Driver;
+        using var turn = driver.Enter();
+        var extension = turn.Extension;
+        held.SetResult();
+
+        if (_resumed.Task.Result is { } loses)
         {
-            if (_resumed is { } resumed)
+            Assert.True(SpinWait.SpinUntil(ReadOne, TimeSpan.FromSeconds(30)), "No message was lost.");
+        }
+
+        bool ReadOne()
+        {
+            if (((ITopicReader)driver.Topic).Take() is not { } message)
             {
-                _stalled.TrySetResult();
-                await resumed.Task.WaitAsync(cancellationToken);
+                return false;
             }
 
-            yield return Loses(message)
-                ? new SwimMessage(SwimMessageKind.Gap, message.Name, message.Sender, default)
-                : message;
+            var isLost = loses(message);
+            extension.Received(
+                isLost ? new(SwimMessageKind.Gap, message.Name, message.Sender, default) : message
+            );
+            return isLost;
         }
     }
-
-    public ISwimSubscription Subscribe(string name)
-    {
-        _subscription = _messenger.Subscribe(name);
-        return this;
-    }
-
-    public ValueTask SendAsync(
-        MessageTarget target,
-        string name,
-        ReadOnlyMemory<byte> payload,
-        CancellationToken cancellationToken = default
-    ) => _messenger.SendAsync(target, name, payload, cancellationToken);
-
-    public Task<ReadOnlyMemory<byte>> CallAsync(
-        MessageTarget target,
-        string name,
-        ReadOnlyMemory<byte> payload,
-        TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default
-    ) => _messenger.CallAsync(target, name, payload, timeout, cancellationToken);
-
-    public ValueTask PublishAsync(
-        string topic,
-        ReadOnlyMemory<byte> payload,
-        CancellationToken cancellationToken = default
-    ) => _messenger.PublishAsync(topic, payload, cancellationToken);
-
-    public void AddPublication(string topic) => _messenger.AddPublication(topic);
-
-    public void AddCapability(string name) => _messenger.AddCapability(name);
-
-    public IReadOnlyList<NodeIdentity> GetReceivers(string name) =>
-        HidesReceivers ? [] : _messenger.GetReceivers(name);
-
-    public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
-        _subscription.WaitUntilReadyAsync(cancellationToken);
-
-    public Task RunAsync(IMessageHandler handler, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
-
-    public void Dispose() => Resume();
 }

@@ -3,45 +3,66 @@ using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
-/// <content>
-/// Handles what other instances send. Each frame takes effect before the next is read, which keeps a sender's order across messages and calls.
-/// Only replies are awaited, beside the reader.
-/// </content>
-internal sealed partial class HubBackplane
+/// <summary>
+/// Handles what other instances send. Each frame takes effect in its turn, which keeps a sender's order across messages and calls. Only the
+/// replies that wait for peers or for a client are sent later.
+/// </summary>
+internal sealed class HubReceiver(
+    IExtensionEffects effects,
+    LocalHubs hubs,
+    OwnRoutes routes,
+    PeerFinder finder,
+    RouteConfirmations confirmations,
+    HubBackplaneTelemetry telemetry
+)
 {
-    private async Task ReceiveAsync(CancellationToken stop)
+    public void Receive(SwimMessage message)
     {
-        await foreach (var message in peers.Subscription.WithCancellation(stop).ConfigureAwait(false))
+        try
         {
-            try
+            if (message.IsMark)
             {
-                Receive(message);
+                finder.HandleMark(message);
+                telemetry.Marked(message);
             }
-            catch (Exception exception)
+            else
             {
-                Fail(message, exception);
+                Handle(message, HubFrameCodec.Read(message.Payload));
             }
+        }
+        catch (Exception exception)
+        {
+            Fail(message, exception);
         }
     }
 
-    private void Receive(SwimMessage message)
+    private void Handle(SwimMessage message, Frame? frame)
     {
-        if (message.IsMark)
-        {
-            peers.HandleMark(message);
-            return;
-        }
-
-        switch (HubFrameCodec.Read(message.Payload))
+        switch (frame)
         {
             case Delivery delivery:
                 telemetry.Received();
-                _hubs.GetValueOrDefault(delivery.Hub)?.Deliver(delivery);
+                hubs.Find(delivery.Hub)?.Deliver(delivery);
                 break;
             case ConnectionRequest request when message.Kind == SwimMessageKind.Call:
                 _ = ReplyAsync(message, request);
                 break;
-            case { } frame when peers.TryHandle(message, frame):
+            case RouteChange change:
+                Update(finder.Find(message.Sender), change, static (table, one) => table.Apply(one));
+                break;
+            case TablePart part:
+                Update(finder.Find(message.Sender), part, static (table, one) => table.Apply(one));
+                break;
+            case Confirmation confirmation:
+                Update(
+                    finder.Add(message.Sender),
+                    confirmation.Version,
+                    static (table, one) => table.Require(one)
+                );
+                message.Reply(ReadOnlyMemory<byte>.Empty);
+                break;
+            case Introduction:
+                AnswerIntroduction(message);
                 break;
             default:
                 telemetry.Unreadable(message);
@@ -50,6 +71,30 @@ internal sealed partial class HubBackplane
                 );
                 break;
         }
+    }
+
+    // A lambda that captured its frame would be allocated for each hub message too.
+    private void Update<T>(HubPeer? peer, T news, Action<RouteTable, T> apply)
+    {
+        if (peer is not null)
+        {
+            apply(peer.Routes, news);
+            finder.AskForTableIfDue(peer);
+        }
+    }
+
+    /// <summary>If a part of the table is not sent, the caller's copy stays unknown, so it asks again.</summary>
+    private void AnswerIntroduction(SwimMessage call)
+    {
+        finder.Add(call.Sender);
+        routes.SendTable(part => effects.Send(call.Sender, HubFrameCodec.Write(part)));
+
+        // A newcomer cannot reach a member that has left, and would wait for it in vain.
+        var snapshot = effects.View.Snapshot!;
+        var known = finder
+            .All.Where(peer => snapshot.StandingOf(peer.Identity) == Standing.Active)
+            .Select(peer => peer.Identity.ToString());
+        call.Reply(HubFrameCodec.Write(new KnownInstances([.. known])));
     }
 
     private void Fail(SwimMessage message, Exception exception)
@@ -81,14 +126,14 @@ internal sealed partial class HubBackplane
 
     private async Task<ConnectionReply> AnswerAsync(ConnectionRequest request, CancellationToken aborted)
     {
-        var hub = _hubs.GetValueOrDefault(request.Hub);
+        var hub = hubs.Find(request.Hub);
 
         if (
             request is GroupChange change
             && hub?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded) is { } version
         )
         {
-            await peers.ConfirmAsync(version).ConfigureAwait(false);
+            await confirmations.ConfirmAsync(version).ConfigureAwait(false);
             return new ConnectionReply(ConnectionOutcome.Done);
         }
 

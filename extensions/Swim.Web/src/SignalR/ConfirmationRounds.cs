@@ -1,0 +1,51 @@
+namespace Swim.Web.SignalR;
+
+/// <summary>What one peer has confirmed of this instance's routes. One call is in flight at a time, and all that wait meanwhile share the next.</summary>
+internal sealed class ConfirmationRounds
+{
+    private List<Action> _waiting = [];
+    private ulong _confirmed;
+    private ulong _wanted;
+    private bool _isAsking;
+
+    /// <summary>Any thread may call it.</summary>
+    public bool HasConfirmed(ulong version) => version <= Volatile.Read(ref _confirmed);
+
+    /// <summary>Calls back when the peer has confirmed a version. If the call fails it never does, so the caller needs a timeout.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="confirmed">The callback.</param>
+    /// <param name="ask">Calls the peer with a version, and later tells whether it need not be waited for any more.</param>
+    public void Confirm(ulong version, Action confirmed, Action<ulong, Action<bool>> ask)
+    {
+        _wanted = Math.Max(_wanted, version);
+        _waiting.Add(confirmed);
+        BeginRound(ask);
+    }
+
+    private void BeginRound(Action<ulong, Action<bool>> ask)
+    {
+        if (_isAsking || _waiting.Count == 0)
+        {
+            return;
+        }
+
+        var round = _waiting;
+        var version = _wanted;
+        _waiting = [];
+        _isAsking = true;
+        ask(version, EndRound);
+
+        void EndRound(bool isConfirmed)
+        {
+            _isAsking = false;
+
+            if (isConfirmed)
+            {
+                Volatile.Write(ref _confirmed, version);
+                round.ForEach(confirmed => confirmed());
+            }
+
+            BeginRound(ask);
+        }
+    }
+}

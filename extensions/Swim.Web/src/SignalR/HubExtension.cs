@@ -1,0 +1,122 @@
+using Swim.Host;
+
+namespace Swim.Web.SignalR;
+
+/// <summary>
+/// The control logic of the backplane: it puts the parts together, passes each turn to those that it concerns, and ends them in order.
+/// Hub messages are sent beside it, without a turn.
+/// </summary>
+internal sealed class HubExtension : Extension
+{
+    private readonly HubBackplaneTelemetry _telemetry;
+    private readonly PeerFinder _finder;
+    private readonly HubReceiver _receiver;
+    private Task? _lastConfirmation;
+    private bool _isExiting;
+
+    public HubExtension(IExtensionEffects effects, HubBackplaneTelemetry telemetry)
+        : base(effects)
+    {
+        _telemetry = telemetry;
+        var routes = new OwnRoutes(change => effects.Publish(HubFrameCodec.Write(change)));
+        Hubs = new LocalHubs(routes, telemetry);
+        Peers = new HubPeers(Topic, Member.Clock);
+        Sender = new HubSender(Topic, Peers, telemetry, refused: () => effects.Post(Review));
+        Confirmations = new RouteConfirmations(effects, Peers, WakeAt);
+        _finder = new PeerFinder(effects, Peers, Sender, WakeAt, introduced: AdvanceStart);
+        Start = new HubStart(effects, _finder, Sender, WakeAt);
+        _receiver = new HubReceiver(effects, Hubs, routes, _finder, Confirmations, telemetry);
+    }
+
+    /// <summary>Any thread may use it.</summary>
+    public LocalHubs Hubs { get; }
+
+    /// <summary>Any thread may use it.</summary>
+    public HubPeers Peers { get; }
+
+    /// <summary>Any thread may use it.</summary>
+    public HubSender Sender { get; }
+
+    /// <summary>Any thread may wait for it.</summary>
+    public RouteConfirmations Confirmations { get; }
+
+    /// <summary>Any thread may wait for it.</summary>
+    public HubStart Start { get; }
+
+    public override bool HasUnfinishedWork => WaitsForJoin || _lastConfirmation is { IsCompleted: false };
+
+    public override TimeSpan? FinishTime => HubStart.MaxWait;
+
+    /// <summary>A tool may send while it starts and then stop at once. Its messages leave only when it has joined.</summary>
+    private bool WaitsForJoin => Sender.HeldBack.HasFrames && !Start.IsReady;
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
+    {
+        Peers.HasLeft = View.Phase == MemberPhase.Left;
+        Review();
+    }
+
+    public override void Received(SwimMessage message) => _receiver.Receive(message);
+
+    public override void Tick()
+    {
+        Review();
+        Confirmations.Expire();
+    }
+
+    public override void Finish(Ending ending)
+    {
+        _isExiting |= ending == Ending.Exit;
+        ConfirmIfExiting();
+    }
+
+    public override void Stop()
+    {
+        Start.Abandon();
+        _finder.Stop();
+        Confirmations.Stop();
+    }
+
+    public override bool Failed(Exception exception)
+    {
+        _telemetry.Failed(exception);
+        return true;
+    }
+
+    private void WakeAt(long time) => DueAt = Math.Min(DueAt, time);
+
+    private void Review()
+    {
+        _finder.Review();
+        AdvanceStart();
+    }
+
+    private void AdvanceStart()
+    {
+        if (!Start.IsOver && !View.IsJoining && !View.HasChannels)
+        {
+            _telemetry.Failed(MessageErrors.NoPort());
+            Start.Abandon();
+        }
+
+        Start.Advance();
+        ConfirmIfExiting();
+    }
+
+    /// <summary>No farewell follows an exit. A peer handles frames in their order, so its reply to a call shows that it has all before it.</summary>
+    private void ConfirmIfExiting()
+    {
+        if (_isExiting && _lastConfirmation is null && !WaitsForJoin)
+        {
+            var frame = HubFrameCodec.Write(new Confirmation(0));
+            _lastConfirmation = Task.WhenAll(
+                Peers.Present.Select(peer =>
+                    Topic.CallAsync(peer.Identity, frame, HubPeers.TrustTime, default)
+                )
+            );
+
+            // The driver looks at the unfinished work only after a turn.
+            Effects.When(_lastConfirmation, _ => { });
+        }
+    }
+}

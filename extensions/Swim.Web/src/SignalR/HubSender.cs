@@ -1,0 +1,274 @@
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+using Swim.Host;
+
+namespace Swim.Web.SignalR;
+
+/// <summary>Sends hub messages to the peers that have receivers for them. Any thread may use it, and it never waits for a turn.</summary>
+/// <param name="topic">All frames use this one name, which keeps them in their sender's order.</param>
+/// <param name="peers">The other instances.</param>
+/// <param name="telemetry">Counts messages and reports losses.</param>
+/// <param name="refused">Is called when a send has found that a peer is down.</param>
+internal sealed class HubSender(ITopic topic, HubPeers peers, HubBackplaneTelemetry telemetry, Action refused)
+{
+    public HeldBackFrames HeldBack { get; } = new(telemetry);
+
+    /// <summary>Delivers a message at this instance and holds it back for the others. Returns false, and does nothing, once the start is over.</summary>
+    /// <inheritdoc cref="SendAsync"/>
+    public bool TryHoldBack(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message)
+    {
+        if (!HeldBack.IsHolding)
+        {
+            return false;
+        }
+
+        var delivery = address with { Forms = Serialize(message, protocols, _ => true) };
+        var isHeld = HeldBack.TryAdd(WriteWithinLimit(delivery));
+
+        if (isHeld)
+        {
+            hub.Deliver(delivery);
+        }
+
+        return isHeld;
+    }
+
+    /// <summary>Sends a message to the connections of some audiences, at all instances.</summary>
+    /// <param name="hub">The hub.</param>
+    /// <param name="protocols">The protocols that the hub supports.</param>
+    /// <param name="address">The receivers. Its forms are not set yet.</param>
+    /// <param name="message">The message, which is serialized before this method returns.</param>
+    /// <returns>Completes when the message is in the buffer for each instance that has a receiver.</returns>
+    /// <exception cref="ArgumentException">The message is too long for another instance.</exception>
+    public Task SendAsync(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message)
+    {
+        var isTrusted = peers.AreTablesTrusted;
+        var targets = TargetsOf(address, isTrusted);
+        var delivery = address with { Forms = Serialize(message, protocols, IsInUse) };
+        var sent = SendToPeers(delivery, targets);
+        hub.Deliver(delivery);
+        return sent;
+
+        bool IsInUse(IHubProtocol protocol)
+        {
+            var audience = new Audience(AudienceKind.Protocol, protocol.Name);
+            return hub.Has(audience)
+                || (targets.Count > 0 && (!isTrusted || AnyMayHave(targets, audience.RouteIn(hub.Name))));
+        }
+    }
+
+    public void SendHeldBack() =>
+        HeldBack.End(frame =>
+        {
+            var delivery = (Delivery)HubFrameCodec.Read(frame)!;
+            _ = SendToPeers(delivery, TargetsOf(delivery, peers.AreTablesTrusted));
+        });
+
+    /// <summary>The peer may gain routes while it is cut off, so its table becomes unknown and all messages are kept for it.</summary>
+    public static void BeginOutage(HubPeer peer)
+    {
+        peer.Outage.Begin();
+        peer.Routes.Forget();
+    }
+
+    public void EndOutage(HubPeer peer) =>
+        peer.Outage.End(frame => _ = ReportFailureAsync(peer, TransmitAsync(peer, frame)));
+
+    /// <summary>Reports the messages that were kept for a peer, and keeps no more.</summary>
+    public void GiveUp(HubPeer peer, string reason) =>
+        peer.Outage.Close(_ => telemetry.NotSent(peer.Identity, reason));
+
+    /// <summary>Returns a form for each protocol, which is empty unless it is needed.</summary>
+    public static SerializedMessage[] Serialize(
+        HubMessage message,
+        IHubProtocol[] protocols,
+        Func<IHubProtocol, bool> isNeeded
+    )
+    {
+        var forms = new SerializedMessage[protocols.Length];
+
+        for (var i = 0; i < forms.Length; i++)
+        {
+            var protocol = protocols[i];
+            forms[i] = new SerializedMessage(
+                protocol.Name,
+                isNeeded(protocol) ? protocol.GetMessageBytes(message) : default
+            );
+        }
+
+        return forms;
+    }
+
+    public static byte[] WriteWithinLimit(Frame frame)
+    {
+        var bytes = HubFrameCodec.Write(frame);
+        return bytes.Length <= MessagingOptions.MaxPayloadBytes
+            ? bytes
+            : throw new ArgumentException(
+                $"A SignalR message for another instance has at most {MessagingOptions.MaxPayloadBytes} bytes, in all hub protocols "
+                    + $"together, but this one has {bytes.Length}. Send it in parts, or send a link to the data."
+            );
+    }
+
+    private static bool AnyMayHave(List<Target> targets, ulong route)
+    {
+        foreach (var target in targets)
+        {
+            if (target.Peer.Routes.MayContain(route))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private List<Target> TargetsOf(Delivery address, bool isTrusted)
+    {
+        var all = peers.All;
+        var names = address.Names;
+        List<Target> targets = [];
+
+        if (all.Length == 0 || names.Count == 0)
+        {
+            return targets;
+        }
+
+        var routes = names.Count == 1 ? stackalloc ulong[1] : new ulong[names.Count];
+
+        for (var i = 0; i < routes.Length; i++)
+        {
+            routes[i] = new Audience(address.Kind, names[i]).RouteIn(address.Hub);
+        }
+
+        foreach (var peer in all)
+        {
+            var present = isTrusted ? NamesAt(peer, names, routes) : names;
+
+            if (present.Count > 0)
+            {
+                targets.Add(new Target(peer, present));
+            }
+        }
+
+        return targets;
+    }
+
+    private static IReadOnlyList<string> NamesAt(
+        HubPeer peer,
+        IReadOnlyList<string> names,
+        ReadOnlySpan<ulong> routes
+    )
+    {
+        if (routes is [var route])
+        {
+            return peer.Routes.MayContain(route) ? names : [];
+        }
+
+        List<string> present = [];
+
+        for (var i = 0; i < routes.Length; i++)
+        {
+            if (peer.Routes.MayContain(routes[i]))
+            {
+                present.Add(names[i]);
+            }
+        }
+
+        return present;
+    }
+
+    /// <summary>All frames are written before the first is sent, so a message that is too long reaches no client.</summary>
+    private Task SendToPeers(Delivery delivery, List<Target> targets)
+    {
+        var frames = new byte[targets.Count][];
+        byte[]? whole = null;
+        List<Task>? waiting = null;
+
+        for (var i = 0; i < frames.Length; i++)
+        {
+            var names = targets[i].Names;
+            frames[i] =
+                names.Count == delivery.Names.Count
+                    ? whole ??= WriteWithinLimit(delivery)
+                    : WriteWithinLimit(delivery with { Names = names });
+        }
+
+        for (var i = 0; i < frames.Length; i++)
+        {
+            if (DeliverAsync(targets[i].Peer, frames[i]) is { IsCompletedSuccessfully: false } sending)
+            {
+                waiting ??= [];
+                waiting.Add(sending);
+            }
+        }
+
+        return waiting is null ? Task.CompletedTask : Task.WhenAll(waiting);
+    }
+
+    /// <summary>Sends a hub message to a peer. A failure is reported and not thrown, because the other peers have got the message.</summary>
+    private Task DeliverAsync(HubPeer peer, byte[] frame)
+    {
+        if (TryBuffer(peer, frame))
+        {
+            return Task.CompletedTask;
+        }
+
+        var sending = TransmitAsync(peer, frame);
+
+        // The messenger refuses messages a moment before its mark is read. A send that has waited is not buffered, to keep the order.
+        if (
+            sending.Exception?.InnerException is SwimMessageException
+            {
+                Error: MessageError.MemberGone,
+                HasReceiverEnded: false
+            }
+        )
+        {
+            BeginOutage(peer);
+            var isBuffered = TryBuffer(peer, frame);
+            refused();
+
+            if (isBuffered)
+            {
+                return Task.CompletedTask;
+            }
+        }
+
+        return ReportFailureAsync(peer, sending);
+    }
+
+    /// <summary>Returns false unless the peer is down. A frame that does not fit is reported.</summary>
+    private bool TryBuffer(HubPeer peer, byte[] frame)
+    {
+        var isAdded = peer.Outage.TryAdd(frame, out var isFull);
+
+        if (isFull)
+        {
+            telemetry.NotSent(peer.Identity, "It is down, and the buffer for it is full.");
+        }
+
+        return isAdded || isFull;
+    }
+
+    private async Task TransmitAsync(HubPeer peer, byte[] frame)
+    {
+        await topic.SendAsync(peer.Identity, frame).ConfigureAwait(false);
+        telemetry.Sent();
+    }
+
+    private async Task ReportFailureAsync(HubPeer peer, Task sending)
+    {
+        try
+        {
+            await sending.ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
+        {
+            telemetry.NotSent(peer.Identity, exception.Message);
+        }
+    }
+
+    /// <summary>A peer, and those names of a message's audiences for which it may have connections.</summary>
+    private readonly record struct Target(HubPeer Peer, IReadOnlyList<string> Names);
+}

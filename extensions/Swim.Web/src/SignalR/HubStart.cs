@@ -1,0 +1,135 @@
+using Swim.Host;
+
+namespace Swim.Web.SignalR;
+
+/// <summary>
+/// The start of an instance. The web server accepts clients before the member has joined, so messages for other instances are held back
+/// until the peers are known, and the first connections wait until the peers know this instance.
+/// </summary>
+internal sealed class HubStart(
+    IExtensionEffects effects,
+    PeerFinder finder,
+    HubSender sender,
+    Action<long> wakeAt
+)
+{
+    /// <summary>An instance whose seeds do not answer serves its own clients after this time.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+
+    // A peer that has crashed and is not yet declared down would hold up a step for longer.
+    private static readonly TimeSpan MaxStepWait = TimeSpan.FromSeconds(2);
+
+    // A turn may complete it, because its continuations only post to the extension.
+    private readonly TaskCompletionSource _ready = new();
+    private Step _step;
+    private HubPeer[] _asked = [];
+    private long? _readyBy;
+    private long _stepBy = MemberClock.Never;
+
+    private enum Step
+    {
+        Joining,
+        Subscribing,
+        Introducing,
+        IntroducingFurther,
+        Over,
+    }
+
+    /// <summary>Whether the other instances know this one, or it has waited long enough for that. Any thread may read it.</summary>
+    public bool IsReady => _ready.Task.IsCompleted;
+
+    public bool IsOver => _step == Step.Over;
+
+    private long Now => effects.Now.Ticks;
+
+    private bool IsStepDone =>
+        _step switch
+        {
+            Step.Joining => effects.View.Phase is MemberPhase.Joined or MemberPhase.Left,
+            Step.Subscribing => effects.Topic.IsReady,
+            _ => !Array.Exists(_asked, peer => peer.IsIntroducing),
+        };
+
+    /// <summary>Completes when it <see cref="IsReady"/>. Any thread may call it, and no caller's code holds up that of another.</summary>
+    public Task WaitAsync()
+    {
+        if (IsReady)
+        {
+            return Task.CompletedTask;
+        }
+
+        var own = new TaskCompletionSource();
+        effects.When(_ready.Task, _ => effects.Defer(own.SetResult));
+        return own.Task;
+    }
+
+    /// <summary>Takes the steps that are done or have run out of time. The first call must come when the member has started.</summary>
+    public void Advance()
+    {
+        if (!IsOver && effects.View.Snapshot is { HasLeft: true, Members.Count: 0 })
+        {
+            Abandon();
+        }
+
+        while (!IsOver && (IsStepDone || Now >= _stepBy))
+        {
+            BeginNextStep();
+        }
+
+        _readyBy ??= Now + MaxWait.Ticks;
+
+        if (IsOver || Now >= _readyBy)
+        {
+            _ready.TrySetResult();
+        }
+
+        wakeAt(IsOver ? MemberClock.Never : _stepBy);
+        wakeAt(IsReady ? MemberClock.Never : _readyBy.Value);
+    }
+
+    /// <summary>Ends the start without a join, and reports the messages that are lost.</summary>
+    public void Abandon()
+    {
+        _step = Step.Over;
+        _ready.TrySetResult();
+        sender.HeldBack.Drop();
+    }
+
+    private void BeginNextStep()
+    {
+        _step++;
+        _stepBy = Now + MaxStepWait.Ticks;
+        _asked = _step switch
+        {
+            Step.Introducing => finder.All,
+            Step.IntroducingFurther => AddNamed(),
+            _ => [],
+        };
+
+        if (IsOver)
+        {
+            sender.SendHeldBack();
+        }
+    }
+
+    /// <summary>
+    /// Two instances that start together may not know each other from gossip yet. A peer handles their introductions one after the other,
+    /// so its second reply names the first newcomer.
+    /// </summary>
+    private HubPeer[] AddNamed()
+    {
+        List<HubPeer> added = [];
+
+        foreach (var text in _asked.SelectMany(peer => peer.Named))
+        {
+            var isNew = NodeIdentity.TryParse(text, out var identity) && finder.Find(identity) is null;
+
+            if (isNew && finder.Add(identity) is { } peer)
+            {
+                added.Add(peer);
+            }
+        }
+
+        return [.. added];
+    }
+}

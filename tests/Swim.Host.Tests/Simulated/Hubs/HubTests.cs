@@ -1,0 +1,188 @@
+using Swim.Web.SignalR;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>The SignalR backplane when a peer is down, and when its own process exits.</summary>
+public sealed class HubTests
+{
+    private readonly VirtualCluster _cluster = new();
+
+    private static CancellationToken None => CancellationToken.None;
+
+    [Fact]
+    public void Messages_for_an_instance_that_stays_down_are_reported_when_they_are_dropped()
+    {
+        var (sender, client) = StartTwo();
+        CutOff(sender, client.Hub);
+        var text = new string('x', OutageBuffer.MaxBytes / 3);
+
+        Send(sender, text);
+        Assert.Empty(Losses());
+        Send(sender, text);
+        Assert.Contains("the buffer for it is full", Assert.Single(Losses()).Message);
+
+        // A second loss is logged only after ten seconds.
+        _cluster.Run(10);
+        sender.Process.Stop();
+        _cluster.Within(10, () => !sender.Process.IsRunning);
+
+        Assert.Equal(2, Losses().Count);
+        Assert.Contains("when this instance stopped", Losses()[1].Message);
+
+        List<LogEntry> Losses() => sender.Process.Log.Entries(VirtualHub.NotSent);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(90)]
+    public void Messages_for_an_instance_that_is_down_are_kept_for_ResumeTime(int seconds)
+    {
+        var (sender, client) = StartTwo(new() { ResumeTime = TimeSpan.FromSeconds(seconds) });
+        CutOff(sender, client.Hub);
+
+        Send(sender, "late");
+
+        var kept = _cluster.Within(100, () => sender.Process.Log.Entries(VirtualHub.NotSent).Count > 0);
+        Assert.InRange(kept, seconds - 0.5, seconds + 0.5);
+    }
+
+    [Fact]
+    public void An_instance_that_returns_within_a_long_ResumeTime_gets_its_messages()
+    {
+        var (sender, client) = StartTwo(new() { ResumeTime = TimeSpan.FromMinutes(5) });
+        CutOff(sender, client.Hub);
+        Send(sender, "late");
+        _cluster.Run(60);
+
+        _cluster.Network.Heal();
+
+        _cluster.Within(120, () => client.Texts is ["late"]);
+    }
+
+    [Fact]
+    public void An_instance_that_has_left_gets_its_messages_as_soon_as_it_connects_again()
+    {
+        var (sender, client) = StartTwo();
+        client.Hub.Machine.Leave();
+        _cluster.Run(3);
+        ResetConnectionsAt(sender);
+        Send(sender, "late");
+        Assert.True(Assert.Single(sender.Peers).Outage.IsActive);
+
+        ResetConnectionsAt(client.Hub);
+
+        _cluster.Within(3, () => client.Texts is ["late"]);
+    }
+
+    [Fact]
+    public void A_join_waits_for_an_instance_that_runs_but_refuses_connections()
+    {
+        var (sender, client) = StartTwo();
+        sender.Machine.KillSidecar();
+
+        var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, "red", None);
+        _cluster.Within(3.5, () => joining.IsCompleted);
+        _ = sender.Manager.SendGroupAsync("red", "hello", [], None);
+        sender.Machine.RejectsTcp = false;
+
+        _cluster.Within(10, () => client.Texts is ["hello"]);
+    }
+
+    [Fact]
+    public void An_instance_that_has_left_reaches_a_group_that_did_not_wait_for_it()
+    {
+        var (sender, client) = StartTwo();
+        sender.Machine.Leave();
+        _cluster.Run(1);
+        ResetConnectionsAt(client.Hub);
+
+        var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, "red", None);
+        _cluster.Within(1, () => joining.IsCompleted);
+        _ = sender.Manager.SendGroupAsync("red", "hello", [], None);
+
+        _cluster.Within(10, () => client.Texts is ["hello"]);
+    }
+
+    [Fact]
+    public void A_join_does_not_wait_for_an_instance_that_is_known_to_have_crashed()
+    {
+        var (sender, client) = StartTwo();
+        sender.Machine.Crash();
+        _cluster.Within(3, () => client.Hub.Process.Context.StateOf(sender.Identity).HasEnded);
+
+        var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, "red", None);
+
+        _cluster.Within(1.5, () => joining.IsCompleted);
+    }
+
+    [Fact]
+    public void An_instance_that_was_replaced_is_forgotten_at_once()
+    {
+        var (sender, client) = StartTwo();
+        CutOff(sender, client.Hub);
+        Send(sender, "lost");
+        _cluster.Network.Heal();
+
+        var successor = new VirtualHub(_cluster, client.Hub.Machine);
+
+        _cluster.Within(5, () => sender.Knows(successor) && !sender.Knows(client.Hub));
+        Assert.Single(sender.Process.Log.Entries(VirtualHub.NotSent));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void A_process_exits_only_when_its_messages_have_arrived(double secondsAfterStart)
+    {
+        var (first, client) = StartTwo();
+        var tool = new VirtualHub(_cluster, _cluster.Add(null, first.Machine));
+        _cluster.Run(secondsAfterStart);
+        Send(tool, "from the tool");
+
+        var finishing = tool.Process.Context.FinishAsync(Ending.Exit, None);
+        _ = finishing.ContinueWith(
+            _ => Exit(),
+            None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
+
+        _cluster.Within(1, () => !tool.Process.IsRunning);
+        Assert.Equal(["from the tool"], client.Texts);
+
+        // What is still under way is lost.
+        void Exit()
+        {
+            tool.Machine.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true));
+            tool.Process.Kill();
+        }
+    }
+
+    private static void Send(VirtualHub sender, string text) =>
+        _ = sender.Manager.SendAllAsync(text, [], None);
+
+    private (VirtualHub Sender, VirtualClient Client) StartTwo(MessagingOptions? messaging = null)
+    {
+        var options = Defaults with { Messaging = messaging ?? new() };
+        var sender = new VirtualHub(_cluster, _cluster.Add(options));
+        var owner = new VirtualHub(_cluster, _cluster.Add(options, sender.Machine));
+        var client = new VirtualClient(owner, "client");
+        var connecting = owner.Manager.OnConnectedAsync(client);
+        _cluster.Run(5);
+        Assert.True(connecting.IsCompletedSuccessfully);
+        return (sender, client);
+    }
+
+    /// <summary>The other ends do not notice.</summary>
+    private void ResetConnectionsAt(VirtualHub hub)
+    {
+        hub.Machine.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: false));
+        _cluster.Run(0.1);
+    }
+
+    private void CutOff(VirtualHub sender, VirtualHub owner)
+    {
+        _cluster.Split(owner.Machine);
+        _cluster.Within(60, () => sender.Process.Log.Entries(VirtualHub.Missed).Count > 0);
+    }
+}

@@ -1,0 +1,122 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Web.SignalR;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>One process with a hub, on the backplane and the driver that ship. Making it starts the process.</summary>
+internal sealed class VirtualHub
+{
+    public const int NotSent = 201;
+    public const int Missed = 202;
+    public const int NotJoined = 203;
+
+    private readonly string _name;
+
+    public VirtualHub(VirtualCluster cluster, VirtualMachine machine)
+    {
+        Machine = machine;
+        StartedAt = cluster.Seconds;
+        _name = $"{machine.Number}@{StartedAt:0.0}";
+        HubBackplane backplane = null!;
+        machine.Attach = process => backplane = new(process.Context, "signalr.day", process.Log, 1 << 20);
+        Process = machine.Start().Process;
+        Backplane = backplane;
+        Manager = new(
+            backplane,
+            new Protocols(),
+            Options.Create(new HubOptions()),
+            Options.Create(new HubOptions<Hub>())
+        );
+    }
+
+    public static IHubProtocol[] BothProtocols { get; } = [new PlainProtocol("a"), new PlainProtocol("b")];
+
+    public VirtualMachine Machine { get; }
+    public VirtualProcess Process { get; }
+    public HubBackplane Backplane { get; }
+    public SwimHubLifetimeManager<Hub> Manager { get; }
+    public double StartedAt { get; }
+    public NodeIdentity Identity => Process.Parts.Member.Identity;
+    public HubPeer[] Peers => Backplane.Driver.Shared.Peers.All;
+    public bool IsAvailable =>
+        Process is { IsRunning: true, IsPaused: false, Context.View.Phase: not MemberPhase.Stopped };
+
+    /// <summary>When its host began to stop; null if it has not.</summary>
+    public double? StoppingSince { get; set; }
+
+    public bool Knows(VirtualHub other) => Array.Exists(Peers, peer => peer.Identity == other.Identity);
+
+    public override string ToString() => _name;
+
+    private sealed class Protocols : IHubProtocolResolver
+    {
+        public IReadOnlyList<IHubProtocol> AllProtocols => BothProtocols;
+
+        public IHubProtocol? GetProtocol(string protocolName, IReadOnlyList<string>? supportedProtocols) =>
+            throw new NotSupportedException();
+    }
+
+    /// <summary>A message is only the name of its method.</summary>
+    private sealed class PlainProtocol(string name) : IHubProtocol
+    {
+        public string Name => name;
+        public int Version => 1;
+        public TransferFormat TransferFormat => TransferFormat.Text;
+
+        public ReadOnlyMemory<byte> GetMessageBytes(HubMessage message) =>
+            Encoding.UTF8.GetBytes(((InvocationMessage)message).Target);
+
+        public bool IsVersionSupported(int version) => true;
+
+        public void WriteMessage(HubMessage message, IBufferWriter<byte> output) =>
+            output.Write(GetMessageBytes(message).Span);
+
+        public bool TryParseMessage(
+            ref ReadOnlySequence<byte> input,
+            IInvocationBinder binder,
+            [NotNullWhen(true)] out HubMessage? message
+        ) => throw new NotSupportedException();
+    }
+}
+
+/// <summary>A client that takes each message at once.</summary>
+internal sealed class VirtualClient : HubConnectionContext
+{
+    public VirtualClient(VirtualHub hub, string id, string user = "", int protocol = 0)
+        : base(
+            new DefaultConnectionContext(id),
+            new HubConnectionContextOptions(),
+            NullLoggerFactory.Instance
+        )
+    {
+        Hub = hub;
+        UserIdentifier = user;
+        Protocol = VirtualHub.BothProtocols[protocol];
+    }
+
+    public VirtualHub Hub { get; }
+    public List<string> Texts { get; } = [];
+
+    /// <summary>Sees each message. It must not throw, because the backplane would take that for a broken connection.</summary>
+    public Action<string>? Received { get; set; }
+
+    public bool IsIn(string group) =>
+        Features.Get<LocalConnection>()!.Audiences.Contains(new(AudienceKind.Group, group));
+
+    public override ValueTask WriteAsync(
+        SerializedHubMessage message,
+        CancellationToken cancellationToken = default
+    )
+    {
+        Texts.Add(Encoding.UTF8.GetString(message.GetSerializedMessage(Protocol).Span));
+        Received?.Invoke(Texts[^1]);
+        return default;
+    }
+
+    public override string ToString() => $"{ConnectionId} at {Hub}";
+}
