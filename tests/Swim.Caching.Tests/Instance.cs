@@ -62,7 +62,7 @@ internal sealed class Instance : TestHost
 
     /// <summary>What the caches have logged as warnings and errors.</summary>
     public IEnumerable<string> Warnings =>
-        from record in Log.Of(typeof(BackplaneService).FullName!)
+        from record in Log.Of(Backplane.LogCategory)
         where record.Level >= LogLevel.Warning
         select record.Message;
 
@@ -105,9 +105,12 @@ internal sealed class Instance : TestHost
             () => $"a warning has '{text}': {string.Join('\n', Warnings)}"
         );
 
-    /// <summary>Clears the memory of the HybridCache in the same way that an unreadable message would.</summary>
-    public void Clear() =>
-        Backplane.Receive(new SwimMessage(SwimMessageKind.Message, Backplane.Topic, default, default));
+    /// <summary>Clears the memory of the HybridCache, as another instance can ask for.</summary>
+    public void Clear()
+    {
+        using var turn = Backplane.Driver.Enter();
+        turn.Extension.Memory.Clear(ClearReason.Requested, "the test asked for that");
+    }
 
     private static void AddSecondLevel(IServiceCollection services, Setup setup)
     {

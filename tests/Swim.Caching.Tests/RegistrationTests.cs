@@ -116,7 +116,7 @@ public sealed class RegistrationTests
 
         var entries = only
             .Log.GetSnapshot()
-            .Where(entry => entry.Category == typeof(BackplaneService).FullName);
+            .Where(entry => entry.Category == "Swim.Caching.BackplaneService");
         var included = Assert.Single(entries, entry => entry.Id.Id == 11);
         Assert.Matches("the key unasked .* IncludeKeyedCaches", included.Message);
     }

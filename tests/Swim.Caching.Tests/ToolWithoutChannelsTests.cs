@@ -24,17 +24,15 @@ public sealed class ToolWithoutChannelsTests
 
     /// <summary>A member learns of another one before it learns from that one's tags that it has the cache.</summary>
     [Fact]
-    public async Task A_step_at_any_moment_of_the_join_keeps_the_removal()
+    public async Task A_change_at_any_moment_of_the_join_keeps_the_removal()
     {
         await using var service = await Instance.StartAsync();
         await service.GetAsync("a1", "old");
 
         await using var tool = new Instance(service, WithoutChannels);
-
-        // A backplane can take steps once its service exists.
-        Assert.NotEmpty(CachesOf(tool));
         await tool.Cache.ChangeAsync("key");
         var joined = tool.Cluster.WaitWhileJoiningAsync(Deadline.Token);
+        var started = tool.Backplane.Driver.Member.Started;
         var stepping = Task.Factory.StartNew(
             StepUntilJoined,
             Deadline.Token,
@@ -48,9 +46,11 @@ public sealed class ToolWithoutChannelsTests
 
         void StepUntilJoined()
         {
+            started.Wait(Deadline.Token);
+
             while (!joined.IsCompleted)
             {
-                tool.Backplane.Step();
+                tool.Backplane.Driver.Tell([]);
                 Thread.Yield();
             }
         }
@@ -104,17 +104,14 @@ public sealed class ToolWithoutChannelsTests
         var broadcast = tool.Cluster.BroadcastAsync(new byte[1], Deadline.Token);
         await busy.HasBegun.Within("the member is busy");
         await tool.Cache.ChangeAsync("key");
-        await Deadline.UntilAsync(() => tool.Backplane.Events.IsEmpty, () => "the event is taken");
 
-        var ending = Task.WhenAll(CachesOf(tool).Select(cache => cache.DisposeAsync().AsTask()));
+        var ending = tool.Backplane.Driver.FinishAsync(Ending.Stop, Deadline.Generous, Deadline.Token);
+        Assert.False(ending.IsCompleted);
         busy.End();
         await Task.WhenAll(broadcast, ending).Within("the caches end");
         await tool.DisposeAsync();
         await service.LoadsAsync("a1", "newer");
     }
-
-    private static IEnumerable<BackplaneService> CachesOf(Instance instance) =>
-        instance.Services.GetServices<IHostedService>().OfType<BackplaneService>();
 
     /// <summary>A broadcast handler runs in the loop of its member, so this one holds up all operations until it is ended.</summary>
     private sealed class BusyMember : IBroadcastHandler<NodeIdentity, BusyMember.Key>, IDisposable

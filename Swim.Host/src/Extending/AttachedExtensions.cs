@@ -7,8 +7,6 @@ internal sealed class AttachedExtensions
 {
     private ImmutableList<IExtensionDriver> _drivers = [];
 
-    public bool IsEmpty => All.IsEmpty;
-
     public ImmutableList<IExtensionDriver> All => Volatile.Read(ref _drivers);
 
     public void Add(IExtensionDriver driver) =>

@@ -21,11 +21,17 @@ internal interface IExtensionEffects
     /// <summary>The ticks for which the machine may have slept: the sum of the forward jumps of the time of day, of a second or more each.</summary>
     long Slept { get; }
 
+    /// <summary>The ticks of the turn that has noticed the last such jump. No earlier time can be compared with the time of day.</summary>
+    long WokeAt { get; }
+
     /// <summary>The view of this turn. It is at least as new as any change that the extension has been told of.</summary>
     MemberView View { get; }
 
     /// <summary>The topic that the extension was attached with.</summary>
     ITopic Topic { get; }
+
+    /// <summary>Asks for a tick at these ticks of <see cref="Now"/>, unless an earlier one is due. It needs a turn.</summary>
+    void WakeAt(long ticks);
 
     /// <summary>Runs a callback in a later turn, in the order of the calls.</summary>
     void Post(Action callback);
@@ -85,6 +91,9 @@ internal abstract class Extension(IExtensionEffects effects)
     /// requests of the host may have made new work.
     /// </summary>
     public virtual void Finish(Ending ending) { }
+
+    /// <summary>The member waits no longer for the unfinished work.</summary>
+    public virtual void RanOutOfTime() { }
 
     /// <summary>
     /// The member stops, or will never start, so the extension reports what is lost. No tick and no change follow, but messages that are under

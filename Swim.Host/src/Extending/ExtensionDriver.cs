@@ -63,7 +63,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     private bool _hasStarted;
     private bool _wasReady;
     private bool _isStopped;
-    private volatile bool _isOverdue;
+    private bool _isOverdue;
 
     public ExtensionDriver(DriverSetup setup, Func<IExtensionEffects, T> create)
     {
@@ -95,6 +95,8 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     public long Slept { get; private set; }
 
+    public long WokeAt { get; private set; }
+
     MemberView IExtensionEffects.View => _view ??= Member.View;
 
     public ITopic Topic => _topic ?? throw new InvalidOperationException("The extension has no topic.");
@@ -108,12 +110,19 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         {
             var now = _timer.Now;
             var jump = (now.TimeOfDay - Now.TimeOfDay).Ticks - (now.Ticks - Now.Ticks);
-            Slept += jump >= MinSleep ? jump : 0;
             Now = now;
+
+            if (jump >= MinSleep)
+            {
+                Slept += jump;
+                WokeAt = now.Ticks;
+            }
         }
 
         return new Turn(this);
     }
+
+    public void WakeAt(long ticks) => _extension.DueAt = Math.Min(_extension.DueAt, ticks);
 
     public void Post(Action callback)
     {
@@ -170,7 +179,15 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         await finished
             .WaitAsync(limit, _setup.Scheduler.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _isOverdue |= !finished.IsCompleted;
+
+        using (Enter())
+        {
+            if (_finished is not null && !_isOverdue)
+            {
+                _isOverdue = true;
+                Run(_extension.RanOutOfTime);
+            }
+        }
     }
 
     public void Stop()
@@ -185,7 +202,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         }
     }
 
-    /// <summary>Stops the extension while its member goes on, and ends its subscription.</summary>
+    /// <summary>Stops the extension while its member continues, and ends its subscription.</summary>
     public void Dispose()
     {
         Stop();

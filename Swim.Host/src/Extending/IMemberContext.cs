@@ -17,15 +17,18 @@ internal interface IMemberContext
     /// <summary>Completes when the member has started. It fails if the member never will.</summary>
     Task Started { get; }
 
+    /// <summary>The timestamp of that start, by <see cref="Clock"/>.</summary>
+    long StartedAt { get; }
+
     /// <summary>The options of the member; null until it has started, and for a cluster that the application has implemented.</summary>
     SwimNodeOptions? Options { get; }
-
-    /// <summary>The public side of the member, which has its pages; null until it has started, and in the virtual cluster.</summary>
-    ISwimCluster? Cluster { get; }
 
     MessagingOptions Messaging { get; }
 
     TimeProvider Clock { get; }
+
+    /// <inheritdoc cref="IScheduler.Clock"/>
+    TimeProvider StopClock { get; }
 
     MemberMeter Meter { get; }
 

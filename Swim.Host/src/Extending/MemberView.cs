@@ -77,9 +77,6 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 /// <param name="Fate">What its connections and its port show (R20.11).</param>
 internal readonly record struct PeerState(Standing Standing, Fate Fate)
 {
-    /// <summary>How long a process may still finish its requests after its member has left. It is the default of a host's shutdown timeout.</summary>
-    public static readonly TimeSpan ShutdownTime = TimeSpan.FromSeconds(30);
-
     /// <summary>Whether it is known to run no more code under this identity.</summary>
     public bool HasEnded => Standing == Standing.Replaced || Fate == Fate.Ended;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
@@ -24,7 +25,17 @@ internal static class MemberContexts
 
     /// <summary>The context of the member that <c>AddSwim</c> has registered under a name, whatever wraps its public interfaces.</summary>
     public static IMemberContext GetMemberContext(this IServiceProvider services, string cluster) =>
-        services.GetRequiredKeyedService<SwimService>(cluster).Context;
+        services.GetSwimService(cluster).Context;
+
+    /// <exception cref="InvalidOperationException">The application has not added that member.</exception>
+    public static SwimService GetSwimService(this IServiceProvider services, string cluster)
+    {
+        var call = cluster.Length == 0 ? "AddSwim()" : $"AddSwim(\"{cluster}\")";
+        return services.GetKeyedService<SwimService>(cluster)
+            ?? throw new InvalidOperationException(
+                $"This needs a member of a cluster. Also call builder.Services.{call}."
+            );
+    }
 
     /// <summary>The context of a node or a service; null for any other class, whose context is known only once it has started.</summary>
     public static IMemberContext? FindContext(this ISwimCluster cluster) =>
@@ -34,6 +45,17 @@ internal static class MemberContexts
             SwimService service => service.Context,
             _ => null,
         };
+
+    /// <inheritdoc cref="MemberContext.Cluster"/>
+    public static ISwimCluster? FindCluster(this IMemberContext member) => ((MemberContext)member).Cluster;
+
+    /// <inheritdoc cref="IMemberContext.CreateLogger"/>
+    public static ILogger CreateLogger(this ISwimCluster cluster, ILogger logger) =>
+        cluster.FindContext()?.CreateLogger(logger) ?? new QueuedLog(logger);
+
+    /// <summary>Waits until the member of a service has started. A feature does this first, because its own wait is no reason for a warning.</summary>
+    public static Task WaitForStartAsync(this ISwimCluster cluster, CancellationToken cancellationToken) =>
+        cluster.FindContext()?.Started.WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>
     /// The context of any cluster. One that the application has implemented must have started. If it wraps a member of this process, it has

@@ -2,13 +2,16 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Swim.Host;
 
+/// <summary>Marks the health check of a member, so that an extension can tell it from those of the application.</summary>
+internal interface IMemberHealthCheck : IHealthCheck;
+
 /// <summary>
 /// The health of a member, by its connection (R4.1), its seeds and the number of active members.
 /// Its hints are details: they do not change
 /// the status, as a restart, or other members in its place, would not help. Members that do not answer a roll call count as
 /// gone before all of them are declared Down, which takes long in a large cluster (R14.7).
 /// </summary>
-internal sealed class SwimHealthCheck(SwimService service) : IHealthCheck
+internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context,

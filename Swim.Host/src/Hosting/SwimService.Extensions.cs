@@ -50,8 +50,9 @@ internal sealed partial class SwimService
     /// <summary>A tool may return from its main method without stopping its host, and what it has sent must still arrive.</summary>
     private void FinishAtExit(object? sender, EventArgs arguments)
     {
-        var limit = 2 * Settings.LeaveTimeout;
-        _context?.FinishAsync(Ending.Exit, CancellationToken.None).Wait(limit);
+        using var limit = new CancellationTokenSource(2 * Settings.LeaveTimeout);
+        _context?.FinishAsync(Ending.Exit, limit.Token).Wait(3 * Settings.LeaveTimeout);
+        _context?.FlushLogAsync().Wait(Settings.LeaveTimeout);
     }
 
     /// <summary>A host can be disposed without being stopped. If it was stopped, its last requests may have made new work.</summary>
@@ -61,7 +62,7 @@ internal sealed partial class SwimService
 
         if (_context is { } context)
         {
-            using var limit = new CancellationTokenSource(PeerState.ShutdownTime);
+            using var limit = new CancellationTokenSource(Leaving.UsualTime);
             await context.FinishAsync(Ending.Stop, limit.Token).ConfigureAwait(false);
         }
     }

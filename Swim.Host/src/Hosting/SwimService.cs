@@ -20,7 +20,8 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     : ISwimCluster,
         ITraitsRequester,
         IHostedLifecycleService,
-        IAsyncDisposable
+        IAsyncDisposable,
+        IDisposable
 {
     private readonly TaskCompletionSource<SwimNode> _started = new(
         TaskCreationOptions.RunContinuationsAsynchronously
@@ -36,9 +37,6 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     /// <summary>The settings of the start. Those of a file that was edited since may be wrong.</summary>
     public SwimOptions Settings { get; private set; } = new();
-
-    /// <summary>The timestamp of the member's start, by its clock.</summary>
-    public long StartedAt { get; private set; }
 
     public HostStart HostStart => LazyInitializer.EnsureInitialized(ref _hostStart, () => new(() => Logger));
 
@@ -89,10 +87,6 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         Running?.SetHint(kind, subject, text);
-
-    public void RequestTraits() => ((ITraitsRequester)Node).RequestTraits();
-
-    public void PublishOwnership() => ((ITraitsRequester)Node).PublishOwnership();
 
     public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) =>
         WhenStartedAsync(node => node.WaitUntilActiveAsync(cancellationToken), cancellationToken);
@@ -170,7 +164,6 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             throw;
         }
 
-        StartedAt = ((ITraitsRequester)Running).NodeOptions.TimeProvider.GetTimestamp();
         Context.Start(Running);
         _started.TrySetResult(Running);
         RunHandlers();
@@ -196,6 +189,9 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
+
+    /// <summary>A container that has only resolved a feature, as in a unit test, may be disposed in this way.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     public async ValueTask DisposeAsync()
     {

@@ -83,19 +83,11 @@ public static class SwimServiceCollectionExtensions
         return checks.Add(
             new HealthCheckRegistration(
                 name ?? (cluster.Length == 0 ? "swim" : $"swim-{cluster}"),
-                services => new SwimHealthCheck(
-                    services.GetKeyedService<SwimService>(cluster) ?? throw NoMember(cluster)
-                ),
+                services => new SwimHealthCheck(services.GetSwimService(cluster)),
                 failureStatus: null,
                 tags
             )
         );
-    }
-
-    private static InvalidOperationException NoMember(string cluster)
-    {
-        var call = cluster == Options.DefaultName ? "AddSwim()" : $"AddSwim(\"{cluster}\")";
-        return new($"The health check needs a member of a cluster. Also call builder.Services.{call}.");
     }
 
     private static SwimBuilder Add(IServiceCollection services, string name)

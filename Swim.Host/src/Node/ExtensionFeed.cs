@@ -22,18 +22,7 @@ internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
         LookSoon();
     }
 
-    public void LookSoon()
-    {
-        if (_target is { Extensions.IsEmpty: false })
-        {
-            DueAt = 0;
-        }
-        else
-        {
-            // An extension that is attached later reads the view by itself, and must be told of any change after that.
-            _told = MemberView.NotStarted;
-        }
-    }
+    public void LookSoon() => DueAt = _target is null ? MemberClock.Never : 0;
 
     public void Published(ClusterEvent published) => _target?.Extensions.Tell(published);
 

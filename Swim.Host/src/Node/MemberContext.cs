@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
@@ -27,7 +28,7 @@ internal sealed record MemberSetup(
 
 /// <summary>
 /// The messenger and the extensions of one member, and the order in which they start and end. A service makes it before its node. The owner
-/// calls <see cref="Attach(AssembledMember, Action{Action}, Dialer)"/> and <see cref="Start"/>, then <see cref="FinishAsync"/> before the
+/// calls <see cref="Attach(OwnMember, Dialer)"/> and <see cref="Start"/>, then <see cref="FinishAsync"/> before the
 /// member leaves, and at last <see cref="EndAsync"/>.
 /// </summary>
 internal sealed class MemberContext : IMemberContext, IServiceContext
@@ -40,6 +41,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     private IContextMember? _attached;
     private volatile IContextMember? _member;
     private volatile bool _isStopped;
+    private bool _isFed;
 
     public MemberContext(MemberSetup setup, HostStart? hostStart = null)
     {
@@ -55,6 +57,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     public HostStart HostStart { get; }
 
+    /// <summary>The public side of the member; null until it has started, and in the virtual cluster.</summary>
     public ISwimCluster? Cluster { get; private set; }
 
     public bool IsTestHost { get; init; }
@@ -64,11 +67,15 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     public Task Started => _started.Task;
 
+    public long StartedAt { get; private set; }
+
     public SwimNodeOptions? Options => _member?.Options;
 
     public MessagingOptions Messaging => Messenger.Options;
 
     public TimeProvider Clock => Messenger.Clock;
+
+    public TimeProvider StopClock => _scheduler.Clock;
 
     public DateTimeOffset? LastAnsweredProbe => _member?.LastAnsweredProbe;
 
@@ -86,20 +93,19 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     /// <summary>The context of a cluster that the application has implemented, and that has started.</summary>
     public static MemberContext OfForeign(ISwimCluster cluster)
     {
-        var options = new SwimNodeOptions { BindEndPoint = cluster.Identity.EndPoint };
+        var options = new SwimNodeOptions { BindEndPoint = new(IPAddress.Any, 0) };
         var context = new MemberContext(MemberSetup.Of(options, new PoolScheduler()));
         context._attached = new ForeignMember(cluster, context.Stop);
         context.Start(cluster);
         return context;
     }
 
-    /// <summary>Gives the messenger its member, before that takes its first step.</summary>
-    /// <inheritdoc cref="NodeMessenger.Attach"/>
-    public void Attach(AssembledMember parts, Action<Action> post, Dialer dial)
+    /// <summary>Gives it its member, before that takes its first step.</summary>
+    public void Attach(OwnMember member, Dialer dial)
     {
-        _attached = new OwnMember(parts, post, _scheduler);
-        Meter.Follow(parts.Member.Options.MeterFactory, parts.Member.Options.NodeName);
-        Messenger.Attach(parts, post, dial);
+        _attached = member;
+        Meter.Follow(member.Options.MeterFactory, member.Options.NodeName);
+        Messenger.Attach(member.Parts, member.Post, dial);
     }
 
     /// <summary>Shows the member to its extensions.</summary>
@@ -109,9 +115,9 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         lock (_lock)
         {
             Cluster = cluster;
+            StartedAt = Clock.GetTimestamp();
             _member = _attached;
-            _member!.Feed(_extensions);
-            _extensions.Tell(AllMembers());
+            _extensions.All.ForEach(Introduce);
         }
 
         HostStart.End();
@@ -193,7 +199,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
             }
             else if (_member is not null)
             {
-                driver.Tell(AllMembers());
+                Introduce(driver);
             }
         }
 
@@ -253,9 +259,16 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
                 new ObjectDisposedException(nameof(ISwimCluster), "The member does not run.")
             );
 
-    private NodeIdentity[] AllMembers()
+    /// <summary>A member without extensions is not followed at all.</summary>
+    private void Introduce(IExtensionDriver driver)
     {
+        if (!_isFed)
+        {
+            _isFed = true;
+            _member!.Feed(_extensions);
+        }
+
         var snapshot = View.Snapshot!;
-        return [snapshot.Identity, .. snapshot.Members.Select(member => member.Identity)];
+        driver.Tell([snapshot.Identity, .. snapshot.Members.Select(member => member.Identity)]);
     }
 }

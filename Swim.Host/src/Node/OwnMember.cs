@@ -4,9 +4,12 @@ namespace Swim.Host;
 /// <param name="parts">The member.</param>
 /// <param name="post">Has the member's loop do something.</param>
 /// <param name="scheduler">Completes the tasks of requests, because no caller's code may run in the loop.</param>
-internal sealed class OwnMember(AssembledMember parts, Action<Action> post, IScheduler scheduler)
-    : IContextMember
+internal class OwnMember(AssembledMember parts, Action<Action> post, IScheduler scheduler) : IContextMember
 {
+    public AssembledMember Parts => parts;
+
+    public Action<Action> Post => post;
+
     public SwimNodeOptions Options => Member.Options;
 
     public DateTimeOffset? LastAnsweredProbe => Member.Telemetry.LastAnsweredProbe;
@@ -68,7 +71,7 @@ internal sealed class OwnMember(AssembledMember parts, Action<Action> post, ISch
         }
     }
 
-    public Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload)
+    public virtual Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload)
     {
         var published = new TaskCompletionSource();
         post(() => Run(() => Member.Instance.PublishEvent(name, payload, Member.Runtime), published));

@@ -192,24 +192,6 @@ public sealed partial class SwimNode
         return AskAsync(query.Encode(), cancellationToken);
     }
 
-    /// <summary>Sets a state, whose key may be a reserved one, unless it has a value that must stay. No other write comes in between.</summary>
-    internal Task ReplaceStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        Func<ReadOnlyMemory<byte>, bool> mayReplace
-    )
-    {
-        return WriteStateAsync(Write, CancellationToken.None);
-
-        void Write()
-        {
-            if (!TryGetState(key, out var present) || mayReplace(present))
-            {
-                Instance.SetState(key, value, Member.Runtime);
-            }
-        }
-    }
-
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
         StateWrites.RunAsync(_loop, _parts, write, cancellationToken);
 

@@ -61,7 +61,10 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
             _parts = new AssembledMember(options, world, create);
             options.KeyProvider?.KeysChanged += OnKeysChanged;
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
-            Context.Attach(_parts, _loop.Post, messenger.Use(_loop.Streams));
+            Context.Attach(
+                new OwnMember(_parts, _loop.Post, Context.Messenger.Scheduler),
+                messenger.Use(_loop.Streams)
+            );
             _loop.Start(Member, Failed);
         }
         catch
@@ -240,9 +243,6 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
 
     SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
 
-    /// <summary>Is awaited when a node that is disposed has left, and can still send messages. The token ends the wait.</summary>
-    internal Func<CancellationToken, Task>? BeforeFarewell { get; set; }
-
     /// <summary>The log of this node, which knows the names of members.</summary>
     internal NamingLog Logger => Member.Logger;
 
@@ -292,14 +292,6 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
             Log.LeaveFailed(Member.Logger, exception);
         }
 
-        if (Snapshot.HasLeft && BeforeFarewell is { } finish)
-        {
-            // The other half of the time is for the farewell.
-            using var half = new CancellationTokenSource(options.LeaveTimeout / 2);
-            using var first = CancellationTokenSource.CreateLinkedTokenSource(half.Token, limit.Token);
-            await finish(first.Token).ConfigureAwait(false);
-        }
-
         // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.
         await Context.EndAsync(Snapshot.HasLeft || options.LeaveOnDispose, limit.Token).ConfigureAwait(false);
         options.KeyProvider?.KeysChanged -= OnKeysChanged;
@@ -319,10 +311,6 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
             .WaitAsync(limit.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    void ITraitsRequester.RequestTraits() => _loop.Post(Member.Metadata.RequestTraits);
-
-    void ITraitsRequester.PublishOwnership() => _loop.Post(Member.Metadata.PublishOwnership);
 
     private void Failed(Exception reason)
     {

@@ -44,6 +44,8 @@ internal sealed partial class DashboardMonitor(
     {
         try
         {
+            await cluster.WaitForStartAsync(cancellationToken).ConfigureAwait(false);
+
             await foreach (var watched in cluster.WatchAsync(cancellationToken).ConfigureAwait(false))
             {
                 lock (_lock)

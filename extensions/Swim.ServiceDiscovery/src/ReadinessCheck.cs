@@ -77,7 +77,7 @@ internal sealed class ReadinessCheck(
             var check = registration.Factory(scope.ServiceProvider);
 
             // Callers know the state of the member already, and the check of another cluster says nothing about this one.
-            if (check is SwimHealthCheck)
+            if (check is IMemberHealthCheck)
             {
                 IsOfMember = true;
                 return null;

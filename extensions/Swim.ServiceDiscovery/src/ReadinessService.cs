@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
@@ -7,32 +6,21 @@ using Swim.Host;
 
 namespace Swim.ServiceDiscovery;
 
-/// <summary>Runs the health checks of an instance that announces services, and keeps its <see cref="ReadinessTags"/> current.</summary>
+/// <summary>Chooses and starts the health checks of an instance that announces services, before its member starts.</summary>
 internal sealed partial class ReadinessService(
     IServiceProvider services,
     string cluster,
     Func<IEnumerable<string>> announced,
     ILogger logger
-) : IAsyncDisposable
+)
 {
     private static readonly TimeSpan DefaultPeriod = TimeSpan.FromSeconds(5);
 
     // The member waits this long for the first results. If they come later, it starts as not ready.
     private static readonly TimeSpan MaxStartDelay = TimeSpan.FromSeconds(1);
 
-    private readonly SwimService _member = services.GetRequiredKeyedService<SwimService>(cluster);
-    private readonly TimeProvider _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
-    private readonly ReadinessEditor _editor = new();
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Channel<bool> _changes = Channel.CreateBounded<bool>(
-        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
-    );
-
+    private readonly IMemberContext _member = services.GetMemberContext(cluster);
     private ReadinessCheck[] _checks = [];
-    private ReadinessTags _published = ReadinessTags.Ready;
-    private Task _running = Task.CompletedTask;
-    private volatile bool _hasJoined;
-    private bool _wasReady;
     private bool _areChecksChosen;
 
     /// <summary>Starts the checks, and returns the editor of the member's first tags, so that no caller sees it ready too early.</summary>
@@ -45,26 +33,23 @@ internal sealed partial class ReadinessService(
             return null;
         }
 
-        var stop = _stopping.Token;
-        var runs = _checks.Select(check => check.RunAsync(Wake, stop)).ToList();
-        _running = Task.WhenAll(runs);
-        _member.Dependents.Add(this);
+        var stopping = new CancellationTokenSource();
+        var driver = _member.Attach(effects => new ReadinessPublisher(
+            effects,
+            Failures,
+            announced,
+            stopping,
+            logger
+        ));
+        Array.ForEach(_checks, check => _ = check.RunAsync(driver.Shared.Wake, stopping.Token));
 
         // The real clock limits the wait, because the start of a test host with a fake clock would never end.
         await Task.WhenAll(_checks.Select(check => check.FirstResult))
             .WaitAsync(MaxStartDelay, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ReportUnchosenChecks();
-        var first = Decide();
-        NotePublished(first);
-        _running = Task.WhenAll([.. runs, WatchAsync(stop), JoinAsync(stop), PublishAsync(stop)]);
-        return first.Failing is null ? null : _editor.For(first);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _stopping.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        using var turn = driver.Enter();
+        return turn.Extension.EditFirstTags();
     }
 
     private static bool IsTaggedForReadiness(HealthCheckRegistration check) =>
@@ -85,7 +70,7 @@ internal sealed partial class ReadinessService(
         return
         [
             .. all.Where(decides ?? (_ => true))
-                .Select(check => new ReadinessCheck(check, PeriodOf(check), services, _clock)),
+                .Select(check => new ReadinessCheck(check, PeriodOf(check), services, _member.Clock)),
         ];
 
         TimeSpan PeriodOf(HealthCheckRegistration check) =>
@@ -104,100 +89,13 @@ internal sealed partial class ReadinessService(
         }
     }
 
-    private void Wake() => _changes.Writer.TryWrite(true);
-
-    private async Task WatchAsync(CancellationToken stop)
-    {
-        await foreach (var _ in _member.WatchAsync(stop).ConfigureAwait(false))
-        {
-            Wake();
-        }
-    }
-
-    private async Task JoinAsync(CancellationToken stop)
-    {
-        await _member.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
-        _hasJoined = true;
-        Wake();
-    }
-
-    private async Task PublishAsync(CancellationToken stop)
-    {
-        var wasRefused = false;
-
-        await foreach (var _ in _changes.Reader.ReadAllAsync(stop).ConfigureAwait(false))
-        {
-            var tags = Decide();
-
-            if (!wasRefused && tags.IsSameAs(_published))
-            {
-                continue;
-            }
-
-            try
-            {
-                wasRefused = false;
-                await _member.EditTagsAsync(_editor.For(tags), stop).ConfigureAwait(false);
-                NotePublished(tags);
-            }
-            catch (SwimException exception) when (exception.Error == SwimError.NotConnected)
-            {
-                // No caller knows this member now. If it joins again, that event repeats the attempt.
-                // The member keeps the refused editor, which must be replaced even if the checks return to what was published.
-                wasRefused = true;
-            }
-            catch (ArgumentException exception)
-            {
-                LogNotPublished(logger, exception.Message);
-                _published = tags;
-            }
-        }
-    }
-
-    private ReadinessTags Decide() =>
-        ReadinessTags.Of(
-            [.. _checks.Where(check => check.Failure is not null).Select(check => check.Name)],
-            announced(),
-            _hasJoined ? _member.Snapshot : null
-        );
-
-    private void NotePublished(ReadinessTags tags)
-    {
-        if (tags.Failing is null && _published.Failing is not null)
-        {
-            LogReady(logger);
-        }
-        else if (tags.Failing != _published.Failing)
-        {
-            var failures = _checks.Where(check => check.Failure is not null);
-            var reasons = string.Join("; ", failures.Select(check => $"{check.Name} {check.Failure}"));
-            Action<ILogger, string> log = _wasReady ? LogNoLongerReady : LogNotReadyYet;
-            log(logger, reasons);
-        }
-
-        _wasReady |= tags.Failing is null;
-        _published = tags;
-    }
-
-    [LoggerMessage(
-        20,
-        LogLevel.Information,
-        "This instance is not ready yet, so it gets calls by name only if no other is ready. The health check {Reasons}"
-    )]
-    private static partial void LogNotReadyYet(ILogger logger, string reasons);
-
-    [LoggerMessage(21, LogLevel.Information, "This instance is ready for calls by name")]
-    private static partial void LogReady(ILogger logger);
-
-    [LoggerMessage(
-        22,
-        LogLevel.Warning,
-        "This instance is no longer ready, so it gets calls by name only if no other is ready. The health check {Reasons}"
-    )]
-    private static partial void LogNoLongerReady(ILogger logger, string reasons);
-
-    [LoggerMessage(23, LogLevel.Warning, "Callers cannot be told whether this instance is ready. {Reason}")]
-    private static partial void LogNotPublished(ILogger logger, string reason);
+    private ReadinessFailure[] Failures() =>
+        [
+            .. from check in _checks
+            let reason = check.Failure
+            where reason is not null
+            select new ReadinessFailure(check.Name, reason),
+        ];
 
     [LoggerMessage(
         24,

@@ -69,7 +69,7 @@ internal sealed class ServiceDirectory : IDisposable
         }
 
         // YARP looks its destinations up before the host begins to start.
-        if (_cluster is not SwimService { HostStart.HasBegun: false })
+        if (_cluster.FindContext() is not { Started.IsCompleted: false, HostStart.HasBegun: false })
         {
             await Task.WhenAny(_waitForStart.Value, foundInDns.Task)
                 .WaitAsync(cancellationToken)
@@ -123,6 +123,8 @@ internal sealed class ServiceDirectory : IDisposable
     {
         try
         {
+            await _cluster.WaitForStartAsync(_stopping.Token).ConfigureAwait(false);
+
             await foreach (var watched in _cluster.WatchAsync(_stopping.Token).ConfigureAwait(false))
             {
                 Follow(watched.Event);
@@ -186,14 +188,14 @@ internal sealed class ServiceDirectory : IDisposable
     /// <summary>The time counts from the start of the member, which may have been long before the first lookup.</summary>
     private TimeSpan TimeForLateMembers()
     {
-        if (_cluster is not SwimService { StartedAt: var startedAt } service)
+        if (_cluster.FindContext() is not { Options: { } options } member)
         {
             return TimeSpan.Zero;
         }
 
-        var time = LateProbePeriods * service.NodeOptions.Config.ProbePeriod;
+        var time = LateProbePeriods * options.Config.ProbePeriod;
         var limit = time < MaxWaitForLateMembers ? time : MaxWaitForLateMembers;
-        var remaining = limit - service.NodeOptions.TimeProvider.GetElapsedTime(startedAt);
+        var remaining = limit - member.Clock.GetElapsedTime(member.StartedAt);
         return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
     }
 }

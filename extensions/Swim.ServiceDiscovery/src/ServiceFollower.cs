@@ -112,8 +112,7 @@ internal sealed partial class ServiceFollower(ServiceTable table, ILogger logger
 
         foreach (var (key, value) in unusable.Except(reported ?? []))
         {
-            var log = new NamingLog(logger) { Names = () => new KnownNames(snapshot) };
-            LogUnusable(log, identity, key, value);
+            LogUnusable(logger, identity, key, value);
         }
 
         if (unusable.Length > 0)

@@ -84,7 +84,12 @@ public static class SwimAnnouncementExtensions
         ReadinessService Readiness(IServiceProvider provider)
         {
             var announced = Announced(provider);
-            return new(provider, cluster, () => announced.Addresses.Keys, new QueuedLog(LoggerOf(provider)));
+            return new(
+                provider,
+                cluster,
+                () => announced.Addresses.Keys,
+                provider.GetMemberContext(cluster).CreateLogger(LoggerOf(provider))
+            );
         }
     }
 

@@ -75,9 +75,7 @@ public static class SwimServiceDiscoveryServiceCollectionExtensions
                     : $"There is no cluster '{name}' to find services in. Call services.AddSwim(\"{name}\")."
             );
 
-        return new ServiceDirectory(
-            cluster,
-            new QueuedLog(services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.ServiceDiscovery"))
-        );
+        var logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.ServiceDiscovery");
+        return new ServiceDirectory(cluster, cluster.CreateLogger(logger));
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Swim.Host;
 
 namespace Swim.Yarp;
 
@@ -51,30 +52,25 @@ internal sealed partial class ForwardingTelemetry
     private static readonly string[] Reasons = ["no_owner", "no_ticket", "not_owner", "unreachable"];
 
     private readonly ILogger _logger;
-    private readonly Counter<long> _requests;
-    private readonly Counter<long> _retries;
+    private readonly Instruments _instruments;
+    private readonly MemberTags[] _outcomes;
+    private readonly MemberTags[] _reasons;
 
-    public ForwardingTelemetry(IMeterFactory meters, ILoggerFactory loggers)
+    public ForwardingTelemetry(IMemberContext member, ILoggerFactory loggers)
     {
-        var meter = meters.Create("Swim");
-        _logger = loggers.CreateLogger("Swim.Yarp");
-        _requests = meter.CreateCounter<long>(
-            "swim.forwarding.requests",
-            "{request}",
-            "Requests with a key, by what became of them here."
+        _logger = member.CreateLogger(loggers.CreateLogger("Swim.Yarp"));
+        _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
+        _outcomes = Array.ConvertAll(
+            Outcomes,
+            word => member.Meter.Tags([new("swim.forwarding.outcome", word)])
         );
-        _retries = meter.CreateCounter<long>(
-            "swim.forwarding.retries",
-            "{retry}",
-            "Times that a request waited for another attempt, by reason."
+        _reasons = Array.ConvertAll(
+            Reasons,
+            word => member.Meter.Tags([new("swim.forwarding.reason", word)])
         );
     }
 
-    public void Ended(Outcome outcome) =>
-        _requests.Add(
-            1,
-            new KeyValuePair<string, object?>("swim.forwarding.outcome", Outcomes[(int)outcome])
-        );
+    public void Ended(Outcome outcome) => _instruments.Requests.Add(1, _outcomes[(int)outcome].All);
 
     public void Refused(Refusal refusal, IPAddress? sender)
     {
@@ -84,10 +80,7 @@ internal sealed partial class ForwardingTelemetry
 
     public void Retrying(HttpContext context, Obstacle obstacle)
     {
-        _retries.Add(
-            1,
-            new KeyValuePair<string, object?>("swim.forwarding.reason", Reasons[(int)obstacle.Reason])
-        );
+        _instruments.Retries.Add(1, _reasons[(int)obstacle.Reason].All);
         var endpoint = context.GetEndpoint();
         LogRetrying(endpoint, obstacle.Text);
     }
@@ -137,4 +130,21 @@ internal sealed partial class ForwardingTelemetry
         "A request for {Endpoint} has failed at its owner {Owner}, and is not repeated: {Reason}"
     )]
     private partial void LogFailed(Endpoint? endpoint, string owner, string reason);
+
+    private sealed class Instruments(Meter meter)
+    {
+        public Counter<long> Requests { get; } =
+            meter.CreateCounter<long>(
+                "swim.forwarding.requests",
+                "{request}",
+                "Requests with a key, by what became of them here."
+            );
+
+        public Counter<long> Retries { get; } =
+            meter.CreateCounter<long>(
+                "swim.forwarding.retries",
+                "{retry}",
+                "Times that a request waited for another attempt, by reason."
+            );
+    }
 }

@@ -4,24 +4,20 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Keeps a <see cref="RemoteOwner"/> for each active member to which requests have been forwarded.</summary>
-internal sealed class OwnerDirectory(IServiceProvider services, IHostEnvironment host, TimeProvider clock)
-    : BackgroundService
+/// <summary>Keeps a <see cref="RemoteOwner"/> for each active member to which requests have been forwarded. Requests use it without a turn.</summary>
+internal sealed class OwnerDirectory(IExtensionEffects effects, IHostEnvironment host) : Extension(effects)
 {
-    // A member that has left still finishes its requests, for as long as its host may take to stop.
-    private static readonly TimeSpan TimeAfterLeaving = TimeSpan.FromMinutes(2);
-
-    private readonly ISwimCluster _cluster = ForwardingCluster.Get<ISwimCluster>(services);
     private readonly ConcurrentDictionary<NodeIdentity, RemoteOwner> _owners = [];
+
+    private SwimSnapshot<NodeIdentity> Snapshot => Member.View.Snapshot!;
 
     public RemoteOwner Get(NodeIdentity identity)
     {
         if (!_owners.TryGetValue(identity, out var owner))
         {
-            var messenger = ForwardingCluster.Get<ISwimMessenger>(services);
-            owner = _owners.GetOrAdd(identity, new RemoteOwner(identity, messenger, clock));
+            owner = _owners.GetOrAdd(identity, new RemoteOwner(identity, Member));
 
-            // The map of owners can be older than the event that said that this one is gone.
+            // The map of owners can be older than the change that said that this one is gone.
             RemoveIfGone(identity);
         }
 
@@ -31,50 +27,29 @@ internal sealed class OwnerDirectory(IServiceProvider services, IHostEnvironment
     /// <summary>Whether an owner has the name of this application, or says with <c>InstanceOf</c> that it belongs to the same service.</summary>
     public bool IsOfThisApplication(NodeIdentity owner, HopTicket ticket) =>
         ticket.Application == host.ApplicationName
-        || (ServiceOf(owner) is { } service && service == ServiceOf(_cluster.Identity));
+        || (ServiceOf(owner) is { } service && service == ServiceOf(Snapshot.Identity));
 
-    /// <summary>The name and the endpoint of a member, for the log.</summary>
-    public string Describe(NodeIdentity identity) =>
-        _cluster.GetMetadata(identity).Name is { } name
-            ? $"{name} ({identity.EndPoint})"
-            : $"{identity.EndPoint}";
+    /// <inheritdoc cref="MemberView.NameOf"/>
+    public string Describe(NodeIdentity identity) => Member.View.NameOf(identity);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        try
+        foreach (var identity in members)
         {
-            await foreach (var watched in _cluster.WatchAsync(stoppingToken).ConfigureAwait(false))
-            {
-                IEnumerable<NodeIdentity> changed = watched.Event switch
-                {
-                    null => _owners.Keys,
-                    { HasBefore: true } occurred => [occurred.Before.Identity, occurred.Identity],
-                    { } occurred => [occurred.Identity],
-                };
-
-                foreach (var identity in changed)
-                {
-                    RemoveIfGone(identity);
-                }
-            }
-        }
-        catch (Exception exception)
-            when (exception is ObjectDisposedException or SwimStartException or ArgumentException)
-        {
-            // The member did not start, which the host reports.
+            RemoveIfGone(identity);
         }
     }
 
     private string? ServiceOf(NodeIdentity member) =>
-        _cluster.GetMetadata(member).Tags.GetValueOrDefault("instance-of");
+        Snapshot.GetMetadata(member).Tags.GetValueOrDefault("instance-of");
 
     private void RemoveIfGone(NodeIdentity identity)
     {
-        var isKnown = _cluster.Snapshot.TryGetMember(identity, out var record) && record.Identity == identity;
+        var standing = Snapshot.StandingOf(identity);
 
-        if (!(isKnown && record.IsActive) && _owners.TryRemove(identity, out var owner))
+        if (standing != Standing.Active && _owners.TryRemove(identity, out var owner))
         {
-            owner.EndAfter(isKnown && record.HasLeft ? TimeAfterLeaving : TimeSpan.Zero);
+            owner.EndAfter(standing == Standing.Left ? Leaving.MaxTime : TimeSpan.Zero);
         }
     }
 }

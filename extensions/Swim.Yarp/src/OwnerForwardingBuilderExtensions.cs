@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Swim.Host;
 using Swim.Partitioning;
 using Swim.Yarp;
@@ -66,13 +68,23 @@ public static class OwnerForwardingBuilderExtensions
             .ValidateOnStart();
         services.AddMetrics().AddHttpForwarder();
         services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton<ForwardingTelemetry>();
+        services.AddSingleton(provider => new ForwardingTelemetry(
+            provider.GetMemberContext(name),
+            provider.GetRequiredService<ILoggerFactory>()
+        ));
         services.AddSingleton<OwnListeners>();
         services.AddSingleton<TicketIssuer>();
-        services.AddSingleton<OwnerDirectory>();
+        services.AddSingleton(provider =>
+            provider
+                .GetMemberContext(name)
+                .Attach(effects => new OwnerDirectory(
+                    effects,
+                    provider.GetRequiredService<IHostEnvironment>()
+                ))
+                .Shared
+        );
         services.AddSingleton<HopClient>();
         services.AddSingleton<OwnerForwarder>();
-        services.AddHostedService(provider => provider.GetRequiredService<OwnerDirectory>());
         services.AddHostedService<ForwardingWarnings>();
         services.AddSingleton<MatcherPolicy, ForwardingPolicy>();
 

@@ -10,7 +10,7 @@ namespace Swim.Yarp;
     "CA1001",
     Justification = "Requests hold the token after the owner is removed, and its timer ends by itself."
 )]
-internal sealed class RemoteOwner(NodeIdentity identity, ISwimMessenger messenger, TimeProvider clock)
+internal sealed class RemoteOwner(NodeIdentity identity, IMemberContext member)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
@@ -31,10 +31,10 @@ internal sealed class RemoteOwner(NodeIdentity identity, ISwimMessenger messenge
 
         if (
             _ticket is null or { IsFaulted: true } or { IsCanceled: true }
-            || clock.GetElapsedTime(_askedAt) > HopTicket.Lifetime / 2
+            || member.Clock.GetElapsedTime(_askedAt) > HopTicket.Lifetime / 2
         )
         {
-            _askedAt = clock.GetTimestamp();
+            _askedAt = member.Clock.GetTimestamp();
             _ticket = Task.Run(AskAsync);
         }
 
@@ -56,8 +56,8 @@ internal sealed class RemoteOwner(NodeIdentity identity, ISwimMessenger messenge
 
     private async Task<HopTicket> AskAsync()
     {
-        var reply = await messenger
-            .CallAsync(identity, HopTicket.CallName, default, CallTimeout)
+        var reply = await member
+            .CallAsync(identity, HopTicket.CallName, default, CallTimeout, CancellationToken.None)
             .ConfigureAwait(false);
         return JsonSerializer.Deserialize(reply.Span, HopTicketJson.Default.HopTicket)
             ?? throw new JsonException("The ticket is null.");

@@ -99,7 +99,7 @@ public sealed class JobTests
     public void A_member_that_left_or_stops_runs_nothing(bool hasLeft)
     {
         var all = Form(2);
-        _cluster.After(18, hasLeft ? all[0].Leave : all[0].Process.Job!.Turns.Stop);
+        _cluster.After(18, hasLeft ? all[0].Leave : all[0].Process.Job!.End);
         AssertRuns(60, hasLeft ? [(1, 10), (2, 30)] : [(1, 10)]);
         Assert.DoesNotContain(all[0], _job.Runners);
     }

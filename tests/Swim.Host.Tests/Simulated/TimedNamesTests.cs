@@ -8,10 +8,12 @@ public sealed class TimedNamesTests
     {
         var cluster = new VirtualCluster();
         var one = cluster.Start();
-        var clock = new FakeTimeProvider();
         var timeouts = 0;
-        var requester = new Requester(Defaults with { TimeProvider = clock });
-        using var names = new TimedNames(requester, new MemberChoice(MemberFilter.All), () => timeouts++);
+        using var names = new TimedNames(
+            one.Process.Context,
+            new MemberChoice(MemberFilter.All),
+            () => timeouts++
+        );
         names.Apply([], one.Member.Snapshot);
         cluster.Run(1);
         cluster.Start(null, one);
@@ -19,16 +21,9 @@ public sealed class TimedNamesTests
 
         names.Apply([], one.Member.Snapshot);
 
-        clock.Advance(2 * Defaults.Config.ProbePeriod);
+        cluster.Run(2 * Defaults.Config.ProbePeriod.TotalSeconds);
         Assert.Equal(0, timeouts);
-        clock.Advance(Defaults.Config.ProbePeriod);
+        cluster.Run(Defaults.Config.ProbePeriod.TotalSeconds);
         Assert.Equal(1, timeouts);
-    }
-
-    private sealed record Requester(SwimNodeOptions NodeOptions) : ITraitsRequester
-    {
-        public void RequestTraits() { }
-
-        public void PublishOwnership() { }
     }
 }

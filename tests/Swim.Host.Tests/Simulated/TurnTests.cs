@@ -50,7 +50,7 @@ public sealed class TurnTests
         _cluster.Run(4);
         Assert.Equal(2, job.Log.Entries(6).Count);
         Assert.Contains("sees 1", all[0].Hint(SwimHintKind.JobWaits)!.Text);
-        all[0].Process.Job!.Turns.Stop();
+        all[0].Process.Job!.End();
         Assert.Null(all[0].Hint(SwimHintKind.JobWaits));
     }
 

@@ -88,7 +88,7 @@ internal sealed class TestLog : ILoggerFactory, ILogger
         Func<TState, Exception?, string> formatter
     )
     {
-        if (eventId.Id == Refused)
+        if (eventId is { Id: Refused, Name: nameof(Host.Log.Refused) })
         {
             var reason = ((IReadOnlyList<KeyValuePair<string, object?>>)state!)
                 .Single(pair => pair.Key == "Reason")

@@ -52,7 +52,7 @@ public sealed class JobsHealthTests
         var running = service.RunNowAsync();
         await service.LearnsOfAsync(JobOutcome.Running);
         var inOneYear = new JobsHealthCheck(
-            service.Cluster,
+            service.Cluster.GetContext(),
             new FakeTimeProvider(DateTime.UtcNow.AddYears(1))
         );
         var context = new HealthCheckContext
@@ -100,7 +100,7 @@ public sealed class JobsHealthTests
         await service.Cluster.WaitWhileJoiningAsync(Deadline.Token).Within("it acts alone");
         await service.Log.SaysAsync("it may be running at the seeds. The seeds have IPv6 addresses");
 
-        var reply = await MemberJobs.Of(service.Cluster).Runners[0].AskAsync(runs: true).Within("it answers");
+        var reply = await service.AskAsync(runs: true);
 
         Assert.Contains("Set Bind", reply.Refusal);
         Assert.Empty(service.Runs);

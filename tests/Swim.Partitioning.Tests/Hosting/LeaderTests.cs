@@ -11,7 +11,7 @@ public sealed class LeaderTests
         // The end of a leadership waits for half of the settle time, and a request skips that time at the start.
         await using var first = await StartAsync(job => job.SettleTime = TimeSpan.FromMinutes(4));
         await Deadline.UntilAsync(() => MemberJobs.Of(first.Cluster).Runners is [_], () => "it starts");
-        await MemberJobs.Of(first.Cluster).Runners[0].AskAsync(runs: false).Within("it is hurried");
+        await first.AskAsync(runs: false);
         var earlier = await LeadsAsync(first);
         await using var second = await StartAsync(job => job.SettleTime = JobService.ShortSettleTime, first);
         await second.Log.SaysAsync("which holds its lease");

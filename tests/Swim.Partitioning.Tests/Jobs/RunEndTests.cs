@@ -21,13 +21,8 @@ public sealed class RunEndTests
         var mayReturn = new TaskCompletionSource();
         var cancelled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var options = new ClusterJobOptions { SettleTime = TimeSpan.FromMilliseconds(1) };
-        var running = new JobRunner(
-            JobIdentity.Named("report"),
-            RunAsync,
-            options,
-            clock,
-            _log.Logger
-        ).RunAsync(node, stop.Token);
+        var setup = new JobSetup(JobIdentity.Named("report"), RunAsync, options, clock, _log.Logger);
+        var running = JobRunner.RunAsync(node.GetContext(), setup, stop.Token);
         await Deadline.UntilAsync(HasBegun, () => "the job begins");
 
         // The clock stands still from here on, so no timer can make the runner look.
@@ -63,14 +58,14 @@ public sealed class RunEndTests
         using var folder = new Folder();
         var file = new LastRunFile("report", folder["state/report"], _log.Logger);
 
-        file.Save(RanOnDay(1));
-        file.Save(RanOnDay(2));
+        file.TrySave(RanOnDay(1), null);
+        file.TrySave(RanOnDay(2), null);
         Assert.Equal([FileFailed], _log.Ids);
 
         Directory.CreateDirectory(folder["state"]);
-        file.Save(RanOnDay(3));
+        file.TrySave(RanOnDay(3), null);
         Directory.Delete(folder["state"], recursive: true);
-        file.Save(RanOnDay(4));
+        file.TrySave(RanOnDay(4), null);
         Assert.Equal([FileFailed, FileFailed], _log.Ids);
 
         static RunMark RanOnDay(int day) => new(DateTimeOffset.UnixEpoch.AddDays(day), HasRun: true);

@@ -30,7 +30,7 @@ public sealed class RunnerTests : IAsyncDisposable
         Assert.False(running.IsCompleted);
         mayEnd.SetResult();
         await running.Within("it ends");
-        var saved = new LastRunFile("report", folder["report"], NullLogger.Instance).Load()!;
+        var saved = new LastRunFile("report", folder["report"], NullLogger.Instance).Load().Run!;
         Assert.Equal((true, saved.Time), (saved.Time.Year > 2001, ClusterJob.LastRunOf(_node, "report")));
 
         async Task RunAsync(CancellationToken turn)
@@ -50,8 +50,8 @@ public sealed class RunnerTests : IAsyncDisposable
         using var folder = new Folder();
         File.WriteAllText(folder["report"], text);
         var file = new LastRunFile("report", folder["report"], NullLogger.Instance);
-        Assert.Null(file.Load());
-        file.Save(new RunMark(DateTimeOffset.UnixEpoch, HasRun: true));
+        Assert.Null(file.Load().Run);
+        file.TrySave(new RunMark(DateTimeOffset.UnixEpoch, HasRun: true), null);
         Assert.Equal(isKept, File.ReadAllText(folder["report"]) == text);
     }
 

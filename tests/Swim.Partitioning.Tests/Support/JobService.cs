@@ -47,6 +47,14 @@ internal sealed class JobService : TestHost
 
     public static Task UntilCancelledAsync(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
 
+    /// <summary>Asks its only job or leader whether it could run now, or has it run.</summary>
+    public Task<RunNowReply> AskAsync(bool runs)
+    {
+        var reply = new TaskCompletionSource<RunNowReply>();
+        MemberJobs.Of(Cluster).Runners[0].Ask(runs, reply.SetResult);
+        return reply.Task.Within("it answers");
+    }
+
     public Task<JobRunRecord> RunNowAsync(string name = nameof(Report)) =>
         ClusterJob.RunNowAsync(Cluster, name, Deadline.Token).Within($"{name} runs on request");
 

@@ -18,9 +18,6 @@ internal sealed partial class Messenger(
     // Deadlines are rounded up to this, so that many of them share one tick.
     private const long Resolution = 10 * TimeSpan.TicksPerMillisecond;
 
-    // A member that has left may still finish its requests, and then connect to send their messages and its farewell.
-    private const long LeavingTime = 10 * TimeSpan.TicksPerSecond;
-
     private readonly MemberClock _clock = new(startedAt);
     private readonly PeerDirectory _peers = new();
 
@@ -251,7 +248,7 @@ internal sealed partial class Messenger(
         ExamineIfLeft(channel);
         var isFinal = channel.HasPeerStopped || standing == Standing.Replaced;
         var mayConnect = standing is Standing.Left or Standing.Unknown && !channel.HasPeerEnded;
-        var vanishAt = channel.AbsentSince + (mayConnect ? LeavingTime : 0);
+        var vanishAt = channel.AbsentSince + (mayConnect ? Leaving.ConnectTime.Ticks : 0);
         var giveUpAt = isFinal ? vanishAt : vanishAt + options.ResumeTime.Ticks;
 
         if (channel.Presence == Presence.Leaving && Now >= vanishAt)

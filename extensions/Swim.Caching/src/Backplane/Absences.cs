@@ -7,9 +7,6 @@ namespace Swim.Caching;
 /// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
 internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity> ended)
 {
-    // How long a host finishes its requests after its member has left, unless it is told otherwise.
-    private const long ShutdownTime = 30 * TimeSpan.TicksPerSecond;
-
     private const int MaxWrittenOff = 1024;
 
     private readonly Dictionary<NodeIdentity, Absence> _absent = [];
@@ -79,11 +76,11 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
 
     /// <summary>Another identity at its address counts too: either the process has ended, or that identity is its new one.</summary>
     private static bool IsBack(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot) =>
-        snapshot.TryGetMember(instance, out var record) && (record.IsActive || record.Identity != instance);
+        snapshot.StandingOf(instance) is Standing.Active or Standing.Replaced;
 
     private bool IsOver(Absence absence, bool isMinority, long now) =>
         absence.HasLeft
-            ? now - absence.Since >= ShutdownTime
+            ? now - absence.Since >= Leaving.UsualTime.Ticks
             : !isMinority
                 && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
                 && now - absence.Since >= options.MaxPartitionTime.Ticks;

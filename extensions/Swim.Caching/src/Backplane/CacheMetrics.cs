@@ -1,25 +1,15 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Runtime.CompilerServices;
 using Swim.Host;
 
 namespace Swim.Caching;
 
 /// <summary>The metrics of one cache, in the meter <c>Swim</c>. <c>docs/cache-telemetry.md</c> describes them; a test compares the two.</summary>
-internal sealed class CacheMetrics(IMeterFactory? factory, string cache, string? nodeName)
+internal sealed class CacheMetrics(MemberMeter member, string cache)
 {
-    // Collectors treat instruments of one name as one, so all caches of a meter share them.
-    private static readonly ConditionalWeakTable<SwimMeter, Instruments> OfMeter = [];
-
-    private readonly Instruments _instruments = OfMeter.GetValue(
-        SwimMeter.Of(factory),
-        meter => new Instruments(meter.Meter)
-    );
-
-    private readonly KeyValuePair<string, object?>[] _tags = nodeName is null
-        ? [new("swim.cache.name", cache)]
-        : [new("swim.cache.name", cache), new("swim.node.name", nodeName)];
+    private readonly Instruments _instruments = member.GetOrAdd(meter => new Instruments(meter));
+    private readonly MemberTags _tags = member.Tags([new("swim.cache.name", cache)]);
 
     /// <summary>What the gauge reports, between <see cref="Start"/> and <see cref="Stop"/>.</summary>
     public bool IsTrusted { get; set; }
@@ -28,24 +18,24 @@ internal sealed class CacheMetrics(IMeterFactory? factory, string cache, string?
 
     public void Stop() => ImmutableInterlocked.Update(ref _instruments.Caches, all => all.Remove(this));
 
-    public void Sent(int count) => _instruments.Sent.Add(count, _tags);
+    public void Sent(int count) => _instruments.Sent.Add(count, _tags.All);
 
-    public void Applied(int count) => _instruments.Applied.Add(count, _tags);
+    public void Applied(int count) => _instruments.Applied.Add(count, _tags.All);
 
     /// <summary>A batch has been applied, which its sender's clock has stamped with this time.</summary>
-    public void Arrived(long sentAtTicks, TimeProvider clock)
+    public void Arrived(long sentAtTicks, DateTimeOffset now)
     {
         if (_instruments.Delay.Enabled)
         {
-            var ticks = (double)clock.GetUtcNow().UtcTicks - sentAtTicks;
-            _instruments.Delay.Record(Math.Max(0, ticks) / TimeSpan.TicksPerSecond, _tags);
+            var ticks = (double)now.UtcTicks - sentAtTicks;
+            _instruments.Delay.Record(Math.Max(0, ticks) / TimeSpan.TicksPerSecond, _tags.All);
         }
     }
 
     public void Cleared(ClearReason reason) =>
         _instruments.Clearings.Add(
             1,
-            new TagList(_tags) { { "swim.cache.reason", AttributeValues.Of(reason) } }
+            new TagList(_tags.All) { { "swim.cache.reason", AttributeValues.Of(reason) } }
         );
 
     private sealed class Instruments
@@ -77,7 +67,7 @@ internal sealed class CacheMetrics(IMeterFactory? factory, string cache, string?
             );
             meter.CreateObservableGauge(
                 "swim.cache.trusted",
-                () => Caches.Select(cache => new Measurement<int>(cache.IsTrusted ? 1 : 0, cache._tags)),
+                () => Caches.Select(cache => new Measurement<int>(cache.IsTrusted ? 1 : 0, cache._tags.All)),
                 "1",
                 "1 while all removals are known to arrive, and 0 while entries expire after MaxStaleTime."
             );

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Threading.Channels;
 using Swim.Host;
 
 namespace Swim.Caching;
@@ -14,7 +13,6 @@ internal sealed class EventOutbox
 
     private readonly Lock _lock = new();
     private readonly HashSet<(bool IsTag, string Name)> _waiting = [];
-    private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(1);
     private long _bytes;
 
     /// <summary>The payload for removals that were too many, or could not be sent. Every release clears its memory for it.</summary>
@@ -50,10 +48,13 @@ internal sealed class EventOutbox
         }
     }
 
-    public void Add(in Removal removal)
+    /// <summary>Returns true if it is the first removal of the next event. Any thread may call it.</summary>
+    public bool Add(in Removal removal)
     {
         lock (_lock)
         {
+            var isFirst = _bytes == 0;
+
             if (removal.Kind == RemovalKind.All)
             {
                 _bytes = MaxBytes + 1;
@@ -63,21 +64,9 @@ internal sealed class EventOutbox
                 _bytes += Encoding.UTF8.GetByteCount(removal.Name) + 4;
             }
 
-            _signal.Writer.TryWrite(true);
+            return isFirst;
         }
     }
-
-    /// <summary>Ends a wait if there are removals, for a sender that has left them here.</summary>
-    public void SignalIfAny()
-    {
-        if (!IsEmpty)
-        {
-            _signal.Writer.TryWrite(true);
-        }
-    }
-
-    /// <summary>Completes when <see cref="Take"/> may have something.</summary>
-    public ValueTask<bool> WaitAsync(CancellationToken stop) => _signal.Reader.ReadAsync(stop);
 
     /// <summary>Returns the payload of an event with all removals that wait, or null if there are none.</summary>
     public byte[]? Take()

@@ -1,19 +1,24 @@
-using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>The backplane of one cache in the container, and the service that runs it. Any kind of cache is added through this.</summary>
+/// <summary>The backplane of one cache in the container. Any kind of cache is added through this.</summary>
 internal sealed class CacheRegistration
 {
+    private readonly Action<IServiceProvider> _resolveCache;
     private string _cluster;
 
-    private CacheRegistration(string cluster, string topic, ClusterCacheOptions options)
+    private CacheRegistration(
+        string cluster,
+        string topic,
+        ClusterCacheOptions options,
+        Action<IServiceProvider> resolveCache
+    )
     {
+        _resolveCache = resolveCache;
         _cluster = cluster;
         Topic = topic;
         Options = options;
@@ -53,23 +58,14 @@ internal sealed class CacheRegistration
     )
     {
         RequireFree(builder, topic);
-        var registration = new CacheRegistration(builder.Name, topic, options);
+        var registration = new CacheRegistration(builder.Name, topic, options, resolveCache);
         builder.Services.AddKeyedSingleton(registration, (services, _) => registration.Create(services));
-        builder.Services.AddSingleton<IHostedService>(services =>
-        {
-            resolveCache(services);
-            return new BackplaneService(
-                registration.BackplaneOf(services),
-                services.GetRequiredKeyedService<ISwimCluster>(registration._cluster),
-                services.GetRequiredKeyedService<ISwimMessenger>(registration._cluster)
-            );
-        });
-        registration.AddTag(builder);
+        registration.AddTo(builder);
         return registration;
     }
 
     public static ILogger LoggerOf(IServiceProvider services) =>
-        services.GetService<ILogger<BackplaneService>>() ?? NullLogger<BackplaneService>.Instance;
+        services.GetService<ILoggerFactory>()?.CreateLogger(Backplane.LogCategory) ?? NullLogger.Instance;
 
     public Backplane BackplaneOf(IServiceProvider services) =>
         services.GetRequiredKeyedService<Backplane>(this);
@@ -83,7 +79,11 @@ internal sealed class CacheRegistration
             RequireFree(builder, topic);
         }
 
-        AddTag(builder);
+        if (builder.Name != _cluster)
+        {
+            AddTo(builder);
+        }
+
         _cluster = builder.Name;
         Topic = topic;
         Options = options;
@@ -99,17 +99,34 @@ internal sealed class CacheRegistration
         }
     }
 
-    private void AddTag(ISwimBuilder builder) =>
+    /// <summary>The cache may later move to another member, so both callbacks check that it is still that of this builder.</summary>
+    private void AddTo(ISwimBuilder builder)
+    {
         builder.AddTags(_ =>
             builder.Name == _cluster ? new Dictionary<string, string> { [Topic] = "on" } : []
         );
+        builder.AddExtension(Start);
+
+        void Start(IServiceProvider services, IMemberContext member)
+        {
+            if (builder.Name == _cluster)
+            {
+                _resolveCache(services);
+                var backplane = BackplaneOf(services);
+                backplane.Start();
+                backplane.Driver.When(
+                    member.Started,
+                    _ =>
+                        member
+                            .FindCluster()
+                            ?.GetPages()
+                            .GetOrAdd(CachesPage.PageName, () => new CachesPage())
+                            ?.Add(backplane)
+                );
+            }
+        }
+    }
 
     private Backplane Create(IServiceProvider services) =>
-        new(
-            Topic,
-            Options,
-            services.GetService<TimeProvider>() ?? TimeProvider.System,
-            new CacheMetrics(services.GetService<IMeterFactory>(), Topic, _cluster is "" ? null : _cluster),
-            new QueuedLog(LoggerOf(services)) { NeverWaits = true }
-        );
+        new(services.GetMemberContext(_cluster), Topic, Options, LoggerOf(services));
 }

@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>The health of the jobs that this service has, wherever they run. All instances therefore report the same.</summary>
-internal sealed class JobsHealthCheck(ISwimCluster cluster, TimeProvider clock) : IHealthCheck
+internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock) : IHealthCheck
 {
     // The state with the end of a run may take this long to arrive.
     private static readonly TimeSpan StateDelay = TimeSpan.FromSeconds(10);
@@ -14,13 +14,13 @@ internal sealed class JobsHealthCheck(ISwimCluster cluster, TimeProvider clock) 
         CancellationToken cancellationToken = default
     )
     {
-        var runners = cluster is SwimService { Running: null } ? [] : MemberJobs.Of(cluster).Runners;
+        var runners = MemberJobs.Of(member).Runners;
         var data = new Dictionary<string, object>();
         var troubles = new List<string>();
 
         foreach (var runner in runners)
         {
-            var runs = ClusterJob.RecentRunsOf(cluster, runner.Job.Name);
+            var runs = ClusterJob.RunsIn(member.View.Snapshot!, runner.KeyName);
             data[runner.Job.Name] = runs is [.., var last]
                 ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}"
                 : "no run yet";
@@ -30,7 +30,10 @@ internal sealed class JobsHealthCheck(ISwimCluster cluster, TimeProvider clock) 
         if (runners.Length > 0)
         {
             troubles.AddRange(
-                cluster.Hints.Where(hint => hint.Kind == SwimHintKind.JobWaits).Select(hint => hint.Text)
+                member
+                    .FindCluster()!
+                    .Hints.Where(hint => hint.Kind == SwimHintKind.JobWaits)
+                    .Select(hint => hint.Text)
             );
         }
 

@@ -158,7 +158,7 @@ public static class PartitioningBuilderExtensions
 
         builder.Services.AddKeyedSingleton(
             name,
-            (provider, _) => new ClusterLeader(own.SettleTime / 2, ClockOf(provider))
+            (provider, _) => new ClusterLeader(own.SettleTime / 2, provider.GetMemberContext(builder.Name))
         );
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);
@@ -197,18 +197,14 @@ public static class PartitioningBuilderExtensions
         return checks.Add(
             new HealthCheckRegistration(
                 name ?? (cluster.Length == 0 ? "swim-jobs" : $"swim-jobs-{cluster}"),
-                services => new JobsHealthCheck(
-                    services.GetRequiredKeyedService<ISwimCluster>(cluster),
-                    ClockOf(services)
-                ),
+                services => CheckOf(services.GetMemberContext(cluster)),
                 HealthStatus.Degraded,
                 tags
             )
         );
-    }
 
-    private static TimeProvider ClockOf(IServiceProvider services) =>
-        services.GetService<TimeProvider>() ?? TimeProvider.System;
+        static JobsHealthCheck CheckOf(IMemberContext member) => new(member, member.Clock);
+    }
 
     private static void AddRunner<TCategory>(
         ISwimBuilder builder,
@@ -226,16 +222,23 @@ public static class PartitioningBuilderExtensions
         );
         builder.Services.AddKeyedSingleton<object>((builder.Name, job.Name, isLeader), job);
 
-        builder.Services.AddSingleton<IHostedService>(provider => new ClusterJobService(
-            provider.GetRequiredKeyedService<ISwimCluster>(builder.Name),
-            new JobRunner(
-                job,
+        builder.AddExtension(Attach);
+
+        void Attach(IServiceProvider provider, IMemberContext member)
+        {
+            var setup = new JobSetup(
+                JobFilters.Of(member).Add(job, options.Filter, CancellationToken.None),
                 work(provider),
-                provider.GetService<TestIsolation>() is null ? options : options.ForTestHost(),
-                ClockOf(provider),
-                new QueuedLog(provider.GetService<ILogger<TCategory>>() ?? NullLogger<TCategory>.Instance)
+                member.IsTestHost ? options.ForTestHost() : options,
+                member.Clock,
+                provider.GetService<ILogger<TCategory>>() ?? NullLogger<TCategory>.Instance
             )
-        ));
+            {
+                // A job that does not end is waited for as long as the host waits for its services.
+                FinishTime = Timeout.InfiniteTimeSpan,
+            };
+            JobRunner.Attach(member, setup);
+        }
     }
 
     /// <summary>Refuses the value of an option that another job with a schedule has.</summary>

@@ -35,16 +35,23 @@ public static class ClusterJob
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(job);
         var own = (options ?? new ClusterJobOptions()).Checked();
-        var runner = new JobRunner(
-            own.Name is { } name
-                ? JobIdentity.Named(name)
-                : JobIdentity.OfFunction(job.Method.Name, own.Filter),
+        var identity = own.Name is { } name
+            ? JobIdentity.Named(name)
+            : JobIdentity.OfFunction(job.Method.Name, own.Filter);
+        var setup = new JobSetup(
+            JobFilters.Of(cluster).Add(identity, own.Filter, cancellationToken),
             job,
-            cluster is SwimService { Isolation: not null } ? own.ForTestHost() : own,
+            cluster.FindContext() is { IsTestHost: true } ? own.ForTestHost() : own,
             TimeProvider.System,
-            new QueuedLog(logger ?? NullLogger.Instance)
+            logger ?? NullLogger.Instance
         );
-        return runner.RunAsync(cluster, cancellationToken);
+
+        return cluster.FindContext() is { } member
+            ? member.HostStart.Explain(
+                JobRunner.RunAsync(member, setup, cancellationToken),
+                "ClusterJob.RunAsync"
+            )
+            : RunAtWrapperAsync(cluster, setup, cancellationToken);
     }
 
     /// <summary>
@@ -79,19 +86,15 @@ public static class ClusterJob
         return Array.ConvertAll(
             JobState.Read(state.Span)?.Runs ?? [],
             run =>
-                run.Outcome == JobOutcome.Running && !IsActive(run.Member)
+                run.Outcome == JobOutcome.Running
+                && snapshot.StandingOf(run.Member) != Standing.Active
+                && run.Member != snapshot.Identity
                     ? run with
                     {
                         Outcome = JobOutcome.Unknown,
                     }
                     : run
         );
-
-        bool IsActive(NodeIdentity member) =>
-            member == snapshot.Identity
-            || (
-                snapshot.TryGetMember(member, out var record) && record.Identity == member && record.IsActive
-            );
     }
 
     /// <summary>
@@ -118,6 +121,22 @@ public static class ClusterJob
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentException.ThrowIfNullOrEmpty(name);
         return RunNow.RunAsync(cluster, name, cancellationToken);
+    }
+
+    /// <summary>The member behind a cluster of the application is known only once that has started, which its first event shows.</summary>
+    private static async Task RunAtWrapperAsync(ISwimCluster cluster, JobSetup setup, CancellationToken stop)
+    {
+        try
+        {
+            if (await cluster.WatchAsync(stop).AnyAsync(stop).ConfigureAwait(false))
+            {
+                await JobRunner.RunAsync(cluster.GetContext(), setup, stop).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The job was stopped before it began.
+        }
     }
 
     private static string KeyNameOf(ISwimCluster cluster, string name) =>

@@ -1,9 +1,11 @@
+using Swim.Host;
+
 namespace Swim.Partitioning;
 
 /// <summary>A job without a schedule, whose run is the leadership.</summary>
 /// <param name="maxEndTime">How long the end of a leadership waits for its users.</param>
-/// <param name="clock">The time.</param>
-internal sealed class ClusterLeader(TimeSpan maxEndTime, TimeProvider clock) : IClusterLeader
+/// <param name="member">The member.</param>
+internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) : IClusterLeader
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -29,7 +31,9 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, TimeProvider clock) : I
                 began = _began.Task;
             }
 
-            await began.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await member
+                .HostStart.Explain(began.WaitAsync(cancellationToken), nameof(WaitForLeadershipAsync))
+                .ConfigureAwait(false);
         }
     }
 
@@ -48,7 +52,7 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, TimeProvider clock) : I
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Leave(term);
         await term
-            .Unused.Task.WaitAsync(maxEndTime, clock, CancellationToken.None)
+            .Unused.Task.WaitAsync(maxEndTime, member.Clock, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -10,14 +10,18 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class JobFilters
 {
-    private static readonly ConditionalWeakTable<ISwimCluster, JobFilters> OfCluster = [];
+    private static readonly ConditionalWeakTable<object, JobFilters> OfMember = [];
 
     private readonly Lock _lock = new();
 
     // The jobs that have the plain name of their lease.
     private readonly List<(JobIdentity Job, string Filter, CancellationToken Stop)> _plain = [];
 
-    public static JobFilters Of(ISwimCluster cluster) => OfCluster.GetOrCreateValue(cluster);
+    public static JobFilters Of(IMemberContext member) => OfMember.GetOrCreateValue(member);
+
+    /// <summary>The context of a wrapper is not known before it has started, and the order of the jobs must not depend on that wait.</summary>
+    public static JobFilters Of(ISwimCluster cluster) =>
+        OfMember.GetOrCreateValue((object?)cluster.FindContext() ?? cluster);
 
     /// <summary>Returns the identity under which a job runs. A job that was told to stop does not count, because this one may replace it.</summary>
     public JobIdentity Add(JobIdentity job, MemberFilter filter, CancellationToken stop)

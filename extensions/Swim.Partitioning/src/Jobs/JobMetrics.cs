@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Runtime.CompilerServices;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -9,21 +8,13 @@ namespace Swim.Partitioning;
 /// <summary>The metrics of one job, in the meter <c>Swim</c>, until it stops. <c>docs/job-telemetry.md</c> describes them.</summary>
 internal sealed class JobMetrics
 {
-    // Collectors treat instruments of one name as one, so all jobs of a meter share them.
-    private static readonly ConditionalWeakTable<SwimMeter, Instruments> OfMeter = [];
-
     private readonly Instruments _instruments;
-    private readonly KeyValuePair<string, object?>[] _tags;
+    private readonly MemberTags _tags;
 
-    public JobMetrics(SwimNodeOptions? member, string job)
+    public JobMetrics(MemberMeter member, string job)
     {
-        _instruments = OfMeter.GetValue(
-            SwimMeter.Of(member?.MeterFactory),
-            meter => new Instruments(meter.Meter)
-        );
-        _tags = member?.NodeName is { } node
-            ? [new("swim.job.name", job), new("swim.node.name", node)]
-            : [new("swim.job.name", job)];
+        _instruments = member.GetOrAdd(meter => new Instruments(meter));
+        _tags = member.Tags([new("swim.job.name", job)]);
         ImmutableInterlocked.Update(ref _instruments.Jobs, all => all.Add(this));
     }
 
@@ -32,7 +23,7 @@ internal sealed class JobMetrics
 
     public void Ended(JobRunRecord run)
     {
-        var tags = new TagList(_tags) { { "swim.job.outcome", AttributeValues.Of(run.Outcome) } };
+        var tags = new TagList(_tags.All) { { "swim.job.outcome", AttributeValues.Of(run.Outcome) } };
         _instruments.Runs.Add(1, tags);
         _instruments.Duration.Record(run.Duration!.Value.TotalSeconds, tags);
     }
@@ -58,7 +49,7 @@ internal sealed class JobMetrics
             );
             meter.CreateObservableUpDownCounter(
                 "swim.job.holders",
-                () => Jobs.Select(job => new Measurement<int>(job.HasTurn ? 1 : 0, job._tags)),
+                () => Jobs.Select(job => new Measurement<int>(job.HasTurn ? 1 : 0, job._tags.All)),
                 "{member}",
                 "1 at the member whose turn the job is, and 0 at the others."
             );

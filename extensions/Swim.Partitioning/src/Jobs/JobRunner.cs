@@ -1,379 +1,371 @@
 using System.Collections.Concurrent;
-using System.Threading.Channels;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Drives the <see cref="JobTurns"/> of a job with a real member and real time.</summary>
-internal sealed class JobRunner(
-    JobIdentity identity,
-    Func<CancellationToken, Task> job,
-    ClusterJobOptions options,
-    TimeProvider clock,
-    ILogger logger
-) : IJobEffects
+/// <summary>
+/// One job at one member. It steps the <see cref="JobTurns"/> and carries out their effects. At its end it waits for the run, tells the others
+/// of it, and hands the lease over, so that the next member begins after it.
+/// </summary>
+internal sealed class JobRunner : Extension, IJobEffects
 {
-    private readonly LastRunFile? _file = options.LastRunFile is { } path
-        ? new(identity.Name, path, logger)
-        : null;
+    // It is longer than the timeout of a call.
+    private static readonly TimeSpan MaxReleaseTime = TimeSpan.FromSeconds(3);
 
-    // Holds a token while a step may be needed.
-    private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
-
-    private readonly RunQuestions _questions = new();
+    private readonly JobSetup _setup;
+    private readonly ILogger _logger;
+    private readonly JobWork _work;
+    private readonly LastRunSaver _saver;
     private readonly ConcurrentDictionary<SwimHintKind, string?> _hints = [];
-
-    private ISwimCluster _cluster = null!;
-    private MemberJobs _jobs = null!;
-    private JobTurns _turns = null!;
+    private readonly TaskCompletionSource _ended = new();
     private JobMetrics? _metrics;
-    private LeaseRunner? _lease;
-    private volatile Running? _run;
-    private long _startedAt;
+    private Stage _stage;
     private string? _obstacle;
+    private RunMark? _sharing;
+    private int _writes;
     private bool _hasWarnedOfSeeds;
-    private Task _sharing = Task.CompletedTask;
-    private Task _joining = Task.CompletedTask;
 
-    public JobIdentity Job => identity;
-
-    /// <summary>The name of the job in the keys of its states.</summary>
-    public string KeyName => _turns.KeyName;
-
-    public JobSchedule? Schedule => options.Schedule;
-
-    public TimeZoneInfo TimeZone => options.TimeZone;
-
-    /// <summary>Ends, after the job did, when it is cancelled or the member ends.</summary>
-    public async Task RunAsync(ISwimCluster cluster, CancellationToken stop)
+    private JobRunner(IExtensionEffects effects, JobSetup setup)
+        : base(effects)
     {
-        _cluster = cluster;
+        _setup = setup;
+        _logger = Member.CreateLogger(setup.Logger);
+        _work = new JobWork(effects, setup, _logger);
+        var file = setup.Options.LastRunFile is { } path ? new LastRunFile(Job.Name, path, _logger) : null;
+        _saver = new LastRunSaver(effects, setup.File ?? file, EndIfDone);
+    }
 
-        // This comes before the first wait, because the order in which the jobs start decides their names.
-        identity = JobFilters.Of(cluster).Add(identity, options.Filter, stop);
+    private enum Stage
+    {
+        WaitingForMember,
+        Loading,
+        Stepping,
 
-        // A step may wait for the disk, or for the member.
-        using var stopping = stop.Register(Cancel);
-        var following = FollowAsync(stop);
+        /// <summary>It begins no run, and waits for the last one and for its writes.</summary>
+        Stopping,
 
-        // Not before the first event, as the member of a service starts last.
-        if (await _changed.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
+        /// <summary>It waits until the successor has been told of the release.</summary>
+        Releasing,
+        Ended,
+    }
+
+    /// <summary>Any thread may read it, and the properties that follow.</summary>
+    public JobIdentity Job => _setup.Identity;
+
+    /// <inheritdoc cref="JobTurns.KeyName"/>
+    public string KeyName => Turns!.KeyName;
+
+    public JobSchedule? Schedule => _setup.Options.Schedule;
+
+    public TimeZoneInfo TimeZone => _setup.Options.TimeZone;
+
+    /// <summary>Null until the member has started and the file has been read.</summary>
+    public JobTurns? Turns { get; private set; }
+
+    /// <summary>Null if the job has no lease.</summary>
+    public LeaseKeeper? Lease { get; private set; }
+
+    public override bool HasUnfinishedWork => _stage is Stage.Stopping or Stage.Releasing;
+
+    public override TimeSpan? FinishTime => _setup.FinishTime;
+
+    private MemberJobs Jobs => MemberJobs.Of(Member);
+
+    private JobView JobView =>
+        new(View, _obstacle ?? View.OfferRefusal?.Reason, TimeSpan.FromTicks(Now.Ticks), Now.TimeOfDay);
+
+    /// <summary>Runs a job until its member stops.</summary>
+    public static ExtensionDriver<JobRunner> Attach(IMemberContext member, JobSetup setup) =>
+        member.Attach(effects => new JobRunner(effects, setup), clock: setup.Clock);
+
+    /// <summary>Runs a job until it is cancelled or its member stops, and ends after the job has.</summary>
+    public static async Task RunAsync(IMemberContext member, JobSetup setup, CancellationToken stop)
+    {
+        using var driver = Attach(member, setup);
+        using var stopping = stop.Register(End);
+        await driver.Shared._ended.Task.ConfigureAwait(false);
+        await member
+            .FlushLogAsync()
+            .WaitAsync(JobWork.MaxLogWait, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        void End()
         {
-            using var alarm = clock.CreateTimer(
-                _ => Wake(),
-                null,
-                Timeout.InfiniteTimeSpan,
-                Timeout.InfiniteTimeSpan
-            );
-            Start();
-
-            try
-            {
-                await foreach (
-                    var _ in _changed.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false)
-                )
-                {
-                    if (stop.IsCancellationRequested)
-                    {
-                        break;
-                    }
-
-                    await StepAsync(alarm, awaitsRun: false, stop).ConfigureAwait(false);
-                }
-            }
-            finally
-            {
-                await EndAsync(alarm, stop).ConfigureAwait(false);
-            }
+            using var turn = driver.Enter();
+            turn.Extension.End();
         }
-
-        await following.ConfigureAwait(false);
     }
 
     /// <summary>What this member knows of the job, for the dashboard. Any thread may call it.</summary>
     public JobReport Report() =>
         new(
-            identity.Name,
+            Job.Name,
             KeyName,
-            identity.IsLeader,
+            Job.IsLeader,
             _metrics!.HasTurn,
             Schedule?.Describe(),
             Schedule is null ? null : TimeZone.Id,
-            Schedule?.NextAfter(clock.GetUtcNow(), TimeZone),
+            Schedule?.NextAfter(_setup.Clock.GetUtcNow(), TimeZone),
             _hints.GetValueOrDefault(SwimHintKind.JobWaits),
             _hints.GetValueOrDefault(SwimHintKind.JobOverdue)
         );
 
-    /// <summary>Asks whether this member could run the job now, or has it run the job.</summary>
-    public Task<RunNowReply> AskAsync(bool runs)
+    /// <summary>Asks whether this member could run the job now, or has it run the job. Any thread may call it.</summary>
+    /// <param name="runs">Whether to run the job.</param>
+    /// <param name="answered">Gets the answer, outside of any turn.</param>
+    public void Ask(bool runs, Action<RunNowReply> answered)
     {
-        var reply = _questions.AskAsync(runs);
-        Wake();
-        return reply;
+        Effects.Post(Answer);
+
+        void Answer()
+        {
+            Step();
+
+            if (runs)
+            {
+                Turns!.RunNow(Reply);
+            }
+            else
+            {
+                Reply(new RunNowReply(Turns!.WhyNotRunNow(), null));
+            }
+
+            Step();
+        }
+
+        void Reply(RunNowReply reply) => Effects.Defer(() => answered(reply));
     }
 
-    public void Begin(JobRun run)
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        // Code of the job that blocks before its first await must not hold up the end of its turn.
-        var cancellation = new CancellationTokenSource();
-        var start = new Task<Task>(
-            () => RunOnceAsync(run, cancellation.Token),
-            TaskCreationOptions.DenyChildAttach
-        );
-        var work = start.Unwrap();
-        _run = new Running(work, cancellation, _turns.UsesLease ? run.HolderNumber : null);
+        if (_stage == Stage.WaitingForMember)
+        {
+            _stage = Stage.Loading;
+            _saver.Load(Start);
+        }
+        else
+        {
+            Step();
+        }
+    }
+
+    public override void Tick() => Step();
+
+    /// <summary>A process that exits does not wait for a run, because the run itself may have called for the exit.</summary>
+    public override void Finish(Ending ending)
+    {
+        if (ending == Ending.Stop)
+        {
+            End();
+        }
+    }
+
+    public override void Stop() => End();
+
+    /// <summary>Begins no further run, and cancels the one under way.</summary>
+    public void End()
+    {
+        _stage = _stage < Stage.Stopping ? Stage.Stopping : _stage;
+        Turns?.Stop();
+        Step();
+    }
+
+    void IJobEffects.Begin(JobRun run)
+    {
         WarnIfSeedsAreSilent();
-        start.Start(TaskScheduler.Default);
-        _ = work.ContinueWith(_ => Wake(), TaskScheduler.Default);
-        cancellation.Token.Register(() => _ = ExpectEndAsync(work));
+        _work.Begin(run, Turns!.UsesLease ? Lease!.Lease : null, RunEnded);
     }
 
-    public void Cancel() => _ = _run?.Cancellation.CancelAsync();
+    void IJobEffects.Cancel() => _work.Cancel();
 
-    public void Count(JobRunRecord run) => _metrics!.Ended(run);
+    void IJobEffects.Count(JobRunRecord run) => _metrics!.Ended(run);
 
-    public void Hint(SwimHintKind kind, string? text)
+    void IJobEffects.Hint(SwimHintKind kind, string? text)
     {
         _hints[kind] = text;
-        _cluster.SetHint(kind, identity.Name, text);
+        Member.SetHint(kind, Job.Name, text);
     }
 
-    // The mark of a file must not replace a later one that has not arrived yet.
-    public void Share(string key, RunMark mark, bool isOwn) =>
-        _sharing = isOwn || _joining.IsCompleted ? ShareAsync(key, mark, isOwn) : Task.CompletedTask;
-
-    public void Publish(string key, byte[] state)
+    /// <summary>If it fails, a later step tries again.</summary>
+    void IJobEffects.Share(string key, RunMark mark, bool isOwn)
     {
-        // A run may have set the key since this step has looked at it.
-        var writing =
-            _jobs.Node?.ReplaceStateAsync(key, state, present => JobState.Read(present.Span) is not null)
-            ?? _cluster.SetStateAsync(key, state);
-        _sharing = Task.WhenAll(_sharing, FaultOfAsync(writing));
-    }
-
-    public void Save(RunMark mark, ScheduleMark? schedule) => _file?.Save(mark, schedule?.ToString());
-
-    private static async Task<Exception?> FaultOfAsync(Task work)
-    {
-        try
+        // The mark of a file must not replace a later one that has not arrived yet.
+        if (mark != _sharing && (isOwn || View.Phase == MemberPhase.Joined))
         {
-            await work.ConfigureAwait(false);
-            return null;
+            _sharing = mark;
+            Follow(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}")), Shared);
         }
-        catch (Exception exception)
+
+        void Shared(Exception? failure)
         {
-            return exception;
+            _sharing = _sharing == mark ? null : _sharing;
+
+            if (failure is not null && isOwn)
+            {
+                JobLog.NotShared(_logger, Job.Name, failure.Message);
+            }
         }
     }
 
-    private void Start()
+    // A run may have set the key since this step has looked at it.
+    void IJobEffects.Publish(string key, byte[] state) =>
+        Follow(Member.SetStateAsync(key, state, present => JobState.Read(present.Span) is not null), null);
+
+    void IJobEffects.Save(RunMark mark, ScheduleMark? schedule) => _saver.Save(mark, schedule);
+
+    private void Start(SavedRun saved)
     {
-        var saved = (_file?.Load(), ScheduleMark.Parse(_file?.Schedule));
-        _startedAt = clock.GetTimestamp();
-        _jobs = MemberJobs.Of(_cluster);
-        var member = _jobs.Node ?? _cluster;
-        _metrics = new JobMetrics((member as ITraitsRequester)?.NodeOptions, identity.Name);
+        if (_stage != Stage.Loading)
+        {
+            return;
+        }
+
+        _stage = Stage.Stepping;
+        _metrics = new JobMetrics(Member.Meter, Job.Name);
+        var options = _setup.Options;
 
         try
         {
-            _obstacle = _jobs.Add(
+            _obstacle = Jobs.Add(
                 this,
-                options.RunOnEachSide ? null : options.LeaseSettingsOf(identity),
-                clock,
+                options.RunOnEachSide ? null : options.LeaseSettingsOf(Job),
+                _setup.Clock,
                 Use
             );
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {
-            _obstacle = _jobs.Add(this, settings: null, clock, Use);
+            _obstacle = Jobs.Add(this, settings: null, _setup.Clock, Use);
 
             if (_obstacle is null)
             {
                 JobLog.Doubtful(
-                    logger,
-                    identity.Name,
+                    _logger,
+                    Job.Name,
                     $"It has no lease, so each side of a partition runs it. {exception.Message}"
                 );
             }
         }
 
-        member.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(member, _jobs));
-
-        void Use(LeaseRunner? lease)
+        if (Member.FindCluster() is { } cluster)
         {
-            _lease = lease;
+            cluster.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(cluster, Jobs));
+        }
+
+        Step();
+
+        void Use(LeaseKeeper? lease)
+        {
+            Lease = lease;
             lease?.StatusChanged += LeaseChanged;
             lease?.Lease.WentOnAlone += WentOnAlone;
             lease?.Lease.WentOnWithoutRemoved += WentOnWithoutRemoved;
-            _turns = new JobTurns(identity, options, saved, lease?.Lease, this, logger);
+            Turns = new JobTurns(Job, options, saved, lease?.Lease, this, _logger);
         }
     }
 
-    /// <summary>Waits for the run, tells the others of it, and hands the lease over.</summary>
-    private async Task EndAsync(ITimer alarm, CancellationToken stop)
+    private void Step()
     {
-        _questions.Close();
-        _turns.Stop();
-        await StepAsync(alarm, awaitsRun: true, stop).ConfigureAwait(false);
-
-        if (_lease is { } lease)
+        if (Turns is not null && _stage <= Stage.Stopping)
         {
-            await lease.WaitForReleaseAsync().ConfigureAwait(false);
-            lease.StatusChanged -= LeaseChanged;
-            lease.Lease.WentOnAlone -= WentOnAlone;
-            lease.Lease.WentOnWithoutRemoved -= WentOnWithoutRemoved;
+            var wait = Turns.Step(JobView);
+            _metrics!.HasTurn = Turns.HasTurn;
+            DueAt = Now.Ticks + wait?.Ticks ?? MemberClock.Never;
         }
 
-        _jobs.Remove(this);
-        _metrics!.Stop();
+        EndIfDone();
     }
 
-    private async Task StepAsync(ITimer alarm, bool awaitsRun, CancellationToken stop)
+    private void RunEnded(Exception? fault, bool hasLostLease)
     {
-        if (
-            _run is { Work: var work } run
-            && (awaitsRun || (work.IsCompleted && !stop.IsCancellationRequested))
-        )
+        if (hasLostLease)
         {
-            var fault = await FaultOfAsync(work).ConfigureAwait(false);
+            Turns!.LoseTurn();
+        }
 
-            if (run.HasLostLease)
+        Turns!.Ended(fault, JobView);
+        Step();
+    }
+
+    private void Follow(Task writing, Action<Exception?>? written)
+    {
+        _writes++;
+        Effects.When(
+            writing,
+            failure =>
             {
-                _turns.LoseTurn();
+                _writes--;
+                written?.Invoke(failure);
+                EndIfDone();
             }
-
-            _turns.Ended(fault, clock.GetElapsedTime(_startedAt), clock.GetUtcNow());
-
-            // What the job left running ends with it.
-            Cancel();
-            _run = null;
-        }
-
-        var wait = _turns.Step(View());
-
-        if (_questions.Answer(_turns))
-        {
-            wait = _turns.Step(View());
-        }
-
-        _metrics!.HasTurn = _turns.HasTurn;
-        alarm.RingAfter(wait);
-        await _sharing.ConfigureAwait(false);
+        );
     }
 
-    private JobView View() =>
-        new(
-            _cluster.IsJoining,
-            _cluster.Snapshot,
-            _cluster.Hints,
-            _jobs.Misconfiguration,
-            _obstacle ?? _jobs.Node?.OfferRefusal?.Reason,
-            clock.GetElapsedTime(_startedAt),
-            clock.GetUtcNow()
-        );
+    /// <summary>A member that has stopped writes nothing and releases nothing, so only the run and the file are waited for then.</summary>
+    private void EndIfDone()
+    {
+        if (!HasUnfinishedWork || _work.IsRunning || _saver.IsBusy)
+        {
+            return;
+        }
 
-    /// <summary>The run is cancelled here and not in the next step, which may be waiting for a disk.</summary>
+        if (View.Phase == MemberPhase.Stopped || (_writes == 0 && Lease?.Lease.IsReleasing != true))
+        {
+            Conclude();
+        }
+        else if (_stage == Stage.Stopping)
+        {
+            _stage = Stage.Releasing;
+            Effects.When(Task.Delay(MaxReleaseTime, Member.StopClock), _ => Conclude());
+        }
+    }
+
+    private void Conclude()
+    {
+        if (_stage == Stage.Ended)
+        {
+            return;
+        }
+
+        _stage = Stage.Ended;
+        Lease?.StatusChanged -= LeaseChanged;
+        Lease?.Lease.WentOnAlone -= WentOnAlone;
+        Lease?.Lease.WentOnWithoutRemoved -= WentOnWithoutRemoved;
+        Jobs.Remove(this);
+        _metrics?.Stop();
+        Effects.Defer(_ended.SetResult);
+    }
+
+    /// <summary>It runs on any thread, under the lease's lock.</summary>
     private void LeaseChanged(LeaseStatus status)
     {
-        if (_run is { Work.IsCompleted: false, Number: not null } run && status.Number != run.Number)
-        {
-            run.HasLostLease = true;
-            _ = run.Cancellation.CancelAsync();
-        }
-
-        Wake();
+        _work.Follow(status);
+        Effects.Post(Step);
     }
 
     private void WarnIfSeedsAreSilent()
     {
+        var reach = View.Reach;
+
         if (
-            !_hasWarnedOfSeeds && _jobs.Node is { IsUnanswered: true, MayBeCutOff: true, MayBeUnheard: false }
+            !_hasWarnedOfSeeds
+            && reach.HasFlag(Reach.SeedsUnanswered | Reach.MayBeCutOff)
+            && !reach.HasFlag(Reach.MayBeUnheard)
         )
         {
             _hasWarnedOfSeeds = true;
             JobLog.Doubtful(
-                logger,
-                identity.Name,
+                _logger,
+                Job.Name,
                 "No seed has answered within AloneAfter, so it may be running there too"
             );
         }
     }
 
-    private void WentOnAlone(int members) => JobLog.ContinuesAlone(logger, identity.Name, members);
+    private void WentOnAlone(int members) => JobLog.ContinuesAlone(_logger, Job.Name, members);
 
     private void WentOnWithoutRemoved(string members) =>
-        JobLog.ContinuesWithoutRemoved(logger, identity.Name, members);
-
-    private Task RunOnceAsync(JobRun run, CancellationToken stop)
-    {
-        // On a busy machine the lease may have ended while this call was queued.
-        if (_lease is { } lease)
-        {
-            LeaseChanged(lease.Lease.Status);
-        }
-
-        stop.ThrowIfCancellationRequested();
-        JobRun.Current = run;
-        return options.AcquireLock is { } acquire ? JobLock.RunAsync(acquire, run, job, stop) : job(stop);
-    }
-
-    /// <summary>A member that cannot reach this one begins about then.</summary>
-    private async Task ExpectEndAsync(Task work)
-    {
-        await work.WaitAsync(options.SettleTime, clock)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        if (!work.IsCompleted)
-        {
-            JobLog.DoesNotEnd(logger, identity.Name, options.SettleTime.TotalSeconds);
-        }
-    }
-
-    private void Wake() => _changed.Writer.TryWrite(true);
-
-    private async Task FollowAsync(CancellationToken stop)
-    {
-        try
-        {
-            // No event tells that a member stops waiting for its seeds.
-            _joining = _cluster.WaitWhileJoiningAsync(stop);
-            _ = _joining.ContinueWith(
-                _ => Wake(),
-                stop,
-                TaskContinuationOptions.OnlyOnRanToCompletion,
-                TaskScheduler.Default
-            );
-
-            await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
-            {
-                Wake();
-            }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // As asked.
-        }
-        finally
-        {
-            _changed.Writer.Complete();
-        }
-    }
-
-    /// <summary>If it fails, each later step tries again.</summary>
-    private async Task ShareAsync(string key, RunMark mark, bool isOwn)
-    {
-        var sharing = _cluster.SetStateAsync(key, mark.ToString());
-
-        if (await FaultOfAsync(sharing).ConfigureAwait(false) is { } fault && isOwn)
-        {
-            JobLog.NotShared(logger, identity.Name, fault.Message);
-        }
-    }
-
-    /// <summary>A run in progress, with the number of its lease if it has one.</summary>
-    private sealed record Running(Task Work, CancellationTokenSource Cancellation, long? Number)
-    {
-        public bool HasLostLease { get; set; }
-    }
+        JobLog.ContinuesWithoutRemoved(_logger, Job.Name, members);
 }

@@ -4,36 +4,31 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>The file with the last run of a job. The job runs without it if it fails, which is logged once.</summary>
-internal sealed class LastRunFile(string job, string path, ILogger logger)
+internal sealed class LastRunFile(string job, string path, ILogger logger) : ILastRunFile
 {
-    private RunMark? _saved;
     private bool _hasFailed;
 
     // Its path may be a slip, and the file one of keys.
     private bool _isOfOtherKind;
 
-    /// <summary>The schedule in the second line, which earlier releases neither write nor read.</summary>
-    public string? Schedule { get; private set; }
-
-    public RunMark? Load()
+    public SavedRun Load()
     {
+        SavedRun saved = default;
+
         if (File.Exists(path))
         {
-            Try(Read);
+            Try(() => saved = Read());
         }
 
-        return _saved;
+        return saved;
     }
 
-    public void Save(RunMark mark, string? schedule = null)
-    {
-        if ((mark != _saved || schedule != Schedule) && !_isOfOtherKind)
-        {
-            Try(() => Write(mark, schedule));
-        }
-    }
+    /// <summary>The schedule is in the second line, which earlier releases neither write nor read.</summary>
+    public bool TrySave(RunMark mark, ScheduleMark? schedule) =>
+        _isOfOtherKind
+        || Try(() => TextFile.Replace(path, schedule is null ? [$"{mark}"] : [$"{mark}", $"{schedule}"]));
 
-    private void Read()
+    private SavedRun Read()
     {
         try
         {
@@ -42,13 +37,15 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
                 line => line.Length > 0
             );
 
-            if (lines is [var text, ..])
+            if (lines is not [var text, ..])
             {
-                _saved =
-                    RunMark.Parse(text)
-                    ?? throw new FormatException("It has no time of a run. Delete it, or name another file.");
-                Schedule = lines.ElementAtOrDefault(1);
+                return default;
             }
+
+            var run =
+                RunMark.Parse(text)
+                ?? throw new FormatException("It has no time of a run. Delete it, or name another file.");
+            return new SavedRun(run, ScheduleMark.Parse(lines.ElementAtOrDefault(1)));
         }
         catch (FormatException)
         {
@@ -57,17 +54,12 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
         }
     }
 
-    private void Write(RunMark mark, string? schedule)
-    {
-        TextFile.Replace(path, schedule is null ? [$"{mark}"] : [$"{mark}", schedule]);
-        (_saved, Schedule, _hasFailed) = (mark, schedule, false);
-    }
-
-    private void Try(Action use)
+    private bool Try(Action use)
     {
         try
         {
             use();
+            _hasFailed = false;
         }
         catch (Exception exception) when (exception is FormatException || TextFile.IsFault(exception))
         {
@@ -78,5 +70,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger)
 
             _hasFailed = true;
         }
+
+        return !_hasFailed;
     }
 }

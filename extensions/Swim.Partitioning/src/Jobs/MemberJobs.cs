@@ -1,34 +1,21 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The jobs and leases of one member. It answers the members that ask for a run.</summary>
-internal sealed class MemberJobs
+/// <summary>The jobs and leases of one member. Any thread may use it.</summary>
+internal sealed class MemberJobs(IMemberContext member)
 {
     /// <summary>The name of the calls that ask for a run.</summary>
     public const string CallName = "swim:jobs";
 
-    private static readonly ConditionalWeakTable<ISwimCluster, MemberJobs> OfCluster = [];
-
     private readonly Lock _lock = new();
     private readonly List<JobRunner> _runners = [];
-    private readonly Dictionary<string, LeaseRunner> _leases = [];
-    private readonly SwimNode? _node;
-    private bool _answersCalls;
+    private readonly Dictionary<string, ExtensionDriver<LeaseKeeper>> _leases = [];
+    private ExtensionDriver<RunCalls>? _calls;
 
-    private MemberJobs(SwimNode? node) => _node = node;
-
-    /// <summary>The messenger of the member; null if it has no channels.</summary>
-    public NodeMessenger? Messenger =>
-        _node is ITraitsRequester { NodeOptions.Streams: true } ? (NodeMessenger)_node.Messenger : null;
-
-    /// <summary>Why the member's address can reach none of its seeds; null if it may.</summary>
-    public string? Misconfiguration => _node?.Misconfiguration;
-
-    /// <summary>The member itself, also if the job was given a wrapper of it; null for a cluster that has no node.</summary>
-    public SwimNode? Node => _node;
+    /// <summary>Whether the member can call the others.</summary>
+    public bool HasPort => member.Options is { Streams: true };
 
     public JobRunner[] Runners
     {
@@ -41,14 +28,9 @@ internal sealed class MemberJobs
         }
     }
 
-    /// <summary>Those of a member that has started.</summary>
-    public static MemberJobs Of(ISwimCluster cluster)
-    {
-        var node = cluster is SwimNode or SwimService
-            ? SwimService.NodeOf(cluster)
-            : RunningNodes.Find(cluster.Identity);
-        return OfCluster.GetValue(node ?? cluster, _ => new MemberJobs(node));
-    }
+    public static MemberJobs Of(IMemberContext member) => member.GetOrAdd(own => new MemberJobs(own));
+
+    public static MemberJobs Of(ISwimCluster cluster) => Of(cluster.GetContext());
 
     /// <summary>Whether a member has had a job, and so answers requests for runs.</summary>
     public static bool AreAt(MemberMetadata member) => member.Offer.Subscriptions.ContainsKey(CallName);
@@ -64,24 +46,24 @@ internal sealed class MemberJobs
         JobRunner runner,
         LeaseSettings? settings,
         TimeProvider clock,
-        Action<LeaseRunner?> use
+        Action<LeaseKeeper?> use
     )
     {
         lock (_lock)
         {
             DropUnusedLeases();
-            LeaseRunner? lease = null;
-            var refusal = Messenger is null ? "This member has no channels. Turn Streams on." : null;
+            LeaseKeeper? lease = null;
+            var refusal = !HasPort ? "This member has no channels. Turn Streams on." : null;
 
-            if (Messenger is { } messenger)
+            if (HasPort)
             {
                 lease = settings is null ? null : LeaseWith(settings, clock);
-                refusal = lease is null
-                    ? Refusal(() => messenger.AddReservedCapability(runner.Job.TurnName))
-                    : null;
+                refusal = lease is null ? Refusal(() => member.AddCapability(runner.Job.TurnName)) : null;
 
                 // If this is refused, the job still runs, but other members cannot ask for a run.
-                Refusal(() => AnswerCalls(messenger));
+                Refusal(() =>
+                    _calls ??= member.Attach(effects => new RunCalls(effects, this), UseOf(CallName))
+                );
             }
 
             use(lease);
@@ -99,18 +81,28 @@ internal sealed class MemberJobs
         }
     }
 
-    /// <summary>Answers a request of this member or of another. It returns null if this member does not have the job.</summary>
-    public async Task<RunNowReply?> AnswerAsync(RunNowRequest request, CancellationToken stop) =>
-        Array.Find(
+    /// <summary>Answers a request of this member or of another, with null if this member does not have the job.</summary>
+    public void Answer(RunNowRequest request, Action<RunNowReply?> answered)
+    {
+        var runner = Array.Find(
             Runners,
             one =>
                 !one.Job.IsLeader
                 && one.Job.Name == request.Name
                 && (request.Kind ?? one.Job.Kind) == one.Job.Kind
-        )
-            is { } runner
-            ? await runner.AskAsync(request.Runs).WaitAsync(stop).ConfigureAwait(false)
-            : null;
+        );
+
+        if (runner is null)
+        {
+            answered(null);
+        }
+        else
+        {
+            runner.Ask(request.Runs, answered);
+        }
+    }
+
+    private static TopicUse UseOf(string name) => new(name) { HasFallback = true };
 
     private static string? Refusal(Action addName)
     {
@@ -125,85 +117,58 @@ internal sealed class MemberJobs
         }
     }
 
-    private LeaseRunner LeaseWith(LeaseSettings settings, TimeProvider clock)
+    private LeaseKeeper LeaseWith(LeaseSettings settings, TimeProvider clock)
     {
-        if (_leases.TryGetValue(settings.Name, out var lease))
+        if (_leases.TryGetValue(settings.Name, out var driver))
         {
-            lease.Lease.Reconfigure(settings);
-            return lease;
+            driver.Shared.Lease.Reconfigure(settings);
+            return driver.Shared;
         }
 
-        lease = new LeaseRunner(_node!, settings, clock);
-        _leases[settings.Name] = lease;
-        _node!.BeforeFarewell ??= HandOverAsync;
-        return lease;
-    }
-
-    private Task HandOverAsync(CancellationToken limit)
-    {
-        lock (_lock)
-        {
-            return Task.WhenAll(_leases.Values.Select(lease => lease.HandOverAsync(limit)));
-        }
-    }
-
-    private void AnswerCalls(NodeMessenger messenger)
-    {
-        if (!_answersCalls)
-        {
-            _ = AnswerCallsAsync(messenger.SubscribeReserved(CallName));
-            _answersCalls = true;
-            _ = _node!.Completion.ContinueWith(_ => DropLeases(), TaskScheduler.Default);
-        }
-    }
-
-    private void DropLeases()
-    {
-        lock (_lock)
-        {
-            _leases.Values.ToList().ForEach(lease => lease.Dispose());
-            _leases.Clear();
-        }
+        driver = member.Attach(
+            effects => new LeaseKeeper(effects, settings, clock),
+            UseOf(settings.Name),
+            clock
+        );
+        _leases[settings.Name] = driver;
+        return driver.Shared;
     }
 
     private void DropUnusedLeases()
     {
-        foreach (var (name, lease) in _leases)
+        foreach (var (name, driver) in _leases)
         {
-            if (lease.Lease.IsUnused)
+            if (driver.Shared.Lease.IsUnused)
             {
-                lease.Dispose();
+                driver.Dispose();
                 _leases.Remove(name);
             }
         }
     }
 
-    private async Task AnswerCallsAsync(ISwimSubscription subscription)
+    /// <summary>Answers the members that ask for a run. A run continues if its caller no longer waits.</summary>
+    private sealed class RunCalls(IExtensionEffects effects, MemberJobs jobs) : Extension(effects)
     {
-        await foreach (var call in subscription.ConfigureAwait(false))
+        public override void Received(SwimMessage message)
         {
-            _ = ReplyAsync(call);
-        }
-    }
+            if (
+                message.Kind == SwimMessageKind.Call
+                && LeaseJson.Read(message.Payload.Span, JobJson.Default.RunNowRequest) is { } request
+            )
+            {
+                jobs.Answer(request, Reply);
+            }
+            else
+            {
+                Reply(null);
+            }
 
-    private async Task ReplyAsync(SwimMessage call)
-    {
-        try
-        {
-            var request =
-                call.Kind == SwimMessageKind.Call
-                    ? LeaseJson.Read(call.Payload.Span, JobJson.Default.RunNowRequest)
-                    : null;
-            var reply = request is null
-                ? null
-                : await AnswerAsync(request, call.CallAborted).ConfigureAwait(false);
-            call.Reply(
-                reply is null ? [] : JsonSerializer.SerializeToUtf8Bytes(reply, JobJson.Default.RunNowReply)
-            );
-        }
-        catch (OperationCanceledException)
-        {
-            // The caller no longer waits. The run continues.
+            void Reply(RunNowReply? reply) =>
+                message.Reply(
+                    reply is null
+                        ? []
+                        : JsonSerializer.SerializeToUtf8Bytes(reply, JobJson.Default.RunNowReply)
+                );
         }
     }
 }

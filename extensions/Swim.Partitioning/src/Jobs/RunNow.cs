@@ -67,7 +67,7 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
         [
             snapshot.Identity,
             .. from member in snapshot.Members
-            where jobs.Messenger is not null
+            where jobs.HasPort
             where MemberJobs.AreAt(snapshot.GetMetadata(member.Identity))
             select member.Identity,
         ];
@@ -107,11 +107,15 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
     {
         if (member == cluster.Identity)
         {
-            return await jobs.AnswerAsync(request, stop).ConfigureAwait(false);
+            var answer = new TaskCompletionSource<RunNowReply?>();
+            jobs.Answer(request, answer.SetResult);
+            return await answer.Task.WaitAsync(stop).ConfigureAwait(false);
         }
 
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, JobJson.Default.RunNowRequest);
-        var reply = await jobs.Messenger!.CallReservedAsync(member, MemberJobs.CallName, bytes, timeout, stop)
+        var reply = await cluster
+            .GetContext()
+            .CallAsync(member, MemberJobs.CallName, bytes, timeout, stop)
             .ConfigureAwait(false);
         return LeaseJson.Read(reply.Span, JobJson.Default.RunNowReply);
     }
@@ -122,7 +126,7 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
         var advice = own is "" ? "Start a member that has it" : $"The jobs of this member are {own}";
 
         return new ArgumentException(
-            jobs.Messenger is null
+            !jobs.HasPort
                 ? $"This member has no job named '{name}', and cannot ask the others. Turn Streams on, or ask at the member that runs it."
                 : $"No member has a job named '{name}'. {advice}."
         );

@@ -35,8 +35,7 @@ internal sealed partial class Lease
         }
     }
 
-    private bool IsHeard(NodeIdentity member) =>
-        !Members.IsReplaced(member) && effects.FateOf(member) == Fate.Heard;
+    private bool IsHeard(NodeIdentity member) => effects.StateOf(member).IsHeard;
 
     private void NoteWhoIsGone()
     {

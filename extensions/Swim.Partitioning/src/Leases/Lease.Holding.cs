@@ -122,7 +122,7 @@ internal sealed partial class Lease
         void Answered(LeaseReply? reply)
         {
             peer.IsAsked = false;
-            peer.IsRejected = reply is null && effects.FateOf(member) == Fate.Rejected;
+            peer.IsRejected = reply is null && effects.StateOf(member).Fate == Fate.Rejected;
 
             if (reply is { IsGranted: true } && _holding == holding)
             {

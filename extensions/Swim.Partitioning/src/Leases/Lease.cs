@@ -15,7 +15,7 @@ internal interface ILeaseEffects
     void Send(NodeIdentity to, LeaseRequest request, TimeSpan timeout, Action<LeaseReply?> ended);
 
     /// <summary>What this member's own evidence says about a process (R20.11).</summary>
-    Fate FateOf(NodeIdentity process);
+    PeerState StateOf(NodeIdentity process);
 
     /// <summary>Asks for a call of <see cref="Lease.Step"/>, in place of an earlier such request.</summary>
     void StepAfter(TimeSpan wait);
@@ -252,7 +252,7 @@ internal sealed partial class Lease(LeaseSettings settings, TimeProvider clock, 
                 NoteNumber(reply.HighestNumber);
                 TakeNews(to, reply.News);
             }
-            else if (effects.FateOf(to) == Fate.Ended)
+            else if (effects.StateOf(to).HasEnded)
             {
                 NoteEnded(to);
             }

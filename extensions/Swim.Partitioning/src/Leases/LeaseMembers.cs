@@ -52,21 +52,15 @@ internal sealed class LeaseMembers
     /// <summary>The active members that have the job and match its filter, the oldest first.</summary>
     public List<NodeIdentity> Active { get; }
 
-    public bool IsActive(NodeIdentity member) => RecordOf(member) is { IsActive: true };
+    public bool IsActive(NodeIdentity member) =>
+        member != Self && Snapshot.StandingOf(member) == Standing.Active;
 
     public bool LacksMetadata(NodeIdentity member) => Snapshot.GetMetadata(member).InstanceId == Guid.Empty;
 
-    public bool HasLeft(NodeIdentity member) =>
-        member == Self ? Snapshot.HasLeft : RecordOf(member) is { HasLeft: true };
+    public bool HasLeft(NodeIdentity member) => Snapshot.StandingOf(member) == Standing.Left;
 
     /// <summary>Whether a newer identity has its address, so that its process has ended or has begun anew.</summary>
-    public bool IsReplaced(NodeIdentity member) =>
-        member.HasSameAddress(Self)
-            ? member != Self
-            : Snapshot.TryGetMember(member, out var record) && record.Identity.Generation > member.Generation;
+    public bool IsReplaced(NodeIdentity member) => Snapshot.StandingOf(member) == Standing.Replaced;
 
-    public string NameOf(NodeIdentity member) => new KnownNames(Snapshot).Describe(member);
-
-    private MemberRecord<NodeIdentity>? RecordOf(NodeIdentity member) =>
-        Snapshot.TryGetMember(member, out var record) && record.Identity == member ? record : null;
+    public string NameOf(NodeIdentity member) => Snapshot.Describe(member);
 }

@@ -102,7 +102,10 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
             }
             else
             {
-                await Task.WhenAny(replaced, _ended.Task).WaitAsync(cancellationToken).ConfigureAwait(false);
+                var change = Task.WhenAny(replaced, _ended.Task).WaitAsync(cancellationToken);
+                await (
+                    _cluster.FindContext()?.HostStart.Explain(change, nameof(WatchAsync)) ?? change
+                ).ConfigureAwait(false);
             }
         }
     }
@@ -136,6 +139,8 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
         try
         {
+            await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
+
             // Alone, it would own every key beside the members that it has not reached yet.
             await _cluster.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
 
@@ -181,7 +186,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
         if (_placeBy == PlacementKey.Name)
         {
-            _names ??= new TimedNames(_cluster as ITraitsRequester, _choice, () => Update());
+            _names ??= new TimedNames(_cluster.GetContext(), _choice, () => Update());
             members = _names.Apply(members, snapshot);
         }
 

@@ -37,7 +37,7 @@ internal sealed class ForeignOwnerHint : IDisposable
     /// <returns>Null if a filter chooses the owners. They may then be agents, which stand for servers that are no members.</returns>
     public static ForeignOwnerHint? Start(ISwimCluster cluster, MemberChoice choice, string subject)
     {
-        if (cluster is not ITraitsRequester member)
+        if (cluster.GetContext() is not { Options: { } options } member)
         {
             return null;
         }
@@ -48,7 +48,7 @@ internal sealed class ForeignOwnerHint : IDisposable
             member.PublishOwnership();
         }
 
-        return choice.Filter.Matches(MemberMetadata.None) ? new(cluster, member.NodeOptions, subject) : null;
+        return choice.Filter.Matches(MemberMetadata.None) ? new(cluster, options, subject) : null;
     }
 
     /// <summary>Why a member seems to be another service than this one, as the end of a sentence; null if it does not.</summary>

@@ -14,17 +14,18 @@ internal sealed class TimedNames : IDisposable
     private readonly long _startedAt;
     private readonly ITimer _timer;
 
-    /// <param name="member">The member; null if the cluster is an implementation of the user.</param>
+    /// <param name="member">The member.</param>
     /// <param name="choice">Chooses the members that own keys.</param>
     /// <param name="timedOut">Called when the members must be placed again because of a newcomer without metadata.</param>
-    public TimedNames(ITraitsRequester? member, MemberChoice choice, Action timedOut)
+    public TimedNames(IMemberContext member, MemberChoice choice, Action timedOut)
     {
-        var timeout = TimeoutProbePeriods * (member?.NodeOptions.Config.ProbePeriod ?? TimeSpan.Zero);
+        var timeout = TimeoutProbePeriods * (member.Options?.Config.ProbePeriod ?? TimeSpan.Zero);
 
         // The earlier releases would make a member an owner once it answers the request, if only its silence keeps it out.
-        Action? request = member is null || choice.ExcludesSilentMembersOnly ? null : member.RequestTraits;
+        Action? request =
+            member.Options is null || choice.ExcludesSilentMembersOnly ? null : member.RequestTraits;
         _tracker = new NameTracker(timeout > MinTimeout ? timeout : MinTimeout, request);
-        _clock = member?.NodeOptions.TimeProvider ?? TimeProvider.System;
+        _clock = member.Clock;
         _startedAt = _clock.GetTimestamp();
         _timer = _clock.CreateTimer(
             _ => timedOut(),

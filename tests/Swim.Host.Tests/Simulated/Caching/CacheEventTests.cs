@@ -65,10 +65,10 @@ public sealed class CacheEventTests : CacheTest
     public void After_a_failed_event_only_instances_without_channels_clear_their_memory_and_only_once()
     {
         var (old, current) = Mixed();
-        current.AreEventsRefused = true;
+        current.Process.AreEventsRefused = true;
         current.Memory.Remove(Price);
         Read(2);
-        current.AreEventsRefused = false;
+        current.Process.AreEventsRefused = false;
         Read(2);
         current.Memory.Remove(Price);
         Read(10);
@@ -93,7 +93,7 @@ public sealed class CacheEventTests : CacheTest
     public void Missed_events_clear_the_memory_only_beside_such_an_instance(bool isMixed, string clearings)
     {
         var cache = isMixed ? Mixed().Current : Form(2)[0];
-        cache.Backplane.Receive(new ClusterEvent("", default, default, 0, Missed: 1));
+        cache.Inject(keeper => keeper.Received(new ClusterEvent("", default, default, 0, Missed: 1)));
 
         Assert.Equal(clearings, ClearingsOf(cache));
     }

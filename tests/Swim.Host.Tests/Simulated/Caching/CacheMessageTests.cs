@@ -74,7 +74,9 @@ public sealed class CacheMessageTests : CacheTest
                     bytes[random.Next(bytes.Length)] = (byte)random.Next(random.Next(2) == 0 ? 6 : 256);
                     var kind = random.Next(2) == 0 ? SwimMessageKind.Message : SwimMessageKind.Call;
                     Fill(cache);
-                    cache.Backplane.Receive(new SwimMessage(kind, VirtualCache.Topic, default, bytes));
+                    cache.Inject(keeper =>
+                        keeper.Received(new SwimMessage(kind, VirtualCache.Topic, default, bytes))
+                    );
 
                     var isUnreadable = CacheMessages.ReadBatch(bytes, out _) is null;
                     Assert.False(kind == SwimMessageKind.Message && isUnreadable && cache.Has(Stays));

@@ -46,7 +46,7 @@ public sealed class ElectionTests : LeasedCluster
             Job.History.Zip(Job.History.Skip(1)),
             pair => Assert.True(pair.First.EndedAt <= pair.Second.BeganAt, $"{pair}")
         );
-        Assert.True(Job.Runners[0].Process.Job!.Turns.UsesLease);
+        Assert.True(Job.Runners[0].Process.Job!.Runner.Turns!.UsesLease);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class ElectionTests : LeasedCluster
         Cluster.Run(60);
         Assert.Empty(further.History);
 
-        old.Process.Job!.Stop();
+        old.Process.Stop();
         Cluster.Within(15, () => further.Runners is [_]);
     }
 
@@ -84,7 +84,7 @@ public sealed class ElectionTests : LeasedCluster
         );
         member.Messages.Subscribe("orders");
         Cluster.Run(1);
-        var worker = Job.StartAt(member, member.Process);
+        Job.StartAt(member, member.Process);
         Cluster.Run(60);
 
         Assert.Empty(Job.History);
@@ -94,7 +94,6 @@ public sealed class ElectionTests : LeasedCluster
         );
 
         member.Tag();
-        worker.MembersChanged();
         UntilRun(1, 15);
         Assert.Null(member.Hint(SwimHintKind.JobWaits));
     }

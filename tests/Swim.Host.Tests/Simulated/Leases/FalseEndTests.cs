@@ -197,7 +197,7 @@ public sealed class FalseEndTests : LeasedCluster
         var all = Form(3);
         var news = new LeaseNews(null, [], [all[0].Identity], null, IsStopping: false);
         var poll = new LeaseRequest(LeaseRequestKind.Poll, 0, TimeSpan.FromSeconds(20), news, null, 0);
-        var reply = all[1].Process.Job!.Lease!.Logic.Answer(all[2].Identity, poll)!;
+        var reply = all[1].Process.Job!.Lease.Answer(all[2].Identity, poll)!;
 
         Assert.Empty(reply.News.Ended);
     }
@@ -212,7 +212,7 @@ public sealed class FalseEndTests : LeasedCluster
     {
         Options.SettleTime = TimeSpan.FromSeconds(settleTime);
         Job.CancelSeconds = timeToStop;
-        Form(3)[0].Process.Stop();
+        Form(3)[0].Process.DisposeNode();
 
         Assert.InRange(UntilRun(2, 30), settleTime, settleTime + 4);
     }

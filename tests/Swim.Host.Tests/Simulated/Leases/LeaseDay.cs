@@ -217,7 +217,7 @@ internal sealed class LeaseDay
         {
             Tell($"{machine.Number} stops");
             _stopping.Add(machine.Process);
-            machine.Process.Job!.Stop();
+            machine.Process.Stop();
         }
     }
 

@@ -21,7 +21,7 @@ public sealed class LeaseLimitTests : LeasedCluster
 
         foreach (var old in all)
         {
-            old.Process.Job!.Stop();
+            old.Process.Stop();
             Cluster.Run(2);
             old.Options = Defaults with { Seeds = [faulty.Seed] };
             old.Start();
@@ -35,10 +35,7 @@ public sealed class LeaseLimitTests : LeasedCluster
             0,
             Midnight.AddDays(1).ToUnixTimeMilliseconds()
         );
-        Assert.Equal(
-            Job.History[^1].Occasion.HolderNumber,
-            all[0].Process.Job!.Lease!.Logic.Progress!.Number
-        );
+        Assert.Equal(Job.History[^1].Occasion.HolderNumber, all[0].Process.Job!.Lease.Progress!.Number);
     }
 
     [Fact]
@@ -119,7 +116,7 @@ public sealed class LeaseLimitTests : LeasedCluster
     )
     {
         Options.RunOnEachSide = onEachSide;
-        Form(3)[0].Process.Job!.Stop();
+        Form(3)[0].Process.Stop();
         UntilRun(2, 20);
 
         Assert.Equal(successor, Job.History[1].Machine);
@@ -130,7 +127,7 @@ public sealed class LeaseLimitTests : LeasedCluster
     public void A_lease_takes_the_filter_of_a_job_that_replaces_the_earlier_one()
     {
         Options.Filter = new MemberFilter { Names = ["absent"] };
-        var lease = Cluster.Form(1, prepare: one => one.Job = Job)[0].Process.Job!.Lease!.Logic;
+        var lease = Cluster.Form(1, prepare: one => one.Job = Job)[0].Process.Job!.Lease;
         Cluster.Run(15);
         Assert.Null(lease.Status.Number);
 
@@ -175,9 +172,6 @@ public sealed class LeaseLimitTests : LeasedCluster
             null,
             field == "released" ? Huge : 0
         );
-        Assert.All(
-            all,
-            one => Assert.NotNull(one.Process.Job!.Lease!.Logic.Answer(faulty.Identity, request))
-        );
+        Assert.All(all, one => Assert.NotNull(one.Process.Job!.Lease.Answer(faulty.Identity, request)));
     }
 }

@@ -39,7 +39,7 @@ public sealed class LeaseTests
     {
         _job.CancelSeconds = 30;
         var all = Form(size);
-        all[0].Process.Job!.Stop();
+        all[0].Process.Stop();
 
         Assert.InRange(UntilRun(2, 40), 30, 30.3);
         Assert.Equal([all[^1]], _job.Runners);
@@ -97,7 +97,7 @@ public sealed class LeaseTests
     public void Of_equal_halves_that_of_the_holder_continues_and_the_other_after_MaxPartitionTime(int size)
     {
         var all = Form(size);
-        all[0].Process.Job!.Stop();
+        all[0].Process.Stop();
         _cluster.Within(5, () => !all[0].IsRunning);
         all = [.. all[1..], Start(all[^1])];
         _cluster.Run(5);
@@ -170,9 +170,9 @@ public sealed class LeaseTests
         _cluster.Split(all[2]);
         VirtualMachine[] fresh = [Start(all[0]), Start(all[0])];
         _cluster.Run(10);
-        all[0].Process.Job!.Stop();
+        all[0].Process.Stop();
         _cluster.Run(5);
-        all[1].Process.Job!.Stop();
+        all[1].Process.Stop();
         _cluster.Run(20);
 
         // The new processes show the third member that the old voters have ended, and cannot tell it of the new ones.
@@ -230,7 +230,7 @@ public sealed class LeaseTests
         {
             Start(_cluster.Running[^1]);
             _cluster.Run(3);
-            old.Process.Job!.Stop();
+            old.Process.Stop();
             _cluster.Run(3);
         }
 
@@ -244,7 +244,7 @@ public sealed class LeaseTests
         var old = Form(1)[0];
         var newcomer = Start(old);
         _cluster.Run(0.05);
-        old.Process.Job!.Stop();
+        old.Process.Stop();
 
         Assert.InRange(UntilRun(2, 12), 0, 2);
         Assert.Equal([newcomer], _job.Runners);
@@ -312,7 +312,7 @@ public sealed class LeaseTests
             all.Add(Start(all[^1], job));
             _cluster.Run(15);
             Assert.Single(_job.Runners);
-            all[0].Process.Job!.Stop();
+            all[0].Process.Stop();
             all.RemoveAt(0);
         }
 
@@ -326,11 +326,14 @@ public sealed class LeaseTests
     public void In_a_large_cluster_the_calls_are_those_of_the_voters()
     {
         var all = Form(45);
-        var before = all.Sum(one => one.Process.Job!.Lease!.Calls);
+        var before = all.Sum(CallsOf);
         _cluster.Run(40);
 
         // Each second the holder calls 30, and each of those calls the others every 20 seconds.
-        Assert.InRange((all.Sum(one => one.Process.Job!.Lease!.Calls) - before) / 40, 30, 80);
+        Assert.InRange((all.Sum(CallsOf) - before) / 40, 30, 80);
+
+        static long CallsOf(VirtualMachine one) =>
+            one.Process.Context.Messenger.Telemetry.Counts.Read().Sum(count => count.Sent);
     }
 
     private VirtualMachine[] Form(int size)

@@ -31,7 +31,7 @@ public sealed class LeasedRunTests
         Until(62);
         Action cut = fault switch
         {
-            "stop" => all[0].Process.Job!.Stop,
+            "stop" => () => all[0].Process.Stop(),
             "crash" => all[0].Crash,
             _ => () => _cluster.Split(all[0]),
         };
@@ -140,11 +140,11 @@ public sealed class LeasedRunTests
             RunSeconds = 0,
         };
         var next = keepsCluster ? _cluster.Add(null, old) : old;
-        var oldWorker = old.Process.Job!;
+        var oldProcess = old.Process;
         next.Job = changed;
         next.Start();
         _cluster.Run(5);
-        oldWorker.Stop();
+        oldProcess.Stop();
         Until(700);
 
         Assert.Equal(600, Assert.Single(changed.History).BeganAt, 0.1);
@@ -153,15 +153,13 @@ public sealed class LeasedRunTests
     [Fact]
     public void A_run_that_is_asked_for_needs_no_settle_time_and_leaves_the_schedule_alone()
     {
-        var turns = Form(1)[0].Process.Job!.Turns;
-        RunNowReply? reply = null;
-        _cluster.Within(3, () => turns.WhyNotRunNow() is null);
-        turns.RunNow(ended => reply = ended);
-        _cluster.Machines[0].Process.Job!.StepAfter(TimeSpan.Zero);
+        var worker = Form(1)[0].Process.Job!;
+        _cluster.Within(3, () => worker.Ask(runs: false).Refusal is null);
+        var reply = worker.Ask(runs: true);
         Until(70);
 
         Assert.Equal("1:#1 1:60#1", Story);
-        Assert.True(reply!.Run is { Outcome: JobOutcome.Succeeded, Run.IsRequested: true });
+        Assert.True(reply.Run is { Outcome: JobOutcome.Succeeded, Run.IsRequested: true });
     }
 
     /// <summary>R22.5. Without a filter, the older member would count as one that runs the job without a lease (R22.7).</summary>
@@ -174,9 +172,9 @@ public sealed class LeasedRunTests
         _cluster.Run(5);
         var newcomer = _cluster.Add(Defaults with { Tags = tags }, stranger);
         newcomer.Job = _job;
-        var turns = newcomer.Start().Process.Job!.Turns;
+        var worker = newcomer.Start().Process.Job!;
 
-        var waited = _cluster.Within(15, () => turns.WhyNotRunNow() is null);
+        var waited = _cluster.Within(15, () => worker.Ask(runs: false).Refusal is null);
 
         Assert.InRange(waited, _options.SettleTime.TotalSeconds, 15);
     }

@@ -64,7 +64,7 @@ public sealed class RemovedVoterTests
     {
         var all = Form(2);
         List<string> warnings = [];
-        all[1].Process.Job!.Lease!.Logic.WentOnWithoutRemoved += warnings.Add;
+        all[1].Process.Job!.Lease.WentOnWithoutRemoved += warnings.Add;
         _cluster.Split(all[0]);
         _cluster.Run(60);
         all[1].Remove(all[0]);

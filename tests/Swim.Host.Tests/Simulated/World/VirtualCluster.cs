@@ -117,7 +117,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         Ticks = end;
     }
 
-    /// <summary>Ends the run with the exception of a critical log entry, because a driver catches what its logic throws.</summary>
+    /// <summary>Ends the run with the exception of a feature that has failed, because a driver catches what its logic throws.</summary>
     public void FailIfCritical(LogEntry entry)
     {
         if (entry is { Level: LogLevel.Critical, Exception: { } exception })

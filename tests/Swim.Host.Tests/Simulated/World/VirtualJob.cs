@@ -35,26 +35,27 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     public Func<int, double> Drift { get; set; } = _ => 0;
     public TestLog Log { get; } = new();
 
-    public VirtualMachine[] Runners => [.. cluster.Running.Where(machine => machine.Process.Job?.Run > 0)];
+    public VirtualMachine[] Runners =>
+        [.. cluster.Running.Where(machine => machine.Process.Job?.Active is not null)];
 
     /// <summary>The machines whose turn it is.</summary>
     public VirtualMachine[] Holders =>
         [
             .. cluster.Running.Where(machine =>
-                machine.Process.Job is { Turns.HasTurn: true } worker && worker.Job == this
+                machine.Process.Job is { Runner.Turns.HasTurn: true } worker && worker.Job == this
             ),
         ];
 
     public Worker StartAt(VirtualMachine machine, VirtualProcess process) =>
         new(this, cluster, options, machine, process);
 
-    /// <summary>Stands for <see cref="JobRunner"/> in one process.</summary>
-    internal sealed class Worker : IJobEffects
+    /// <summary>The application's code of the job in one process, and the disk of its machine.</summary>
+    internal sealed class Worker : ILastRunFile
     {
         private readonly VirtualCluster _cluster;
         private readonly VirtualMachine _machine;
         private readonly VirtualProcess _process;
-        private int _alarms;
+        private readonly ExtensionDriver<JobRunner> _driver;
         private VirtualRun? _untold;
 
         public Worker(
@@ -65,127 +66,97 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             VirtualProcess process
         )
         {
-            (Job, _cluster, _machine, _process) = (job, cluster, machine, process);
-
-            if (!options.RunOnEachSide)
+            Job = job;
+            _cluster = cluster;
+            _machine = machine;
+            _process = process;
+            var clock = new VirtualScheduler(cluster, process, job.Drift(machine.Number))
             {
-                var settings = options.LeaseSettingsOf(job.Identity);
-                Lease = new VirtualLease(cluster, process, settings, job.Drift(machine.Number));
-                Lease.StatusChanged += LeaseChanged;
-            }
-
-            var saved = (machine.LastRunFile, machine.ScheduleInFile);
-            Turns = new JobTurns(job.Identity, options, saved, Lease?.Logic, this, job.Log);
+                RingsEarly = true,
+            };
+            var setup = new JobSetup(job.Identity, RunAsync, options, clock, job.Log)
+            {
+                FinishTime = Timeout.InfiniteTimeSpan,
+                File = this,
+            };
+            _driver = JobRunner.Attach(process.Context, setup);
             process.Killed += Killed;
-            StepAfter(TimeSpan.Zero);
         }
 
         public VirtualJob Job { get; }
-        public JobTurns Turns { get; }
-        public VirtualLease? Lease { get; }
+        public JobRunner Runner => _driver.Shared;
+        public Lease Lease => Runner.Lease!.Lease;
+        public VirtualRun? Active { get; private set; }
 
-        /// <summary>The number of the run in progress, or 0.</summary>
-        public int Run { get; private set; }
-
-        private VirtualRun? Active => Run > 0 ? Job.History[Run - 1] : null;
-
-        public void MembersChanged()
+        /// <summary>Ends the job as its token does, while the member continues.</summary>
+        public void End()
         {
-            Lease?.MembersChanged();
-            StepAfter(TimeSpan.Zero);
+            using var turn = _driver.Enter();
+            turn.Extension.End();
         }
 
-        /// <summary>Imitates the stop of a host: ends the run, hands the lease over, leaves the cluster and ends the process.</summary>
-        public void Stop()
+        /// <summary>Asks whether the job could run here now, or has it run, and waits for the answer.</summary>
+        public RunNowReply Ask(bool runs)
         {
-            _process.Call(_ => Turns.Stop());
-            Poll();
-
-            void Poll() =>
-                _process.Call(_ =>
-                {
-                    if (Run > 0 || Lease?.Logic.IsReleasing == true)
-                    {
-                        _cluster.After(0.001, Poll);
-                    }
-                    else
-                    {
-                        _process.Stop();
-                    }
-                });
+            RunNowReply? answer = null;
+            _cluster.Within(1, () => Runner.Turns is not null);
+            Runner.Ask(runs, reply => answer = reply);
+            _cluster.Within(runs ? 10 : 0.1, () => answer is not null);
+            return answer!;
         }
 
-        public void StepAfter(TimeSpan wait)
-        {
-            var alarm = ++_alarms;
-            _cluster.At(_cluster.Ticks + wait.Ticks, () => _process.Call(Step));
+        SavedRun ILastRunFile.Load() => new(_machine.LastRunFile, _machine.ScheduleInFile);
 
-            void Step(Moment now)
-            {
-                if (alarm != _alarms)
-                {
-                    return;
-                }
-
-                var view = new JobView(
-                    _process.Parts.Arrival.IsJoining,
-                    _process.Parts.Member.Snapshot,
-                    _machine.Hints,
-                    _process.Parts.Diagnosis.Joining.Misconfiguration,
-                    _process.Parts.Member.Metadata.OfferRefusal?.Reason,
-                    TimeSpan.FromTicks(now.Ticks),
-                    now.TimeOfDay
-                );
-
-                // A change of the lease within the step has asked for the next one already.
-                if (Turns.Step(view) is { } next && alarm == _alarms)
-                {
-                    StepAfter(next);
-                }
-            }
-        }
-
-        public void Begin(JobRun run)
-        {
-            Assert.Equal(0, Run);
-            Job.History.Add(new VirtualRun(_process, _machine.Number, run, _cluster.Seconds));
-            Run = Job.History.Count;
-            var fails = Job.Failing.Contains(Run) || Job.FailingAt.Contains(_machine.Number);
-            EndAfter(
-                Job.RunSeconds,
-                Run,
-                fails ? new TaskCanceledException(null, new IOException("No route")) : null
-            );
-        }
-
-        public void Cancel()
-        {
-            Active!.CancelledAt ??= _cluster.Seconds;
-            EndAfter(Job.CancelSeconds, Run, new OperationCanceledException());
-        }
-
-        public void Count(JobRunRecord run) { }
-
-        public void Hint(SwimHintKind kind, string? text) =>
-            _process.Parts.Diagnosis.Hints.Set(kind, "", text);
-
-        public void Share(string key, RunMark mark, bool isOwn) =>
-            Publish(key, Encoding.UTF8.GetBytes($"{mark}"));
-
-        public void Publish(string key, byte[] state)
-        {
-            if (!_process.Parts.Member.IsDefunct)
-            {
-                _machine.SetState(key, state);
-            }
-        }
-
-        public void Save(RunMark mark, ScheduleMark? schedule)
+        bool ILastRunFile.TrySave(RunMark mark, ScheduleMark? schedule)
         {
             if (!_machine.IsDiskFull)
             {
-                (_machine.LastRunFile, _machine.ScheduleInFile) = (mark, schedule);
+                _machine.LastRunFile = mark;
+                _machine.ScheduleInFile = schedule;
             }
+
+            return !_machine.IsDiskFull;
+        }
+
+        private Task RunAsync(CancellationToken stop)
+        {
+            Assert.Null(Active);
+            var run = new VirtualRun(_process, _machine.Number, JobRun.Current!, _cluster.Seconds);
+            var ended = new TaskCompletionSource();
+            Active = run;
+            Job.History.Add(run);
+            var fails = Job.Failing.Contains(Job.History.Count) || Job.FailingAt.Contains(_machine.Number);
+            EndAfter(
+                Job.RunSeconds,
+                fails ? new TaskCanceledException(null, new IOException("No route")) : null
+            );
+            stop.Register(Cancelled);
+            return ended.Task;
+
+            void Cancelled()
+            {
+                run.CancelledAt = run.EndedAt is null ? _cluster.Seconds : null;
+                EndAfter(Job.CancelSeconds, new OperationCanceledException());
+            }
+
+            void EndAfter(double seconds, Exception? fault) =>
+                _cluster.After(seconds, () => _process.Scheduler.Post(() => End(run, fault, ended)));
+        }
+
+        private void End(VirtualRun run, Exception? fault, TaskCompletionSource ended)
+        {
+            if (Active != run)
+            {
+                return;
+            }
+
+            run.EndedAt = _cluster.Seconds;
+            run.HasSucceeded = fault is null;
+            _untold = run;
+            Active = null;
+            Runner.Lease?.StatusChanged -= LeaseChanged;
+            Runner.Lease?.StatusChanged += LeaseChanged;
+            _ = fault is null ? ended.TrySetResult() : ended.TrySetException(fault);
         }
 
         private void Killed()
@@ -194,27 +165,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             _untold?.IsUntold = true;
         }
 
-        private void LeaseChanged()
-        {
-            StepAfter(TimeSpan.Zero);
-            _cluster.After(0, () => _process.Call(_ => _untold = Lease!.Logic.IsReported ? null : _untold));
-        }
-
-        private void EndAfter(double seconds, int run, Exception? fault)
-        {
-            _cluster.After(seconds, () => _process.Call(End));
-
-            void End(Moment now)
-            {
-                if (Run == run)
-                {
-                    (Active!.EndedAt, Active.HasSucceeded) = (_cluster.Seconds, fault is null);
-                    _untold = Active;
-                    Run = 0;
-                    Turns.Ended(fault, TimeSpan.FromTicks(now.Ticks), now.TimeOfDay);
-                    StepAfter(TimeSpan.Zero);
-                }
-            }
-        }
+        private void LeaseChanged(LeaseStatus status) =>
+            _process.Scheduler.Post(() => _untold = Lease.IsReported ? null : _untold);
     }
 }

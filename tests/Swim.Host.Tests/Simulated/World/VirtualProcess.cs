@@ -23,7 +23,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     public VirtualProcess(VirtualCluster cluster, VirtualMachine machine)
     {
-        (_cluster, _machine, _startedAt, _follower) = (cluster, machine, cluster.Ticks, new(Services, Log));
+        (_cluster, _machine, _startedAt) = (cluster, machine, cluster.Ticks);
         var options = machine.Options with
         {
             BindEndPoint = machine.Addresses is null
@@ -32,13 +32,15 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             ListAddresses = _ => machine.Addresses!,
             KeyProvider = machine.KeyFile is null ? null : machine,
             LoggerFactory = Log,
+            MeterFactory = new UnheardMeter(),
             TimeProvider = Scheduler = new VirtualScheduler(cluster, this),
             RandomSeed = (ulong)cluster.Random.NextInt64(),
         };
-        var setup = MemberSetup.Of(options, Scheduler) with { Meters = UnheardMeter.Instance };
+        var setup = MemberSetup.Of(options, Scheduler);
         Context = new MemberContext(setup) { TagEditing = EditTags };
         _messages = new VirtualMessenger(cluster, machine, this);
         Killed += () => _messages.Sockets.ToList().ForEach(socket => socket.Abandon());
+        _follower = new ServiceFollower(Services, Context.CreateLogger(Log));
         Log.OnLog = cluster.FailIfCritical;
         machine.Attach?.Invoke(this);
         var clock = new MemberClock(Now.TimeOfDay);
@@ -53,12 +55,12 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             machine.MembersLines is { } lines ? MembersFile.Parse(lines) : null,
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
-            Publish,
+            Published.Add,
             Joined,
             Context.Messenger.Driver.Post
         );
         Parts = new AssembledMember(options, world, Create);
-        Context.Attach(Parts, Post, _messages.Connect);
+        Context.Attach(new RefusingMember(this), _messages.Connect);
         Context.Start(cluster: null);
         Job = machine.Job?.StartAt(machine, this);
         Call(_ => { });
@@ -115,6 +117,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     /// <summary>Whether the member has joined and has waited for its first sync, as <see cref="SwimNode.WaitWhileJoiningAsync"/> does.</summary>
     public bool HasJoined { get; private set; }
 
+    /// <summary>While true, the store of events is full for extensions.</summary>
+    public bool AreEventsRefused { get; set; }
+
     public bool IsPaused => _cluster.Ticks < _pausedUntil;
 
     private HostedMember Member => Parts.Member;
@@ -127,9 +132,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     /// <summary>Raised when the process is killed, and the system closes its sockets.</summary>
     public event Action? Killed;
 
-    /// <summary>Raised for each event of the cluster that the member delivers.</summary>
-    public event Action<ClusterEvent>? EventPublished;
-
     public void Kill()
     {
         _isKilled = true;
@@ -138,6 +140,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     /// <summary>Ends as a host does: the extensions finish, the member leaves, its last requests take so long, and it says farewell.</summary>
     public void Stop(double finishSeconds = 0) => Call(now => _ = StopAsync(finishSeconds));
+
+    /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
+    public void DisposeNode() => Call(now => _ = EndAsync());
 
     public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
@@ -165,7 +170,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         Events.Add(occurred);
         Told?.Invoke(occurred);
         _follower.Take(new WatchedEvent(occurred, snapshot));
-        Job?.MembersChanged();
     }
 
     public override void Delivered(SharedItem<NodeIdentity> item) => Items.Add(item);
@@ -270,16 +274,25 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     private async Task StopAsync(double finishSeconds)
     {
-        using var shutdown = new CancellationTokenSource(PeerState.ShutdownTime, Scheduler);
+        using var shutdown = new CancellationTokenSource(Leaving.MaxTime, Scheduler);
         await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+        Leave();
+        await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
+        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+        await EndAsync().ConfigureAwait(false);
+    }
 
+    private void Leave()
+    {
         if (!Member.Snapshot.HasLeft)
         {
             _machine.Leave();
         }
+    }
 
-        await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
-        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+    private async Task EndAsync()
+    {
+        Leave();
         using var limit = new CancellationTokenSource(Member.Options.LeaveTimeout, Scheduler);
         await Context.EndAsync(isOrderly: true, limit.Token).ConfigureAwait(false);
         Kill();
@@ -296,13 +309,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     private void Joined()
     {
         HasJoined = true;
-        Job?.MembersChanged();
-    }
-
-    private void Publish(ClusterEvent published)
-    {
-        Published.Add(published);
-        EventPublished?.Invoke(published);
     }
 
     private object? Run(Errand errand)
@@ -374,5 +380,14 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         }
 
         return _opened[peer];
+    }
+
+    private sealed class RefusingMember(VirtualProcess process)
+        : OwnMember(process.Parts, process.Post, process.Scheduler)
+    {
+        public override Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
+            process.AreEventsRefused
+                ? Task.FromException(new SwimException(SwimError.NoRoom, "There is no room."))
+                : base.PublishEventAsync(name, payload);
     }
 }

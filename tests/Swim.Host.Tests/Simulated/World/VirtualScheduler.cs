@@ -9,11 +9,25 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         IScheduler
 {
     private readonly Queue<Action> _posted = [];
+    private readonly List<Action> _starved = [];
 
     public TimeProvider Clock => this;
 
     /// <summary>Whether its timers ring up to two milliseconds early, as real ones can.</summary>
     public bool RingsEarly { get; init; }
+
+    /// <summary>While true, the workers of extensions get no thread, so messages pile up although timers ring.</summary>
+    public bool StarvesWorkers
+    {
+        get;
+        set
+        {
+            field = value;
+            var starved = _starved.ToList();
+            _starved.Clear();
+            starved.ForEach(Post);
+        }
+    }
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -36,6 +50,12 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
 
     public void Post(Action work)
     {
+        if (StarvesWorkers && work.Target is IExtensionDriver)
+        {
+            _starved.Add(work);
+            return;
+        }
+
         _posted.Enqueue(work);
         cluster.After(0, RunPosted);
     }

@@ -2,71 +2,86 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <content>R22.7: the turn of the oldest member, which counts for members without a lease.</content>
-internal sealed partial class JobTurns
+/// <summary>
+/// R22.7: the election of the oldest member. Members without a lease use it, such as those of earlier releases, and the holder of a lease
+/// yields to them.
+/// </summary>
+internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
 {
-    // When a run yields to a member that seems older.
-    private TimeSpan? _yieldsAt;
-
-    // Until then a member without a lease may still be ending its run (R22.7).
-    private TimeSpan _othersEndAt;
+    private readonly BlackoutGuard _blackout = new();
     private (NodeIdentity Member, TimeSpan Since)? _oldestWithoutLease;
 
-    private TimeSpan YieldTime => TimeSpan.FromSeconds(Math.Min(_options.SettleTime.TotalSeconds / 4, 2));
+    /// <summary>When a run yields to a member that seems older; null unless there is one.</summary>
+    public TimeSpan? YieldsAt { get; private set; }
+
+    /// <summary>Until then a member without a lease may still be ending its run.</summary>
+    public TimeSpan OthersEndAt { get; private set; }
+
+    /// <inheritdoc cref="BlackoutGuard.Blocks"/>
+    public bool IsBlocked => _blackout.Blocks;
+
+    private TimeSpan YieldTime => TimeSpan.FromSeconds(Math.Min(options.SettleTime.TotalSeconds / 4, 2));
+
+    /// <summary>Returns true if all others had fallen silent, and one of them has just come back.</summary>
+    public bool FollowBlackout(JobView view, bool usesLease)
+    {
+        var isAlone = !usesLease && HasLostOlderBySilence(view.Snapshot);
+        return _blackout.Update(isAlone, view.Member.Reach.HasFlag(Reach.OthersGone), view.Elapsed);
+    }
 
     /// <summary>The oldest member, unless it leaves the job to the holder of the lease. Then this member counts as the oldest.</summary>
-    private NodeIdentity OldestThatCounts(NodeIdentity[] candidates, JobView view)
+    public NodeIdentity Choose(NodeIdentity[] candidates, JobView view, Election election, bool isRunning)
     {
         var snapshot = view.Snapshot;
         var self = snapshot.Identity;
         var oldest = Oldest(
-            Array.FindAll(candidates, member => member == self || MayRunAt(member, snapshot)),
+            Array.FindAll(candidates, member => member == self || MayRunAt(member, snapshot, election)),
             snapshot
         );
 
         if (
-            _lease is not null
+            election is Election.ByLease
             && candidates.Contains(self)
-            && !_job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
+            && !job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
         )
         {
             oldest = self;
         }
 
         // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
-        var isChallenged = _phase == Phase.Running && oldest != self && candidates.Contains(self);
-        _yieldsAt = isChallenged ? _yieldsAt ?? view.Elapsed + YieldTime : null;
-        oldest = view.Elapsed < _yieldsAt ? self : oldest;
+        var isChallenged = isRunning && oldest != self && candidates.Contains(self);
+        YieldsAt = isChallenged ? YieldsAt ?? view.Elapsed + YieldTime : null;
+        oldest = view.Elapsed < YieldsAt ? self : oldest;
 
-        NoteOldestWithoutLease(oldest != self && candidates.Contains(self) ? oldest : null, view);
+        NoteOldestWithoutLease(oldest != self && candidates.Contains(self) ? oldest : null, view, election);
         return oldest;
     }
 
     /// <summary>Members without an offer cannot tell each other of a leader, so each of them may have it.</summary>
-    private bool MayRunAt(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot)
+    private bool MayRunAt(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot, Election election)
     {
         var metadata = snapshot.GetMetadata(member);
-        return _job.MayRunAt(metadata)
-            || (_election is Election.ByAge { Obstacle: not null } && !metadata.Offer.SpeaksChannels);
+        return job.MayRunAt(metadata)
+            || (election is Election.ByAge { Obstacle: not null } && !metadata.Offer.SpeaksChannels);
     }
 
     /// <summary>
     /// A member whose offer has only arrived late, or that has gone before it did, has not run the job without a lease. One that was
     /// without an offer for the whole settle time may have.
     /// </summary>
-    private void NoteOldestWithoutLease(NodeIdentity? oldest, JobView view)
+    private void NoteOldestWithoutLease(NodeIdentity? oldest, JobView view, Election election)
     {
         if (
-            _lease is not null
+            election is Election.ByLease
             && _oldestWithoutLease is var (former, since)
             && view.Elapsed - since >= YieldTime
             && (
-                _job.RunsWithoutLeaseAt(view.Snapshot.GetMetadata(former))
-                || view.Elapsed - since >= _options.SettleTime
+                job.RunsWithoutLeaseAt(view.Snapshot.GetMetadata(former))
+                || view.Elapsed - since >= options.SettleTime
             )
         )
         {
-            _othersEndAt = view.Elapsed + _options.SettleTime;
+            OthersEndAt = view.Elapsed + options.SettleTime;
         }
 
         _oldestWithoutLease = oldest is { } member
@@ -83,7 +98,7 @@ internal sealed partial class JobTurns
         }
 
         var lost = snapshot.UnconfirmedDowns.Where(other =>
-            _options.Filter.Matches(snapshot.GetMetadata(other)) && !snapshot.IsRemoved(other)
+            options.Filter.Matches(snapshot.GetMetadata(other)) && !snapshot.IsRemoved(other)
         );
         return Oldest([.. lost, snapshot.Identity], snapshot) != snapshot.Identity;
     }

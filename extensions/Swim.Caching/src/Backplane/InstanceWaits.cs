@@ -1,9 +1,17 @@
+using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <content>R21.5: waits until all other instances have applied the removals that this one has sent, or can no longer serve old values.</content>
-internal sealed partial class Backplane
+/// <summary>R21.5: waits until all other instances have applied the removals that this one has sent, or can no longer serve old values.</summary>
+internal sealed class InstanceWaits(
+    IExtensionEffects effects,
+    CacheInstances instances,
+    RemovalSender sender,
+    Trust trust,
+    ClusterCacheOptions options,
+    ILogger logger
+)
 {
     private readonly HashSet<InstanceWait> _waits = [];
 
@@ -11,46 +19,20 @@ internal sealed partial class Backplane
     private readonly Dictionary<NodeIdentity, long> _lostAt = [];
     private long _quietUntil;
 
-    /// <summary>Completes within <see cref="ClusterCacheOptions.MaxStaleTime"/> and one step, with false if an instance has not confirmed.</summary>
-    public Task<bool> WaitForInstancesAsync()
-    {
-        lock (_lock)
-        {
-            // Nothing would end a wait before the host starts, or after it has stopped.
-            if (_world?.Snapshot is null || _isStopped)
-            {
-                return Task.FromResult(false);
-            }
+    private long Now => trust.Now;
 
-            _trust.Advance();
-            var wait = new InstanceWait(Now + options.MaxStaleTime.Ticks);
-            _waits.Add(wait);
-            Check(wait);
-            return wait.Ended.Task;
-        }
+    public Task<bool> BeginAsync()
+    {
+        var wait = new InstanceWait(Now + options.MaxStaleTime.Ticks);
+        _waits.Add(wait);
+        Check(wait);
+        return wait.Ended.Task;
     }
 
-    private async ValueTask<bool> WaitAsync(Task? room, CancellationToken cancellationToken)
-    {
-        if (room is not null)
-        {
-            await room.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
+    /// <summary>An instance no longer answers, and has not left.</summary>
+    public void Lost(NodeIdentity instance) => _lostAt[instance] = Now;
 
-        return !options.WaitForAllInstances
-            || await WaitForInstancesAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>The call follows the caller's removals in the queue, so those have been applied when it is read.</summary>
-    private async Task ConfirmAsync(SwimMessage call)
-    {
-        await _cache
-            .Applied.WaitAsync(call.CallAborted)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        call.Reply(ReadOnlyMemory<byte>.Empty);
-    }
-
-    private void CheckWaits()
+    public void CheckAll()
     {
         foreach (var (instance, at) in _lostAt)
         {
@@ -68,7 +50,7 @@ internal sealed partial class Backplane
 
     private void Check(InstanceWait wait)
     {
-        if (wait.Open is null && _isReady)
+        if (wait.Open is null && sender.IsReady)
         {
             Ask(wait);
         }
@@ -87,29 +69,38 @@ internal sealed partial class Backplane
     private void Ask(InstanceWait wait)
     {
         // The call to this instance itself follows any mark in its queue, for an instance that is no longer among the others.
-        var others = World.HasChannels ? [.. Others, World.Snapshot!.Identity] : Others;
+        var others = instances.HasChannels
+            ? [.. instances.Others, instances.Snapshot.Identity]
+            : instances.Others;
         wait.Asked = others;
         wait.Open = [.. others];
 
         foreach (var other in others)
         {
-            World.Call(other, CacheMessages.Confirm, options.MaxStaleTime, result => Answered(other, result));
+            effects.Call(
+                other,
+                CacheMessages.Confirm,
+                options.MaxStaleTime,
+                result => Answered(other, result)
+            );
         }
 
-        void Answered(NodeIdentity other, CallResult result)
+        void Answered(NodeIdentity other, CallEnd end)
         {
-            lock (_lock)
+            // An instance that has stopped serves nothing any more.
+            var hasStopped =
+                end.Failure
+                is SwimMessageException { HasReceiverEnded: true }
+                    or SwimMessageException { Error: MessageError.NoReceiver };
+
+            if ((end.Reply is not null || hasStopped) && wait.Open.Remove(other))
             {
-                if ((result.Reply is not null || result.HasStopped) && wait.Open.Remove(other))
-                {
-                    _trust.Advance();
-                    Check(wait);
-                }
+                Check(wait);
             }
         }
     }
 
-    private void StopWaitingFor(NodeIdentity instance)
+    public void StopWaitingFor(NodeIdentity instance)
     {
         _lostAt.Remove(instance);
 
@@ -118,7 +109,7 @@ internal sealed partial class Backplane
             wait.Open?.Remove(instance);
         }
 
-        CheckWaits();
+        CheckAll();
     }
 
     private void LogUnconfirmed(InstanceWait wait)
@@ -126,11 +117,11 @@ internal sealed partial class Backplane
         if (wait.Open is { Count: > 0 } open && Now >= _quietUntil)
         {
             _quietUntil = Now + TimeSpan.TicksPerMinute;
-            CacheLog.NotConfirmed(logger, topic, NameOf(open.First()));
+            CacheLog.NotConfirmed(logger, effects.Topic.Name, effects.View.NameOf(open.First()));
         }
     }
 
-    private void EndWaits()
+    public void EndAll()
     {
         foreach (var wait in _waits.ToList())
         {

@@ -1,0 +1,297 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// Keeps one cache in step with those of the other instances (R21). It applies their removals and the marks of their loss, decides whether the
+/// memory can be trusted, and sees that the last removals of this instance arrive.
+/// </summary>
+internal sealed class CacheKeeper : Extension
+{
+    private readonly ClusterCacheOptions _options;
+    private readonly ILogger _logger;
+    private readonly CacheInstances _instances;
+    private readonly Absences _absences;
+    private readonly CatchUp _catchUp;
+    private readonly RemovalRelay _relay;
+    private readonly EventTransport _events;
+    private readonly InstanceWaits _waits;
+    private readonly RemovalReceiver _receiver;
+    private readonly TrustReport _report;
+    private Task _confirmedAtExit = Task.CompletedTask;
+    private long _stepAt = MemberClock.Never;
+    private string _lastReturn = "";
+
+    // Whether this instance is alone because it has taken the others for gone. Their silence is then no reason for doubt any more.
+    private bool _isSoleSurvivor;
+    private bool _mayWarnOfLoss;
+    private bool _isStopped;
+    private Ending _ending;
+
+    public CacheKeeper(IExtensionEffects effects, ClusterCacheOptions options, ILogger logger)
+        : base(effects)
+    {
+        _options = options;
+        _logger = logger;
+        Memory = new TrustedMemory(effects, options, logger);
+        _instances = new CacheInstances(effects);
+        _absences = new Absences(options, AbsenceEnded);
+        _catchUp = new CatchUp(effects, _instances, Memory, CaughtUp);
+        _relay = new RemovalRelay(effects, _instances, Trust, options);
+        _events = new EventTransport(effects, _instances, Memory, _absences, options, logger);
+        Sender = new RemovalSender(effects, Memory, _events, logger);
+        _waits = new InstanceWaits(effects, _instances, Sender, Trust, options, logger);
+        _receiver = new RemovalReceiver(effects, Memory, _absences, _catchUp, _relay, _events, _waits);
+        _report = new TrustReport(effects, Memory, options, WhyUnconfirmed, logger);
+    }
+
+    public TrustedMemory Memory { get; }
+
+    public RemovalSender Sender { get; }
+
+    /// <summary>
+    /// A member that leaves learns of no further instances. So a tool that has just started first waits until it knows them, and they know
+    /// it. Otherwise its removals would be lost, or the others would have to fear that.
+    /// </summary>
+    public override bool HasUnfinishedWork =>
+        View.Phase != MemberPhase.Left
+        && (IsAwaitingOthers || _events.HasUnpublished || !_confirmedAtExit.IsCompleted);
+
+    /// <summary>At an exit it first joins, and then waits for the answers.</summary>
+    public override TimeSpan? FinishTime => _ending == Ending.Exit ? Timeout.InfiniteTimeSpan : null;
+
+    private bool IsAwaitingOthers =>
+        !Sender.IsReady
+        && (Sender.HasSent || (_ending == Ending.Stop && _instances.Snapshot.Members.Count > 0));
+
+    private Trust Trust => Memory.Trust;
+
+    private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
+
+    /// <summary>The host starts.</summary>
+    public void Start()
+    {
+        _mayWarnOfLoss = true;
+        Memory.Metrics.Start();
+    }
+
+    public void ClearIfExpired()
+    {
+        Trust.Publish();
+
+        if (Trust.HasExpiredAt(Now.TimeOfDay.UtcTicks))
+        {
+            Memory.Clear(ClearReason.Unconfirmed, $"{WhyUnconfirmed()} (MaxStaleTime)");
+        }
+    }
+
+    /// <summary>Completes within <see cref="ClusterCacheOptions.MaxStaleTime"/> and one step, with false if an instance has not confirmed.</summary>
+    public Task<bool> WaitForInstancesAsync() =>
+        // Nothing would end a wait before the host starts, or after it has stopped.
+        View.Snapshot
+            is null
+        || _isStopped
+            ? Task.FromResult(false)
+            : _waits.BeginAsync();
+
+    public CacheReport Report() => _report.Read(_isStopped);
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
+    {
+        _events.Follow(members);
+
+        if (!Sender.IsReady && _instances.UnconfirmedTime != TimeSpan.MaxValue)
+        {
+            Step();
+        }
+        else if (_stepAt == MemberClock.Never)
+        {
+            PlanStep();
+        }
+    }
+
+    public override void Tick()
+    {
+        if (Now.Ticks >= _stepAt)
+        {
+            Step();
+        }
+
+        Effects.WakeAt(_stepAt);
+        _events.Publish();
+    }
+
+    public override void Received(ClusterEvent received) => _events.Receive(received);
+
+    public override void Received(SwimMessage message) => _receiver.Receive(message);
+
+    public override void Finish(Ending ending)
+    {
+        _ending = ending;
+        _events.Hurry();
+
+        if (ending == Ending.Exit && Sender.HasSent)
+        {
+            _confirmedAtExit = WaitForInstancesAsync();
+        }
+    }
+
+    /// <summary>After it has left, a member no longer shows that it never joined. Without channels it also needs the tags of the others.</summary>
+    public override void RanOutOfTime()
+    {
+        if (Sender.HasSent && (View.IsJoining || !(_instances.HasChannels || Sender.IsReady)))
+        {
+            WarnOfLoss("it has not joined the cluster");
+        }
+    }
+
+    public override void Stop()
+    {
+        if (Sender.HasUnsent && !Sender.IsReady)
+        {
+            WarnOfLoss("it has not joined the cluster");
+        }
+        else if (Sender.HasSent && View.Snapshot is not null && IsLastRemovalUnconfirmed())
+        {
+            WarnOfLoss(WhyUnconfirmed());
+        }
+
+        _isStopped = true;
+        Memory.Metrics.Stop();
+        _waits.EndAll();
+    }
+
+    public override bool Failed(Exception exception)
+    {
+        _mayWarnOfLoss = false;
+        CacheLog.Failed(_logger, exception, Topic.Name);
+        return true;
+    }
+
+    /// <summary>Takes what the other instances have confirmed.</summary>
+    private void Step()
+    {
+        var snapshot = _instances.Snapshot;
+        PlanStep();
+        Trust.Publish();
+        _isSoleSurvivor &= snapshot.Members.Count == 0;
+
+        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, Trust.Now))
+        {
+            _catchUp.Require();
+            Memory.Recover(_lastReturn);
+        }
+
+        var unconfirmed = _instances.UnconfirmedTime;
+
+        // The topic may have become ready since the view was read, whose snapshot would then lack the instances that need events.
+        if (!Sender.IsReady && unconfirmed != TimeSpan.MaxValue && View.Phase >= MemberPhase.Joined)
+        {
+            Sender.IsReady = true;
+            _events.ClassifyAll();
+        }
+
+        _events.Step(unconfirmed, Sender.IsReady);
+        TakeConfirmation(unconfirmed);
+        ReportTrust();
+        Sender.ResendIfLost();
+        _relay.DropOld();
+        _catchUp.DropOld();
+        _waits.CheckAll();
+    }
+
+    private void PlanStep()
+    {
+        _stepAt = Now.Ticks + Math.Min(_options.MaxStaleTime.Ticks / 10, TimeSpan.TicksPerSecond / 2);
+        Effects.WakeAt(_stepAt);
+    }
+
+    private void TakeConfirmation(TimeSpan unconfirmed)
+    {
+        if (unconfirmed > _options.MaxStaleTime / 4)
+        {
+            Topic.RequestConfirmation();
+        }
+
+        // Instances that start from now on do not send to a member that has left, nor wait for it.
+        if (_instances.Snapshot.HasLeft)
+        {
+            _catchUp.Require();
+            return;
+        }
+
+        if (!Sender.IsReady || _catchUp.IsUnderWay || !_absences.IsEmpty || _events.IsInDoubt || MayBeCutOff)
+        {
+            return;
+        }
+
+        if (Trust.TimeOf(_events.Limit(unconfirmed)) is not { } time)
+        {
+            return;
+        }
+
+        _catchUp.IsDue |= time - Trust.ConfirmedAt > CacheInstances.StallTime.Ticks;
+
+        if (_catchUp.IsDue)
+        {
+            _catchUp.Begin(time);
+        }
+        else
+        {
+            Memory.Confirm(time);
+        }
+    }
+
+    private void CaughtUp(long time)
+    {
+        _events.CaughtUp(time);
+        Memory.Confirm(time);
+        ReportTrust();
+    }
+
+    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && _absences.IsEmpty);
+
+    private string WhyUnconfirmed() =>
+        View.Snapshot switch
+        {
+            null => "its member has not started",
+            _ when _isStopped => "its member has stopped",
+            _ when !_absences.IsEmpty =>
+                $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be running",
+            { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",
+            _ when MayBeCutOff => "this instance reaches no other member",
+            _ when _events.IsInDoubt => "removals that travel as events may have been missed",
+            { HasLeft: true } when _instances.UnconfirmedTime <= CacheInstances.StallTime =>
+                "its member has left the cluster",
+            _ => "another instance has not confirmed its removals in time",
+        };
+
+    private bool IsLastRemovalUnconfirmed() =>
+        Sender.SinceLastSent < _options.MaxStaleTime
+        && (
+            Sender.HasLostRemovals
+            || View.Reach.HasFlag(Reach.MayBeCutOff)
+            || _instances.UnconfirmedTime > CacheInstances.StallTime
+        );
+
+    private void WarnOfLoss(string reason)
+    {
+        if (_mayWarnOfLoss)
+        {
+            _mayWarnOfLoss = false;
+            CacheLog.NotDelivered(_logger, Topic.Name, reason);
+        }
+    }
+
+    private void AbsenceEnded(NodeIdentity instance)
+    {
+        var standing = _instances.Snapshot.StandingOf(instance);
+        var isBack = standing is Standing.Active or Standing.Replaced;
+        _relay.AddGap(instance);
+        _catchUp.NoteEnded(instance);
+        _isSoleSurvivor = _instances.Snapshot.Members.Count == 0 && standing != Standing.Left;
+        _lastReturn =
+            $"{View.NameOf(instance)} {(isBack ? "is back" : "is now taken for gone")}, and its removals may have been missed";
+    }
+}

@@ -1,0 +1,126 @@
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>
+/// R21.4: an instance that has just joined, or has stalled, fetches the removals that were not sent to it. So it need not clear its memory,
+/// and it also gets those of an instance that never knew it: a tool that has come and gone, or one that has left and finishes its requests.
+/// </summary>
+/// <param name="effects">The driver.</param>
+/// <param name="instances">The other instances.</param>
+/// <param name="memory">Gets the removals.</param>
+/// <param name="caughtUp">Is called when this instance has all removals from before a time.</param>
+internal sealed class CatchUp(
+    IExtensionEffects effects,
+    CacheInstances instances,
+    TrustedMemory memory,
+    Action<long> caughtUp
+)
+{
+    /// <summary>A request is at most this long under way, so it asks for that much more.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    private const int MaxEnded = 1024;
+
+    // The instances whose end this one has dealt with, and when. Asking for their removals could only cause another clearing.
+    private readonly Dictionary<NodeIdentity, long> _ended = [];
+
+    public bool IsDue { get; set; } = true;
+
+    public bool IsUnderWay { get; private set; }
+
+    /// <summary>Whether one has ever succeeded.</summary>
+    public bool HasCaughtUp { get; private set; }
+
+    private Trust Trust => memory.Trust;
+
+    /// <summary>Others may not have known this instance for a while, so they neither sent to it nor waited for it.</summary>
+    public void Require()
+    {
+        IsDue = true;
+        Trust.KnownSince = null;
+    }
+
+    /// <summary>This instance has dealt with the end of another.</summary>
+    public void NoteEnded(NodeIdentity instance) => _ended[instance] = Trust.Now;
+
+    public void DropOld()
+    {
+        foreach (var (instance, at) in _ended)
+        {
+            if (Trust.ConfirmedAt - at > (2 * Timeout).Ticks || _ended.Count > MaxEnded)
+            {
+                _ended.Remove(instance);
+            }
+        }
+    }
+
+    /// <summary>Asks all other instances. If each of them answers, this one has all removals from before that time.</summary>
+    public void Begin(long time)
+    {
+        var others = instances.Others;
+        var age = TimeSpan.FromTicks(Trust.Now - Trust.ConfirmedAt) + Timeout;
+        var heard = others
+            .Union(_ended.Keys)
+            .Append(instances.Snapshot.Identity)
+            .Select(one => $"{one}")
+            .ToHashSet();
+        var answers = new List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)>();
+        IsUnderWay = true;
+        IsDue = false;
+
+        foreach (var other in others)
+        {
+            // An instance sends its own removals only from the moment at which it knows this one.
+            var needless = HasCaughtUp ? heard : heard.Except([other.ToString()]).ToHashSet();
+            var request = CacheMessages.Write(new CatchUpRequest(age, needless));
+            effects.Call(other, request, Timeout, result => Answered(other, result.Reply));
+        }
+
+        if (others.Count == 0)
+        {
+            EndIfAnswered();
+        }
+
+        void Answered(NodeIdentity other, ReadOnlyMemory<byte>? reply)
+        {
+            answers.Add((other, reply));
+            EndIfAnswered();
+        }
+
+        // Replies overtake the queue of the subscription, so a last call to this instance itself waits for the marks that are in it.
+        void EndIfAnswered()
+        {
+            if (answers.Count == others.Count && instances.HasChannels)
+            {
+                var self = instances.Snapshot.Identity;
+                effects.Call(self, CacheMessages.Confirm, Timeout, result => Answered(self, result.Reply));
+            }
+            else if (answers.Count >= others.Count)
+            {
+                EndCatchUp(time, answers);
+            }
+        }
+    }
+
+    private void EndCatchUp(long time, List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)> answers)
+    {
+        IsUnderWay = false;
+        IsDue |= answers.Exists(answer => answer.Reply is null);
+
+        // The next step asks again, and gets these removals once more.
+        if (IsDue)
+        {
+            return;
+        }
+
+        foreach (var (other, reply) in answers)
+        {
+            memory.Apply(CacheMessages.ReadRemovals(reply!.Value.Span) ?? [Removal.All], other);
+        }
+
+        Trust.KnownSince ??= time;
+        HasCaughtUp = true;
+        caughtUp(time);
+    }
+}

@@ -1,0 +1,262 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>R21.7: exchanges removals as gossiped events with instances that get no direct messages, such as those of release 459.</summary>
+/// <param name="effects">The driver.</param>
+/// <param name="instances">The other instances.</param>
+/// <param name="memory">Gets the removals.</param>
+/// <param name="absences">Gets the instances that go, because events have no farewell.</param>
+/// <param name="options">The options of the cache.</param>
+/// <param name="logger">The log.</param>
+internal sealed class EventTransport(
+    IExtensionEffects effects,
+    CacheInstances instances,
+    TrustedMemory memory,
+    Absences absences,
+    ClusterCacheOptions options,
+    ILogger logger
+)
+{
+    // It is longer than membership needs to notice a crash or a partition.
+    private const long StuckTime = 15 * TimeSpan.TicksPerSecond;
+
+    // The first event goes at once, and the removals that follow within this time go together.
+    private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(100);
+
+    private readonly HashSet<NodeIdentity> _peers = [];
+    private readonly EventOutbox _outbox = new();
+
+    // Until the member has joined it is not known who needs events, so the removals are kept for one.
+    private volatile bool _needsEvents = true;
+    private bool _hasEventFailed;
+    private bool _areMessagesStuck;
+    private long? _waitingSince;
+
+    private long _nextAt;
+    private bool _isPublishing;
+    private bool _isHurried;
+    private bool _hasConfirmed;
+
+    // A member that joins or comes back is not told of all earlier events, and some are still under way. Until then nothing is confirmed.
+    private long? _joinDoubtUntil;
+
+    /// <summary>The number of instances that need events.</summary>
+    public int PeerCount => _peers.Count;
+
+    /// <summary>Whether events may have been missed, so that nothing can be confirmed.</summary>
+    public bool IsInDoubt => _joinDoubtUntil is not null;
+
+    /// <summary>Whether an event is being published, or is needed and has not been tried yet.</summary>
+    public bool HasUnpublished => _isPublishing || (HasReceivers && !_outbox.IsEmpty && !_hasEventFailed);
+
+    private bool HasReceivers => _peers.Count > 0 || _areMessagesStuck;
+
+    private long Now => memory.Trust.Now;
+
+    /// <summary>Adds removals to the next event, if one may be needed. Any thread may call it.</summary>
+    public void Add(ReadOnlySpan<Removal> removals)
+    {
+        if (!_needsEvents)
+        {
+            return;
+        }
+
+        foreach (var removal in removals)
+        {
+            // An event has no kind for copies, and two instances without channels would repair for each other's without end.
+            var isNeeded = removal.Kind != RemovalKind.Copy || effects.Member.View.HasChannels;
+
+            if (isNeeded && _outbox.Add(removal))
+            {
+                effects.Post(Publish);
+            }
+        }
+    }
+
+    /// <summary>From now on an event waits for no further removals, because the member is about to leave.</summary>
+    public void Hurry()
+    {
+        _isHurried = true;
+        Publish();
+    }
+
+    /// <summary>Finds out which of these members need events.</summary>
+    public void Follow(IReadOnlyCollection<NodeIdentity> members)
+    {
+        // A change of its own metadata may have taken this instance's offer, and with it the messages of all others.
+        if (members.Contains(instances.Snapshot.Identity))
+        {
+            ClassifyAll();
+        }
+
+        foreach (var member in members)
+        {
+            Classify(member);
+        }
+    }
+
+    public void ClassifyAll()
+    {
+        foreach (var member in instances.Snapshot.Members.Select(one => one.Identity).Union(_peers).ToList())
+        {
+            Classify(member);
+        }
+    }
+
+    public void Ended(NodeIdentity instance) => _peers.Remove(instance);
+
+    /// <summary>Takes an event that has the name of this cache, or the sign that events were missed.</summary>
+    public void Receive(ClusterEvent received)
+    {
+        if (received.Missed > 0 && _peers.Count > 0)
+        {
+            memory.Clear(ClearReason.Gap, "it may have missed removals that travel as events");
+        }
+        else if (!received.IsGap)
+        {
+            ReceiveEvent(received.Publisher, received.Payload);
+        }
+    }
+
+    /// <summary>Events also serve while messages are stuck although the members answer, as when a firewall lets only UDP through.</summary>
+    /// <param name="unconfirmed">That time of the subscription.</param>
+    /// <param name="isReady">Whether it is known who needs events.</param>
+    public void Step(TimeSpan unconfirmed, bool isReady)
+    {
+        var isWaiting = instances.Snapshot.Members.Count > 0 && unconfirmed > CacheInstances.StallTime;
+        _waitingSince = isWaiting ? _waitingSince ?? Now : null;
+        _areMessagesStuck = Now - _waitingSince >= StuckTime;
+        _needsEvents = HasReceivers || !isReady;
+
+        if (_needsEvents)
+        {
+            Publish();
+        }
+        else
+        {
+            _outbox.Take();
+        }
+
+        if (Now >= _joinDoubtUntil)
+        {
+            _joinDoubtUntil = null;
+            memory.Recover("it may have missed removals that travel as events");
+        }
+    }
+
+    /// <summary>Events have no confirmations, so an answered probe must do as a sign that they arrive.</summary>
+    public TimeSpan Limit(TimeSpan unconfirmed)
+    {
+        if (_peers.Count == 0)
+        {
+            return unconfirmed;
+        }
+
+        var silence =
+            (effects.Now.TimeOfDay - effects.Member.LastAnsweredProbe)?.Duration() ?? TimeSpan.MaxValue;
+        return silence > unconfirmed ? silence : unconfirmed;
+    }
+
+    /// <summary>This instance has fetched the removals that travel as messages, up to a time that it is about to confirm.</summary>
+    public void CaughtUp(long time)
+    {
+        var wasAway = !_hasConfirmed || time - memory.Trust.ConfirmedAt >= options.MaxStaleTime.Ticks;
+        _hasConfirmed = true;
+
+        if (wasAway && _peers.Count > 0)
+        {
+            _joinDoubtUntil = Now + (options.MaxStaleTime.Ticks / 2);
+        }
+    }
+
+    /// <summary>Publishes the removals that wait, if it is time. Otherwise it asks for a tick.</summary>
+    public void Publish()
+    {
+        if (_isPublishing || !HasReceivers || _outbox.IsEmpty)
+        {
+            return;
+        }
+
+        if (effects.Now.Ticks < _nextAt && (!_isHurried || _hasEventFailed))
+        {
+            effects.WakeAt(_nextAt);
+            return;
+        }
+
+        _isPublishing = true;
+        effects.When(effects.Member.PublishEventAsync(effects.Topic.Name, _outbox.Take()), Published);
+    }
+
+    private static Removal AsCopy(Removal removal) =>
+        removal.Kind == RemovalKind.Key ? Removal.OfCopy(removal.Name) : removal;
+
+    /// <summary>After a failure the next event asks the others to clear their memory.</summary>
+    private void Published(Exception? failure)
+    {
+        _isPublishing = false;
+        _nextAt = effects.Now.Ticks + BatchTime.Ticks;
+
+        // The others distrust their memory by themselves when a member leaves.
+        if (failure is SwimException { Error: not SwimError.NotConnected } && !_hasEventFailed)
+        {
+            CacheLog.NotSent(logger, effects.Topic.Name, failure.Message);
+        }
+
+        _hasEventFailed = failure is not null;
+
+        if (_hasEventFailed)
+        {
+            _outbox.Add(Removal.All);
+        }
+
+        Publish();
+    }
+
+    private void ReceiveEvent(NodeIdentity publisher, ReadOnlyMemory<byte> payload)
+    {
+        var removals = payload.Span.SequenceEqual(EventOutbox.Overflow)
+            ? [Removal.All]
+            : EventOutbox.Read(payload);
+
+        if (removals is null)
+        {
+            memory.Clear(ClearReason.Requested, $"{effects.View.NameOf(publisher)} asked for that");
+        }
+        else if (instances.IsOwn(publisher))
+        {
+            return;
+        }
+        else if (!SendsMessages(instances.Snapshot.GetMetadata(publisher)))
+        {
+            memory.Apply(removals, publisher);
+        }
+        else if (_areMessagesStuck)
+        {
+            // Its message repairs the second level later. A repair for the event too would cause further events without end.
+            memory.Apply(removals.ConvertAll(AsCopy), publisher);
+        }
+    }
+
+    private bool SendsMessages(MemberMetadata member) =>
+        instances.HasChannels && member.Offer.Subscriptions.ContainsKey(effects.Topic.Name);
+
+    private void Classify(NodeIdentity member)
+    {
+        var standing = instances.Snapshot.StandingOf(member);
+        var metadata = instances.Snapshot.GetMetadata(member);
+        var usesEvents = instances.HasCache(metadata) && !SendsMessages(metadata) && !instances.IsOwn(member);
+
+        if (standing == Standing.Active && usesEvents)
+        {
+            _peers.Add(member);
+            _needsEvents = true;
+        }
+        else if (_peers.Remove(member) && standing != Standing.Active && !SendsMessages(metadata))
+        {
+            // Events have no farewell, so it may have taken its last removals with it.
+            absences.Add(member, standing == Standing.Left, Now);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>Takes all that arrives under the topic of a cache: removals, calls, and the marks of loss (R21.1, R21.3).</summary>
+internal sealed class RemovalReceiver(
+    IExtensionEffects effects,
+    TrustedMemory memory,
+    Absences absences,
+    CatchUp catchUp,
+    RemovalRelay relay,
+    EventTransport events,
+    InstanceWaits waits
+)
+{
+    public void Receive(SwimMessage message)
+    {
+        if (message.Kind == SwimMessageKind.Message)
+        {
+            ReceiveBatch(message);
+        }
+        else if (message.Kind == SwimMessageKind.Call)
+        {
+            Answer(message);
+        }
+        else
+        {
+            ReceiveMark(message);
+        }
+    }
+
+    private bool IsOwn(NodeIdentity sender) => sender == effects.View.Snapshot!.Identity;
+
+    private string NameOf(NodeIdentity instance) => effects.View.NameOf(instance);
+
+    private void ReceiveBatch(SwimMessage message)
+    {
+        if (CacheMessages.ReadBatch(message.Payload.Span, out var sentAt) is not { } removals)
+        {
+            memory.Clear(
+                ClearReason.Requested,
+                $"{NameOf(message.Sender)} sent a message that it cannot read"
+            );
+            return;
+        }
+
+        if (!IsOwn(message.Sender))
+        {
+            memory.Apply(removals, message.Sender);
+            memory.Metrics.Arrived(sentAt, effects.Now.TimeOfDay);
+            memory.History.Arrived(sentAt, effects.Now.TimeOfDay);
+        }
+
+        if ((CacheMessageKind)message.Payload.Span[0] == CacheMessageKind.Removals)
+        {
+            relay.Add(message.Sender, message.Payload);
+        }
+    }
+
+    private void Answer(SwimMessage call)
+    {
+        if (call.Payload.Span is [(byte)CacheMessageKind.Confirm])
+        {
+            // The call follows the caller's removals in the queue, so those have been applied when it is read.
+            effects.When(memory.Cache.Applied, _ => call.Reply(ReadOnlyMemory<byte>.Empty));
+        }
+        else if (CacheMessages.ReadCatchUp(call.Payload.Span) is { } request)
+        {
+            AnswerCatchUp(call, request);
+        }
+        else
+        {
+            call.Fail($"The name {call.Name} belongs to a cache, which does not know this call.");
+        }
+    }
+
+    private void AnswerCatchUp(SwimMessage call, CatchUpRequest request)
+    {
+        // So an instance that starts during a partition does not trust its memory either.
+        if (absences.Instances.Any(request.Needs))
+        {
+            call.Fail("An instance cannot be heard, and may still be running.");
+            return;
+        }
+
+        relay.Answer(call, request);
+    }
+
+    private void ReceiveMark(SwimMessage mark)
+    {
+        var sender = mark.Sender;
+
+        if (mark.Kind != SwimMessageKind.Farewell)
+        {
+            relay.AddGap(sender);
+            relay.ForwardGap(sender);
+            ClearForLoss(mark);
+        }
+
+        if (mark.HasSenderEnded)
+        {
+            absences.Remove(sender);
+            events.Ended(sender);
+            relay.SenderEnded(sender);
+            waits.StopWaitingFor(sender);
+
+            // A farewell says nothing of the time before the sender knew this instance.
+            if (catchUp.HasCaughtUp || mark.Kind == SwimMessageKind.Vanished)
+            {
+                catchUp.NoteEnded(sender);
+            }
+        }
+    }
+
+    private void ClearForLoss(SwimMessage mark)
+    {
+        var sender = mark.Sender;
+
+        if (mark.Kind == SwimMessageKind.Gap)
+        {
+            // This instance has applied its own removals before it sent them.
+            if (!IsOwn(sender))
+            {
+                memory.Clear(ClearReason.Gap, $"it has missed removals of {NameOf(sender)}");
+            }
+
+            return;
+        }
+
+        var fate = mark.HasSenderEnded ? "has ended without a normal shutdown" : "does not answer";
+        memory.Clear(ClearReason.Vanished, $"{NameOf(sender)} {fate}, and its last removals may be lost");
+
+        if (!mark.HasSenderEnded)
+        {
+            Lose(sender);
+        }
+    }
+
+    /// <summary>The process of an instance may still be running, but its removals no longer arrive.</summary>
+    private void Lose(NodeIdentity instance)
+    {
+        var snapshot = effects.View.Snapshot!;
+        var standing = snapshot.StandingOf(instance);
+        catchUp.Require();
+
+        // That is this process, which has taken a new identity.
+        if (instance.HasSameAddress(snapshot.Identity))
+        {
+            return;
+        }
+
+        if (standing != Standing.Left)
+        {
+            waits.Lost(instance);
+        }
+
+        // One that is active has only lost its channel, which begins again.
+        if (standing is not (Standing.Active or Standing.Replaced))
+        {
+            absences.Add(instance, standing == Standing.Left, memory.Trust.Now);
+        }
+    }
+}

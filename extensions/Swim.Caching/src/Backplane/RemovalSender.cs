@@ -1,0 +1,113 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>Sends the removals of this instance (R21.1). Any thread may send, without a turn. Only a failure takes one.</summary>
+internal sealed class RemovalSender(
+    IExtensionEffects effects,
+    TrustedMemory memory,
+    EventTransport events,
+    ILogger logger
+)
+{
+    // Callers wait only beyond this, so that one paused instance does not hold up requests, and a bulk removal still loses nothing.
+    private const long MaxUnacceptedBytes = 8 * 1024 * 1024;
+
+    private readonly TimeProvider _clock = effects.Member.Clock;
+    private long _unacceptedBytes;
+    private long _sentAtTimestamp;
+    private volatile bool _hasSent;
+    private volatile bool _isReady;
+    private bool _hasLoggedLoss;
+
+    /// <summary>Whether the member knows the other instances, and they know it.</summary>
+    public bool IsReady
+    {
+        get => _isReady;
+        set => _isReady = value;
+    }
+
+    /// <summary>Whether this instance has ever tried to send a removal.</summary>
+    public bool HasSent => _hasSent;
+
+    public TimeSpan SinceLastSent => _clock.GetElapsedTime(Volatile.Read(ref _sentAtTimestamp));
+
+    /// <summary>Whether removals wait for the member to start and join, or for room.</summary>
+    public bool HasUnsent => Volatile.Read(ref _unacceptedBytes) > 0;
+
+    /// <summary>Whether the others have yet to be told that they missed removals.</summary>
+    public bool HasLostRemovals { get; private set; }
+
+    /// <summary>Sends removals without waiting. If too many wait for room, it returns a task that callers should await if they can.</summary>
+    public Task? Send(ReadOnlySpan<Removal> removals)
+    {
+        memory.Metrics.Sent(removals.Length);
+        memory.History.Sent(removals.Length);
+        return Publish(removals);
+    }
+
+    public void ResendIfLost()
+    {
+        _hasLoggedLoss = HasLostRemovals || (_hasLoggedLoss && HasUnsent);
+
+        if (HasLostRemovals && _isReady)
+        {
+            HasLostRemovals = false;
+            _ = Publish([Removal.All]);
+        }
+    }
+
+    /// <summary>Each batch goes to the messenger at once, which writes all that it has whenever the connection is free.</summary>
+    private Task? Publish(ReadOnlySpan<Removal> removals)
+    {
+        Task? lastWait = null;
+        events.Add(removals);
+
+        while (!removals.IsEmpty)
+        {
+            Volatile.Write(ref _sentAtTimestamp, _clock.GetTimestamp());
+            _hasSent = true;
+            var batch = CacheMessages.TakeBatch(ref removals, _clock.GetUtcNow());
+            var publishing = FollowAsync(
+                effects.Topic.PublishAsync(batch),
+                batch.Length + MessageBounds.Overhead
+            );
+            lastWait = publishing.IsCompleted ? lastWait : publishing;
+        }
+
+        return _isReady && Volatile.Read(ref _unacceptedBytes) > MaxUnacceptedBytes ? lastWait : null;
+    }
+
+    private async Task FollowAsync(ValueTask publishing, int bytes)
+    {
+        Interlocked.Add(ref _unacceptedBytes, bytes);
+
+        try
+        {
+            await publishing.ConfigureAwait(false);
+        }
+        catch (SwimMessageException exception) when (exception.Error == MessageError.NotSupported)
+        {
+            // Without channels, the removals travel as events.
+        }
+        catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
+        {
+            effects.Post(() => Lost(exception.Message));
+        }
+
+        Interlocked.Add(ref _unacceptedBytes, -bytes);
+    }
+
+    private void Lost(string reason)
+    {
+        // After a stop the others are never told, and that has been logged.
+        if (!_hasLoggedLoss && effects.View.Phase != MemberPhase.Stopped)
+        {
+            CacheLog.NotSent(logger, effects.Topic.Name, reason);
+        }
+
+        HasLostRemovals = true;
+        _hasLoggedLoss = true;
+    }
+}

@@ -1,0 +1,60 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>Tells the log, the gauge and the dashboard whether the memory of a cache is trusted.</summary>
+/// <param name="effects">The driver.</param>
+/// <param name="memory">The memory.</param>
+/// <param name="options">The options of the cache.</param>
+/// <param name="whyUnconfirmed">Returns why removals are not confirmed, as the end of a sentence.</param>
+/// <param name="logger">The log.</param>
+internal sealed class TrustReport(
+    IExtensionEffects effects,
+    TrustedMemory memory,
+    ClusterCacheOptions options,
+    Func<string> whyUnconfirmed,
+    ILogger logger
+)
+{
+    private bool _hasWarned;
+    private bool _wasLate;
+    private bool _wasTrusted;
+
+    private string Topic => effects.Topic.Name;
+
+    public CacheReport Read(bool isStopped)
+    {
+        var doubt = _hasWarned || isStopped ? whyUnconfirmed() : null;
+        return memory.History.Report(Topic, memory.Metrics.IsTrusted && !isStopped, doubt);
+    }
+
+    /// <param name="isComplete">Whether the cache has caught up, and hears all instances.</param>
+    public void Update(bool isComplete)
+    {
+        var metrics = memory.Metrics;
+        var snapshot = effects.View.Snapshot!;
+        var isLate = memory.Trust.Now - memory.Trust.ConfirmedAt >= options.MaxStaleTime.Ticks;
+        metrics.IsTrusted = isComplete && !isLate;
+        _wasTrusted |= metrics.IsTrusted;
+
+        // One step late is no trouble: the member may just have started, or the clock may have jumped.
+        var staysLate = isLate && _wasLate;
+        _wasLate = isLate;
+
+        // A member logs by itself why it does not join.
+        if (staysLate && !_hasWarned && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
+        {
+            _hasWarned = true;
+            var effect = options.WaitForAllInstances
+                ? "are not used (WaitForAllInstances)"
+                : $"expire after {options.MaxStaleTime.TotalSeconds} s (MaxStaleTime)";
+            CacheLog.Distrusted(logger, Topic, effect, whyUnconfirmed());
+        }
+        else if (metrics.IsTrusted && _hasWarned)
+        {
+            _hasWarned = false;
+            CacheLog.Trusted(logger, Topic);
+        }
+    }
+}

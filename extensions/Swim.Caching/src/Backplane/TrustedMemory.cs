@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>The memory of a cache with its <see cref="Trust"/>. Every removal, clearing and confirmation passes through here, and is counted.</summary>
+internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptions options, ILogger logger)
+{
+    /// <summary>It is set before the member starts.</summary>
+    public ILocalCache Cache { get; set; } = null!;
+
+    public Trust Trust { get; } = new(options.MaxStaleTime, effects);
+
+    /// <summary>Every removal is noted here before it is applied, whether it is of this instance or of another.</summary>
+    public RemovalClock Removals { get; } = new();
+
+    public CacheMetrics Metrics { get; } = new(effects.Member.Meter, effects.Topic.Name);
+
+    public CacheHistory History { get; } = new();
+
+    public void Apply(List<Removal> removals, NodeIdentity sender)
+    {
+        foreach (var removal in removals)
+        {
+            if (removal.Kind == RemovalKind.All)
+            {
+                Clear(ClearReason.Gap, $"{effects.View.NameOf(sender)} could not pass on all removals");
+            }
+            else
+            {
+                Removals.Note(removal);
+                Cache.Apply(removal);
+            }
+        }
+
+        Metrics.Applied(removals.Count);
+        History.Applied += removals.Count;
+    }
+
+    public void Confirm(long time)
+    {
+        Trust.Confirm(time);
+        Cache.Confirmed(TimeSpan.FromTicks(Trust.Now - Trust.ConfirmedAt));
+    }
+
+    /// <summary>Clears the memory at the end of a time in which removals may have been missed, which makes up for all of them.</summary>
+    public void Recover(string why)
+    {
+        Clear(ClearReason.Recovered, why);
+        Trust.Confirm(Trust.Now);
+    }
+
+    public void Clear(ClearReason reason, string why)
+    {
+        Removals.Note(Removal.All);
+        var hadEntries = Cache.Clear(reason);
+        Trust.Cleared();
+
+        if (hadEntries)
+        {
+            Metrics.Cleared(reason);
+            History.Cleared(new Clearing(effects.Now.TimeOfDay, PageDocument.WordOf(reason), why));
+            CacheLog.Cleared(logger, effects.Topic.Name, why);
+        }
+    }
+}

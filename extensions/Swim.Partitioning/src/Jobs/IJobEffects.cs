@@ -1,0 +1,42 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>All that the turns of a job need of the world.</summary>
+internal interface IJobEffects
+{
+    /// <summary>Begins a run, whose end comes back in <see cref="JobTurns.Ended"/>.</summary>
+    void Begin(JobRun run);
+
+    void Cancel();
+
+    /// <summary>A run has ended.</summary>
+    void Count(JobRunRecord run);
+
+    /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
+    void Hint(SwimHintKind kind, string? text);
+
+    /// <summary>Tells all members of a run, of this member or of another.</summary>
+    void Share(string key, RunMark mark, bool isOwn);
+
+    /// <summary>Sets the state of the job's history, or replaces that history.</summary>
+    void Publish(string key, byte[] state);
+
+    /// <summary>Keeps a run for the next process.</summary>
+    void Save(RunMark mark, ScheduleMark? schedule);
+}
+
+/// <summary>What a job knows of its member, which has started, at one moment.</summary>
+/// <param name="Member">The view of the member.</param>
+/// <param name="Obstacle">Why it cannot tell the others all of its jobs, or this one; null if it can.</param>
+/// <param name="Elapsed">The time by a clock that never jumps.</param>
+/// <param name="Now">The time of day.</param>
+internal readonly record struct JobView(
+    MemberView Member,
+    string? Obstacle,
+    TimeSpan Elapsed,
+    DateTimeOffset Now
+)
+{
+    public SwimSnapshot<NodeIdentity> Snapshot => Member.Snapshot!;
+}

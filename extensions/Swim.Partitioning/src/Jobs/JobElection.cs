@@ -1,0 +1,175 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Finds out whether a job is this member's turn, by its lease or else by age, and says why it is not.</summary>
+/// <param name="job">The job.</param>
+/// <param name="options">Its options.</param>
+/// <param name="ownLease">Its lease; null if the oldest member runs it.</param>
+/// <param name="effects">Gets the hint.</param>
+/// <param name="logger">The log.</param>
+internal sealed class JobElection(
+    JobIdentity job,
+    ClusterJobOptions options,
+    Lease? ownLease,
+    IJobEffects effects,
+    ILogger logger
+)
+{
+    private readonly MemberChoice _choice = new(options.Filter);
+    private Election? _election;
+    private bool _isStuck;
+    private bool _hasNamesake;
+
+    /// <summary>The lease while it decides the turn; otherwise null.</summary>
+    public Lease? Lease { get; private set; }
+
+    public OldestMember Oldest { get; } = new(job, options);
+
+    /// <summary>The number of members that may run the job.</summary>
+    public int Candidates { get; private set; }
+
+    /// <summary>Why the job does not run here, as it was said last.</summary>
+    public string? Reason { get; private set; }
+
+    /// <summary>The name of the job in the keys of its states.</summary>
+    public string KeyName => _hasNamesake ? job.OwnKeyName : JobIdentity.KeyNameOf(job.Name);
+
+    /// <summary>Makes this member a candidate for the lease.</summary>
+    public void Start() => Use(ownLease);
+
+    /// <summary>Withdraws this member. The lease is handed over as soon as no run is under way.</summary>
+    public void Stop()
+    {
+        Reason = "this member stops";
+        Lease?.RemoveJob();
+    }
+
+    /// <summary>R22.10: returns false if the job cannot run here, or a run under the former kind of election has yet to end.</summary>
+    /// <param name="view">What the member knows.</param>
+    /// <param name="tryLoseTurn">Ends the turn, and returns whether no run is under way.</param>
+    public bool TryChooseKind(JobView view, Func<bool> tryLoseTurn)
+    {
+        var election = Election.Of(job, ownLease is not null, view);
+        var lease = election is Election.ByLease ? ownLease : null;
+
+        if (lease != Lease)
+        {
+            Reason = "this member changes how it is elected";
+
+            if (!tryLoseTurn())
+            {
+                return false;
+            }
+
+            Use(lease);
+        }
+
+        if (
+            election is Election.ByAge { Obstacle: { } why }
+            && _election is not Election.ByAge
+            && !options.RunOnEachSide
+        )
+        {
+            JobLog.HasNoLease(logger, job.Name, why);
+        }
+        else if (election is Election.None { Obstacle: var obstacle })
+        {
+            var reason = $"this member cannot tell the others that it has the job. {obstacle.TrimEnd('.')}";
+            Explain(reason, isStuck: true, isLogged: true);
+        }
+
+        _election = election;
+        return election is not Election.None;
+    }
+
+    /// <summary>The number of this member's turn, or null if it has none. Says why the job does not run here, once for each reason.</summary>
+    public long? Follow(JobView view, long? number, JobPhase phase)
+    {
+        var snapshot = view.Snapshot;
+        var candidates = Array.ConvertAll(_choice.From(snapshot), member => member.Identity);
+        Candidates = candidates.Length;
+        NoteNamesakes(candidates, snapshot);
+        var oldest = Oldest.Choose(candidates, view, _election!, isRunning: phase == JobPhase.Running);
+        var lease = Lease?.Status;
+
+        var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
+        var lacksMembers = isMember && !view.Member.IsJoining && candidates.Length < options.MinimumMembers;
+        var isOurs = oldest == snapshot.Identity;
+        var reason = candidates.Length switch
+        {
+            _ when !isMember => "this member has left the cluster, or was declared down",
+            _ when view.Member.Misconfiguration is { } why =>
+                $"it may be running at the seeds. {why.TrimEnd('.')}",
+            _ when view.Member.IsJoining => "this member has not joined the cluster yet",
+            0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
+            var count when lacksMembers =>
+                $"it needs {options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
+            _ when Oldest.IsBlocked && phase == JobPhase.Waiting =>
+                $"all other members fell silent at once, and an older one may still run it. It begins here within {BlackoutGuard.Wait.TotalSeconds} s, unless they come back",
+            _ when !isOurs => $"it is the turn of the oldest member, {snapshot.Describe(oldest)}",
+            _ => lease?.Reason
+                ?? $"it begins here once this member has been the oldest for {options.SettleTime.TotalSeconds} s (SettleTime)",
+        };
+
+        var mayRun =
+            isOurs
+            && isMember
+            && !lacksMembers
+            && !view.Member.IsJoining
+            && view.Member.Misconfiguration is null;
+        var isStuck =
+            lacksMembers || view.Member.Misconfiguration is not null || (mayRun && lease?.IsStuck == true);
+        Explain(reason, isStuck, isLogged: !mayRun || lease?.Number is null);
+
+        return !mayRun ? null
+            : lease is null ? number ?? view.Now.ToUnixTimeMilliseconds()
+            : lease.Number;
+    }
+
+    private void Use(Lease? lease)
+    {
+        Lease?.RemoveJob();
+        Lease = lease;
+        Lease?.AddJob();
+    }
+
+    private void Explain(string reason, bool isStuck, bool isLogged)
+    {
+        if (reason != Reason || isStuck != _isStuck)
+        {
+            effects.Hint(SwimHintKind.JobWaits, isStuck ? $"The job {job.Name} waits: {reason}." : null);
+
+            if (!isStuck && isLogged)
+            {
+                JobLog.Waits(logger, job.Name, reason);
+            }
+            else if (isStuck && !_isStuck)
+            {
+                JobLog.LacksMembers(logger, job.Name, reason);
+            }
+        }
+
+        Reason = reason;
+        _isStuck = isStuck;
+    }
+
+    /// <summary>Two services may each have a class of one name. Each job then keeps its own states, or it would take the other's runs for its own.</summary>
+    private void NoteNamesakes(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (
+            !_hasNamesake
+            && options.Name is not null
+            && candidates.Any(one => job.HasNamesakeAt(snapshot.GetMetadata(one)))
+        )
+        {
+            _hasNamesake = true;
+            JobLog.Doubtful(
+                logger,
+                job.Name,
+                "Another member has a different class of this name, so both run. Give each job its own Name, or the same if they are one job"
+            );
+        }
+    }
+}

@@ -1,0 +1,338 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>How far a job is in this member's turn.</summary>
+internal enum JobPhase
+{
+    Waiting,
+    InTurn,
+    Running,
+    Cancelled,
+    Done,
+}
+
+/// <summary>Begins the runs of a job while it is this member's turn, deals with their ends, and tells the others of them.</summary>
+internal sealed class JobRuns
+{
+    private readonly JobIdentity _job;
+    private readonly ClusterJobOptions _options;
+    private readonly JobElection _election;
+    private readonly IJobEffects _effects;
+    private readonly ILogger _logger;
+    private readonly RunLog _log;
+    private readonly RunHistory _history;
+    private readonly ScheduledRuns? _schedule;
+
+    // It is read once in each step, because the last run and the latest run must come from one report.
+    private JobProgress? _progress;
+
+    // The scheduled run that begins as soon as a quorum knows of it (R22.6), and the number under which it was reported.
+    private (LatestRun Run, long Number)? _announced;
+
+    // Without a lease, no other member reports the latest run.
+    private LatestRun? _ownLatest;
+    private bool _wasOverdue;
+
+    public JobRuns(
+        JobIdentity job,
+        ClusterJobOptions options,
+        SavedRun saved,
+        JobElection election,
+        IJobEffects effects,
+        ILogger logger
+    )
+    {
+        _job = job;
+        _options = options;
+        _election = election;
+        _effects = effects;
+        _logger = logger;
+        _log = new RunLog(job, logger);
+        _history = new RunHistory(effects);
+        _schedule = options.Schedule is null
+            ? null
+            : new ScheduledRuns(job.Name, options, saved.Run, saved.Schedule, _history, effects, logger);
+    }
+
+    public JobPhase Phase { get; private set; }
+
+    /// <summary>The run that is under way; null if there is none.</summary>
+    public ActiveRun? Active { get; private set; }
+
+    /// <summary>When the wait before the first run of this turn ends; null until that wait has begun.</summary>
+    public TimeSpan? SettledAt { get; set; }
+
+    /// <summary>The runs in a row that have failed in this turn.</summary>
+    public int OwnFailures { get; private set; }
+
+    /// <summary>Whether a scheduled run only waits until a quorum knows of it.</summary>
+    public bool HasAnnounced => _announced is not null;
+
+    private Lease? Lease => _election.Lease;
+
+    /// <summary>The runs in a row that have failed, at any member that this one knows of.</summary>
+    private int Failures => Math.Max(OwnFailures, Lease?.Progress?.Failures ?? 0);
+
+    /// <summary>Takes what the others have told of their runs. Every member does this in each step, whether it is its turn or not.</summary>
+    public void Read(JobView view)
+    {
+        _history.Read(view.Snapshot, _election.KeyName);
+        _progress = Lease?.Progress;
+        _schedule?.Remember(view, _election.KeyName, _progress?.Mark);
+    }
+
+    /// <inheritdoc cref="RunHistory.Write"/>
+    public TimeSpan? Write(TimeSpan elapsed, bool isLast) =>
+        _history.Write(_election.KeyName, elapsed, isLast);
+
+    /// <summary>Makes the next run wait as the first of a turn does.</summary>
+    public void SettleAgain()
+    {
+        Phase = JobPhase.Waiting;
+        SettledAt = null;
+    }
+
+    /// <summary>Cancels the run, if there is one, and forgets what belongs to this turn.</summary>
+    public void EndTurn()
+    {
+        if (Phase == JobPhase.Running)
+        {
+            _effects.Cancel();
+        }
+
+        WithdrawAnnouncement();
+        Phase = Phase is JobPhase.Running or JobPhase.Cancelled ? JobPhase.Cancelled : JobPhase.Waiting;
+        SettledAt = null;
+        OwnFailures = 0;
+        _schedule?.ForgetFailures();
+        _effects.Hint(SwimHintKind.JobFails, null);
+    }
+
+    /// <summary>The run returned, or threw this.</summary>
+    public void Ended(Exception? fault, TimeSpan elapsed, DateTimeOffset now)
+    {
+        var run = Active!;
+        var wasCancelled = Phase == JobPhase.Cancelled;
+        var (record, failure) = run.End(fault, wasCancelled, elapsed);
+        Active = null;
+        _wasOverdue = run.IsOverdue;
+        _history.Add(record);
+        _effects.Count(record);
+        _effects.Hint(SwimHintKind.JobOverdue, null);
+        Conclude(run, record, failure, wasCancelled, elapsed, now);
+        run.Requests?.ForEach(ended => ended(new RunNowReply(null, record)));
+        Lease?.EndRun();
+    }
+
+    /// <summary>Logs the end of a run, and decides what follows it.</summary>
+    private void Conclude(
+        ActiveRun run,
+        JobRunRecord record,
+        Exception? failure,
+        bool wasCancelled,
+        TimeSpan elapsed,
+        DateTimeOffset now
+    )
+    {
+        var failures =
+            failure is not null ? Failures + 1
+            : record.Outcome == JobOutcome.Succeeded ? 0
+            : Failures;
+        Phase = wasCancelled ? JobPhase.Waiting : run.PhaseAfter;
+
+        if (record.Outcome == JobOutcome.Cancelled)
+        {
+            _log.Cancelled(
+                run.Planned is null ? _election.Reason! : "the member that takes it over runs it again"
+            );
+        }
+        else if (failure is null)
+        {
+            JobLog.Done(_logger, _job.Name, record.Duration!.Value.TotalSeconds);
+            OwnFailures = 0;
+            _effects.Hint(SwimHintKind.JobFails, null);
+        }
+        else if (run.Requests is not null)
+        {
+            JobLog.RequestedRunFailed(_logger, failure, _job.Name);
+        }
+        else
+        {
+            Fail(record, failure, failures, wasCancelled, elapsed, now);
+        }
+
+        if (run.Planned is { } planned)
+        {
+            if (record.Outcome == JobOutcome.Succeeded)
+            {
+                _schedule!.Succeeded(planned);
+            }
+
+            Report(planned with { IsOpen = false }, record.Run.HolderNumber, failures);
+        }
+    }
+
+    private void Fail(
+        JobRunRecord record,
+        Exception failure,
+        int failures,
+        bool wasCancelled,
+        TimeSpan elapsed,
+        DateTimeOffset now
+    )
+    {
+        if (_schedule is null || wasCancelled)
+        {
+            JobLog.Failed(_logger, failure, _job.Name);
+            SettleAgain();
+        }
+        else
+        {
+            _schedule.Failed(failure, failures, elapsed, now);
+        }
+
+        if (wasCancelled)
+        {
+            return;
+        }
+
+        OwnFailures++;
+        _effects.Hint(
+            SwimHintKind.JobFails,
+            $"The last run of the job {_job.Name} has failed here. {record.Error}"
+        );
+
+        if (OwnFailures >= _options.HandOverAfterFailures && Lease?.TryHandOver() == true)
+        {
+            JobLog.HandsOver(_logger, _job.Name, OwnFailures);
+        }
+    }
+
+    private void Report(LatestRun run, long number, int failures)
+    {
+        _ownLatest = run;
+        Lease?.Report(number, _schedule!.Known?.ToString(), run, failures);
+    }
+
+    private void WithdrawAnnouncement()
+    {
+        if (_announced is var (run, number))
+        {
+            _announced = null;
+            Report(run with { IsOpen = false, Attempt = run.Attempt - 1 }, number, Failures);
+        }
+    }
+
+    /// <summary>Begins a run in the turn of that number, if it is time. Otherwise returns how long until it is.</summary>
+    public TimeSpan? BeginIfDue(JobView view, long number)
+    {
+        if (_schedule is null)
+        {
+            var occasion = new JobRun
+            {
+                Name = _job.Name,
+                Attempt = OwnFailures + 1,
+                HolderNumber = number,
+            };
+            TryBegin(view, occasion, JobPhase.Done);
+            return null;
+        }
+
+        Phase = JobPhase.InTurn;
+
+        if (_announced is null)
+        {
+            var self = view.Snapshot.Identity;
+            var latest = _progress?.Run ?? _ownLatest;
+            var isInDoubt =
+                latest is { IsOpen: true } && latest.Member != self && !Lease!.IsWrittenOff(latest.Member);
+            _log.InDoubt(isInDoubt ? latest : null, view);
+            var (due, wait) = _schedule.Plan(self, latest, isInDoubt);
+
+            if (due is null)
+            {
+                return wait;
+            }
+
+            _announced = (due, number);
+            Report(due, number, Failures);
+        }
+
+        BeginIfReported(view, _announced.Value.Run, number);
+        return null;
+    }
+
+    private void BeginIfReported(JobView view, LatestRun planned, long number)
+    {
+        var occasion = new JobRun
+        {
+            Name = _job.Name,
+            ScheduledAt = planned.ScheduledAt,
+            Attempt = planned.Attempt,
+            IsCatchUp = planned.IsCatchUp,
+            HolderNumber = number,
+        };
+
+        if (Lease?.IsReported != false && TryBegin(view, occasion, JobPhase.InTurn) is { } run)
+        {
+            _announced = null;
+            run.Planned = planned;
+        }
+    }
+
+    /// <summary>For a job without a schedule it is the run of this turn. Otherwise the schedule continues as if it had not been.</summary>
+    public void BeginRequested(JobView view, long number, List<Action<RunNowReply>> requests)
+    {
+        var after = _schedule is null ? JobPhase.Done : Phase;
+
+        if (
+            TryBegin(
+                view,
+                new JobRun
+                {
+                    Name = _job.Name,
+                    IsRequested = true,
+                    HolderNumber = number,
+                },
+                after
+            ) is
+            { } run
+        )
+        {
+            run.Requests = [.. requests];
+            requests.Clear();
+        }
+    }
+
+    /// <summary>Returns null if the lease has just ended.</summary>
+    private ActiveRun? TryBegin(JobView view, JobRun occasion, JobPhase after)
+    {
+        if (Lease?.TryBeginRun(occasion.HolderNumber) == false)
+        {
+            return null;
+        }
+
+        var self = view.Snapshot.Identity;
+        var record = new JobRunRecord(
+            occasion,
+            self,
+            view.Snapshot.GetMetadata(self).Name,
+            view.Now,
+            Duration: null,
+            JobOutcome.Running,
+            Error: null
+        );
+        Phase = JobPhase.Running;
+        _history.Add(record);
+        Active = new ActiveRun(record, view.Elapsed, _options, _effects, _logger)
+        {
+            PhaseAfter = after,
+            FollowsOverdue = _wasOverdue,
+        };
+        _log.Begins(occasion, _election.Candidates);
+        _effects.Begin(occasion);
+        return Active;
+    }
+}

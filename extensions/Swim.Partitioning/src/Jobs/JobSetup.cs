@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Partitioning;
+
+/// <summary>A job, with all that it needs to run.</summary>
+/// <param name="Identity">Which job it is.</param>
+/// <param name="Work">The code of the application.</param>
+/// <param name="Options">Its options.</param>
+/// <param name="Clock">Its clock.</param>
+/// <param name="Logger">Its log.</param>
+internal sealed record JobSetup(
+    JobIdentity Identity,
+    Func<CancellationToken, Task> Work,
+    ClusterJobOptions Options,
+    TimeProvider Clock,
+    ILogger Logger
+)
+{
+    /// <summary>How long a member that stops waits for the run; null for its <c>LeaveTimeout</c>.</summary>
+    public TimeSpan? FinishTime { get; init; }
+
+    /// <summary>Takes the place of the file of the options, in the virtual cluster.</summary>
+    public ILastRunFile? File { get; init; }
+}

@@ -1,0 +1,74 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>What a last-run file has.</summary>
+internal readonly record struct SavedRun(RunMark? Run, ScheduleMark? Schedule);
+
+/// <summary>Keeps the last run of a job for the next process. Its methods may block, and do not throw.</summary>
+internal interface ILastRunFile
+{
+    SavedRun Load();
+
+    /// <summary>Returns false if it should be tried again.</summary>
+    bool TrySave(RunMark mark, ScheduleMark? schedule);
+}
+
+/// <summary>Uses a last-run file in errands, one at a time, so that a slow disk holds up no turn of the job.</summary>
+/// <param name="effects">The driver of the job.</param>
+/// <param name="file">The file; null for none.</param>
+/// <param name="becameIdle">Is called when no errand is under way any more.</param>
+internal sealed class LastRunSaver(IExtensionEffects effects, ILastRunFile? file, Action becameIdle)
+{
+    private SavedRun _saved;
+    private SavedRun? _next;
+
+    public bool IsBusy { get; private set; }
+
+    public void Load(Action<SavedRun> loaded)
+    {
+        if (file is null)
+        {
+            loaded(default);
+            return;
+        }
+
+        Begin(file.Load, () => loaded(_saved));
+    }
+
+    /// <summary>Of the marks that arrive during a write, only the last is written.</summary>
+    public void Save(RunMark mark, ScheduleMark? schedule)
+    {
+        var wanted = new SavedRun(mark, schedule);
+        _next = IsBusy ? wanted : null;
+
+        if (file is not null && !IsBusy && wanted != _saved)
+        {
+            var before = _saved;
+            Begin(() => file.TrySave(mark, schedule) ? wanted : before, SaveNext);
+        }
+    }
+
+    private void SaveNext()
+    {
+        if (_next is ({ } mark, var schedule))
+        {
+            Save(mark, schedule);
+        }
+    }
+
+    private void Begin(Func<SavedRun> use, Action ended)
+    {
+        var content = _saved;
+        IsBusy = true;
+        effects.Begin(() => Task.FromResult(content = use()), Ended);
+
+        void Ended(Exception? failure)
+        {
+            _saved = content;
+            IsBusy = false;
+            ended();
+            becameIdle();
+        }
+    }
+}

@@ -1,0 +1,136 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.ServiceDiscovery;
+
+/// <summary>A health check that keeps an instance from being ready.</summary>
+/// <param name="Check">Its name.</param>
+/// <param name="Reason">Why, as the end of a sentence.</param>
+internal sealed record ReadinessFailure(string Check, string Reason);
+
+/// <summary>Keeps the <see cref="ReadinessTags"/> of an instance in line with its health checks and with the other members.</summary>
+/// <param name="effects">The driver.</param>
+/// <param name="failures">Returns the checks that fail now.</param>
+/// <param name="announced">Returns the names of the services that the instance announces.</param>
+/// <param name="stopChecks">Is cancelled when the member stops.</param>
+/// <param name="logger">The log.</param>
+internal sealed partial class ReadinessPublisher(
+    IExtensionEffects effects,
+    Func<IReadOnlyList<ReadinessFailure>> failures,
+    Func<IEnumerable<string>> announced,
+    CancellationTokenSource stopChecks,
+    ILogger logger
+) : Extension(effects)
+{
+    private readonly ReadinessEditor _editor = new();
+    private ReadinessTags _published = ReadinessTags.Ready;
+    private bool _isPublishing;
+    private bool _wasRefused;
+    private bool _wasReady;
+
+    /// <summary>Returns the editor of the member's first tags; null if it starts as ready.</summary>
+    public TagEditor? EditFirstTags()
+    {
+        var failing = failures();
+        var first = Decide(failing);
+        NotePublished(first, failing);
+        return first.Failing is null ? null : _editor.For(first);
+    }
+
+    /// <summary>Has the tags decided again, because a check has a new result. Any thread may call it.</summary>
+    public void Wake() => Effects.Post(Publish);
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Publish();
+
+    public override void Stop() => Effects.Cancel(stopChecks);
+
+    /// <summary>No caller knows a member that has left. If it joins again, that change repeats the attempt.</summary>
+    private void Publish()
+    {
+        if (_isPublishing || View.Phase is MemberPhase.NotStarted or MemberPhase.Left or MemberPhase.Stopped)
+        {
+            return;
+        }
+
+        var failing = failures();
+        var tags = Decide(failing);
+
+        if (_wasRefused || !tags.IsSameAs(_published))
+        {
+            _isPublishing = true;
+            Effects.When(
+                Member.EditTagsAsync(_editor.For(tags)),
+                failure => Published(tags, failing, failure)
+            );
+        }
+    }
+
+    private void Published(ReadinessTags tags, IReadOnlyList<ReadinessFailure> failing, Exception? failure)
+    {
+        _isPublishing = false;
+
+        // The member keeps a refused editor, which must be replaced even if the checks return to what was published.
+        _wasRefused = failure is SwimException { Error: SwimError.NotConnected };
+
+        if (failure is null)
+        {
+            NotePublished(tags, failing);
+        }
+        else if (failure is ArgumentException)
+        {
+            LogNotPublished(logger, failure.Message);
+            _published = tags;
+        }
+        else if (!_wasRefused)
+        {
+            // The member has stopped.
+            return;
+        }
+
+        Publish();
+    }
+
+    private ReadinessTags Decide(IReadOnlyList<ReadinessFailure> failing) =>
+        ReadinessTags.Of(
+            [.. failing.Select(failure => failure.Check)],
+            announced(),
+            View.Phase == MemberPhase.Joined ? View.Snapshot : null
+        );
+
+    private void NotePublished(ReadinessTags tags, IReadOnlyList<ReadinessFailure> failing)
+    {
+        if (tags.Failing is null && _published.Failing is not null)
+        {
+            LogReady(logger);
+        }
+        else if (tags.Failing != _published.Failing)
+        {
+            var reasons = string.Join("; ", failing.Select(failure => $"{failure.Check} {failure.Reason}"));
+            Action<ILogger, string> log = _wasReady ? LogNoLongerReady : LogNotReadyYet;
+            log(logger, reasons);
+        }
+
+        _wasReady |= tags.Failing is null;
+        _published = tags;
+    }
+
+    [LoggerMessage(
+        20,
+        LogLevel.Information,
+        "This instance is not ready yet, so it gets calls by name only if no other is ready. The health check {Reasons}"
+    )]
+    private static partial void LogNotReadyYet(ILogger logger, string reasons);
+
+    [LoggerMessage(21, LogLevel.Information, "This instance is ready for calls by name")]
+    private static partial void LogReady(ILogger logger);
+
+    [LoggerMessage(
+        22,
+        LogLevel.Warning,
+        "This instance is no longer ready, so it gets calls by name only if no other is ready. The health check {Reasons}"
+    )]
+    private static partial void LogNoLongerReady(ILogger logger, string reasons);
+
+    [LoggerMessage(23, LogLevel.Warning, "Callers cannot be told whether this instance is ready. {Reason}")]
+    private static partial void LogNotPublished(ILogger logger, string reason);
+}
