@@ -92,7 +92,8 @@ let mutatedLibraries: Map<string, string> =
             for library in libraries do
                 let names = sourceFiles library |> Array.map Path.GetFileNameWithoutExtension
 
-                for trial in trials do
+                // The last suite wins. Another one may bring newer packages, which the suite of the host could not load.
+                for trial in trials |> List.sortBy (fun trial -> trial.Suite = "Swim.Host") do
                     if Array.contains trial.Mutant.File names then
                         library, trial.Suite
         ]
