@@ -77,12 +77,12 @@ public sealed class HubLimitTests : HubFarm
     [Fact]
     public void Each_outage_of_a_peer_has_the_whole_buffer()
     {
-        var buffer = new OutageBuffer();
+        var buffer = new HubPeer(default).Outage;
 
         for (var outage = 0; outage < 2; outage++)
         {
             buffer.Begin();
-            Assert.True(buffer.TryAdd(new byte[OutageBuffer.MaxBytes], out _));
+            Assert.True(buffer.TryAdd(new byte[HubPeer.MaxOutageBytes], out _));
             Assert.False(buffer.TryAdd(new byte[1], out _));
             buffer.End(_ => { });
         }

@@ -56,9 +56,9 @@ internal sealed class HubBackplaneTelemetry
         }
     }
 
-    public void NotJoined(int messages)
+    public void NotJoined()
     {
-        if (CountAndMayLog("not_joined", messages))
+        if (CountAndMayLog("not_joined"))
         {
             SignalRLog.NotJoined(_logger);
         }

@@ -4,7 +4,7 @@ namespace Swim.Web.SignalR;
 
 /// <summary>
 /// The control logic of the backplane: it puts the parts together, passes each turn to those that it concerns, and ends them in order.
-/// Hub messages are sent beside it, without a turn.
+/// Other threads use the parts that it shows, as far as those allow, so a hub message is sent without a turn.
 /// </summary>
 internal sealed class HubExtension : Extension
 {
@@ -22,25 +22,21 @@ internal sealed class HubExtension : Extension
         Hubs = new LocalHubs(routes, telemetry);
         Peers = new HubPeers(Topic, Member.Clock);
         Sender = new HubSender(Topic, Peers, telemetry, refused: () => effects.Post(Review));
+        Sender.HeldBack.Begin();
         Confirmations = new RouteConfirmations(effects, Peers, WakeAt);
         _finder = new PeerFinder(effects, Peers, Sender, WakeAt, introduced: AdvanceStart);
         Start = new HubStart(effects, _finder, Sender, WakeAt);
         _receiver = new HubReceiver(effects, Hubs, routes, _finder, Confirmations, telemetry);
     }
 
-    /// <summary>Any thread may use it.</summary>
     public LocalHubs Hubs { get; }
 
-    /// <summary>Any thread may use it.</summary>
     public HubPeers Peers { get; }
 
-    /// <summary>Any thread may use it.</summary>
     public HubSender Sender { get; }
 
-    /// <summary>Any thread may wait for it.</summary>
     public RouteConfirmations Confirmations { get; }
 
-    /// <summary>Any thread may wait for it.</summary>
     public HubStart Start { get; }
 
     public override bool HasUnfinishedWork => WaitsForJoin || _lastConfirmation is { IsCompleted: false };

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.SignalR;
-using static Swim.Web.SignalR.FrameWriter;
 
 namespace Swim.Web.SignalR;
 
@@ -7,8 +6,6 @@ namespace Swim.Web.SignalR;
 internal static class HubFrameCodec
 {
     public const byte Version = 1;
-
-    private const int HeaderBytes = 2;
 
     private enum Kind : byte
     {
@@ -23,20 +20,15 @@ internal static class HubFrameCodec
         ConnectionReply = 9,
     }
 
-    public static byte[] Write(Frame frame) =>
-        frame switch
-        {
-            Delivery delivery => Write(delivery),
-            RouteChange change => Write(change),
-            Confirmation confirmation => Write(confirmation),
-            GroupChange change => Write(change),
-            ResultRequest request => Write(request),
-            ConnectionReply reply => Write(reply),
-            TablePart part => Write(part),
-            KnownInstances known => Write(known),
-            Introduction => [Version, (byte)Kind.Introduction],
-            _ => throw new ArgumentOutOfRangeException(nameof(frame)),
-        };
+    public static byte[] Write(Frame frame)
+    {
+        var measurer = new FrameWriter([]);
+        Write(ref measurer, frame);
+        var bytes = new byte[measurer.Size];
+        var writer = new FrameWriter(bytes);
+        Write(ref writer, frame);
+        return bytes;
+    }
 
     /// <summary>Returns null if the bytes are malformed, or have a version or a kind that this release does not know.</summary>
     public static Frame? Read(ReadOnlyMemory<byte> bytes)
@@ -89,102 +81,67 @@ internal static class HubFrameCodec
         return reader.HasFailed ? null : frame;
     }
 
-    private static FrameWriter Begin(Kind kind, int size, out byte[] bytes)
+    private static void Write(ref FrameWriter writer, Frame frame)
     {
-        bytes = new byte[HeaderBytes + size];
-        bytes[0] = Version;
-        bytes[1] = (byte)kind;
-        return new FrameWriter(bytes.AsSpan(HeaderBytes));
-    }
+        writer.Byte(Version);
 
-    private static byte[] Write(KnownInstances known)
-    {
-        var writer = Begin(Kind.KnownInstances, SizeOf(known.Identities), out var bytes);
-        writer.Texts(known.Identities);
-        return bytes;
-    }
-
-    private static byte[] Write(TablePart part)
-    {
-        var writer = Begin(Kind.TablePart, 3 * sizeof(ulong) + SizeOf(part.Routes.Span), out var bytes);
-        writer.Number(part.Version);
-        writer.Number(part.Offset);
-        writer.Number(part.Total);
-        writer.Numbers(part.Routes.Span);
-        return bytes;
-    }
-
-    private static byte[] Write(RouteChange change)
-    {
-        var size = sizeof(ulong) + SizeOf(change.Added) + SizeOf(change.Removed);
-        var writer = Begin(Kind.RouteChange, size, out var bytes);
-        writer.Number(change.Version);
-        writer.Numbers(change.Added);
-        writer.Numbers(change.Removed);
-        return bytes;
-    }
-
-    private static byte[] Write(Confirmation confirmation)
-    {
-        var writer = Begin(Kind.Confirmation, sizeof(ulong), out var bytes);
-        writer.Number(confirmation.Version);
-        return bytes;
-    }
-
-    private static byte[] Write(Delivery delivery)
-    {
-        var addressSize = SizeOf(delivery.Hub) + 1 + SizeOf(delivery.Names) + SizeOf(delivery.Excluded);
-        var writer = Begin(Kind.Delivery, addressSize + SizeOfForms(delivery.Forms), out var bytes);
-        writer.Text(delivery.Hub);
-        writer.Byte((byte)delivery.Kind);
-        writer.Texts(delivery.Names);
-        writer.Texts(delivery.Excluded);
-        WriteForms(ref writer, delivery.Forms);
-        return bytes;
-    }
-
-    private static byte[] Write(GroupChange change)
-    {
-        var size = SizeOf(change.Hub) + SizeOf(change.ConnectionId) + SizeOf(change.Group) + 1;
-        var writer = Begin(Kind.GroupChange, size, out var bytes);
-        writer.Text(change.Hub);
-        writer.Text(change.ConnectionId);
-        writer.Text(change.Group);
-        writer.Byte(change.IsAdded ? (byte)1 : (byte)0);
-        return bytes;
-    }
-
-    private static byte[] Write(ResultRequest request)
-    {
-        var addressSize = SizeOf(request.Hub) + SizeOf(request.ConnectionId) + SizeOf(request.InvocationId);
-        var writer = Begin(Kind.ResultRequest, addressSize + SizeOfForms(request.Forms), out var bytes);
-        writer.Text(request.Hub);
-        writer.Text(request.ConnectionId);
-        writer.Text(request.InvocationId);
-        WriteForms(ref writer, request.Forms);
-        return bytes;
-    }
-
-    private static byte[] Write(ConnectionReply reply)
-    {
-        var size = 1 + SizeOf(reply.Protocol) + SizeOf(reply.Completion.Span);
-        var writer = Begin(Kind.ConnectionReply, size, out var bytes);
-        writer.Byte((byte)reply.Outcome);
-        writer.Text(reply.Protocol);
-        writer.Bytes(reply.Completion.Span);
-        return bytes;
-    }
-
-    private static int SizeOfForms(SerializedMessage[] forms)
-    {
-        var size = sizeof(int);
-
-        foreach (var form in forms)
+        switch (frame)
         {
-            size += SizeOf(form.ProtocolName) + SizeOf(form.Serialized.Span);
+            case Delivery delivery:
+                writer.Byte((byte)Kind.Delivery);
+                writer.Text(delivery.Hub);
+                writer.Byte((byte)delivery.Kind);
+                writer.Texts(delivery.Names);
+                writer.Texts(delivery.Excluded);
+                WriteForms(ref writer, delivery.Forms);
+                break;
+            case RouteChange change:
+                writer.Byte((byte)Kind.RouteChange);
+                writer.Number(change.Version);
+                writer.Numbers(change.Added);
+                writer.Numbers(change.Removed);
+                break;
+            case Confirmation confirmation:
+                writer.Byte((byte)Kind.Confirmation);
+                writer.Number(confirmation.Version);
+                break;
+            case GroupChange change:
+                writer.Byte((byte)Kind.GroupChange);
+                writer.Text(change.Hub);
+                writer.Text(change.ConnectionId);
+                writer.Text(change.Group);
+                writer.Byte(change.IsAdded ? (byte)1 : (byte)0);
+                break;
+            case ResultRequest request:
+                writer.Byte((byte)Kind.ResultRequest);
+                writer.Text(request.Hub);
+                writer.Text(request.ConnectionId);
+                writer.Text(request.InvocationId);
+                WriteForms(ref writer, request.Forms);
+                break;
+            case ConnectionReply reply:
+                writer.Byte((byte)Kind.ConnectionReply);
+                writer.Byte((byte)reply.Outcome);
+                writer.Text(reply.Protocol);
+                writer.Bytes(reply.Completion.Span);
+                break;
+            case TablePart part:
+                writer.Byte((byte)Kind.TablePart);
+                writer.Number(part.Version);
+                writer.Number(part.Offset);
+                writer.Number(part.Total);
+                writer.Numbers(part.Routes.Span);
+                break;
+            case KnownInstances known:
+                writer.Byte((byte)Kind.KnownInstances);
+                writer.Texts(known.Identities);
+                break;
+            case Introduction:
+                writer.Byte((byte)Kind.Introduction);
+                break;
+            default:
+                throw new ArgumentOutOfRangeException(nameof(frame));
         }
-
-        return size;
     }
 
     private static void WriteForms(ref FrameWriter writer, SerializedMessage[] forms)

@@ -3,36 +3,24 @@ using System.Buffers.Binary;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// Writes the fields of a frame into a buffer of the right size. Texts are UTF-16, because UTF-8 would give two group names that differ
-/// only in a lone surrogate the same bytes, and so deliver one group's messages to the other.
+/// Writes the fields of a frame into a buffer of the right size. Without a buffer it only measures them. Texts are UTF-16, because UTF-8 would
+/// give two group names that differ only in a lone surrogate the same bytes, and so deliver one group's messages to the other.
 /// </summary>
 internal ref struct FrameWriter(Span<byte> buffer)
 {
-    private Span<byte> _rest = buffer;
+    private readonly Span<byte> _buffer = buffer;
+
+    /// <summary>The bytes of the fields so far.</summary>
+    public int Size { get; private set; }
 
     public static int SizeOf(string text) => checked(sizeof(int) + sizeof(char) * text.Length);
 
-    public static int SizeOf(IReadOnlyList<string> texts)
-    {
-        var size = sizeof(int);
+    public void Byte(byte value) => Take(1).Fill(value);
 
-        for (var i = 0; i < texts.Count; i++)
-        {
-            size = checked(size + SizeOf(texts[i]));
-        }
+    public void Count(int value) => BinaryPrimitives.TryWriteInt32LittleEndian(Take(sizeof(int)), value);
 
-        return size;
-    }
-
-    public static int SizeOf(ReadOnlySpan<byte> bytes) => sizeof(int) + bytes.Length;
-
-    public static int SizeOf(ReadOnlySpan<ulong> numbers) => sizeof(int) + sizeof(ulong) * numbers.Length;
-
-    public void Byte(byte value) => Take(1)[0] = value;
-
-    public void Count(int value) => BinaryPrimitives.WriteInt32LittleEndian(Take(sizeof(int)), value);
-
-    public void Number(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Take(sizeof(ulong)), value);
+    public void Number(ulong value) =>
+        BinaryPrimitives.TryWriteUInt64LittleEndian(Take(sizeof(ulong)), value);
 
     public void Numbers(ReadOnlySpan<ulong> values)
     {
@@ -47,15 +35,15 @@ internal ref struct FrameWriter(Span<byte> buffer)
     public void Bytes(ReadOnlySpan<byte> bytes)
     {
         Count(bytes.Length);
-        bytes.CopyTo(Take(bytes.Length));
+        bytes.TryCopyTo(Take(bytes.Length));
     }
 
     public void Text(string text)
     {
         Count(text.Length);
-        var target = Take(sizeof(char) * text.Length);
+        var target = Take(checked(sizeof(char) * text.Length));
 
-        for (var i = 0; i < text.Length; i++)
+        for (var i = 0; i < target.Length / sizeof(char); i++)
         {
             BinaryPrimitives.WriteUInt16LittleEndian(target[(sizeof(char) * i)..], text[i]);
         }
@@ -71,11 +59,11 @@ internal ref struct FrameWriter(Span<byte> buffer)
         }
     }
 
+    /// <summary>Returns the room for the next field, which is empty while it measures.</summary>
     private Span<byte> Take(int length)
     {
-        var taken = _rest[..length];
-        _rest = _rest[length..];
-        return taken;
+        Size = checked(Size + length);
+        return _buffer.IsEmpty ? [] : _buffer.Slice(Size - length, length);
     }
 }
 

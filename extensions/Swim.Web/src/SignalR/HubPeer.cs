@@ -3,11 +3,14 @@ namespace Swim.Web.SignalR;
 /// <summary>Another instance of the application. Any thread may use its routes and its outage, and only a turn may change the rest.</summary>
 internal sealed class HubPeer(NodeIdentity identity)
 {
+    public const int MaxOutageBytes = 4 << 20;
+
     public NodeIdentity Identity => identity;
 
     public RouteTable Routes { get; } = new();
 
-    public OutageBuffer Outage { get; } = new();
+    /// <summary>It is active while the peer is down. The messenger keeps what it accepted before, but accepts nothing more.</summary>
+    public FrameBuffer Outage { get; } = new(MaxOutageBytes);
 
     public ConfirmationRounds Rounds { get; } = new();
 

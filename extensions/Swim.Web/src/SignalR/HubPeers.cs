@@ -16,7 +16,6 @@ internal sealed class HubPeers(ITopic topic, TimeProvider clock)
     public static readonly TimeSpan TrustTime = TimeSpan.FromSeconds(3);
 
     private volatile HubPeer[] _all = [];
-    private volatile bool _hasLeft;
     private long _trustedUntil = long.MinValue;
 
     /// <summary>Only the <see cref="PeerFinder"/> replaces it.</summary>
@@ -27,11 +26,7 @@ internal sealed class HubPeers(ITopic topic, TimeProvider clock)
     }
 
     /// <summary>Whether this instance's member has left. The others then no longer dial it, so they do not wait for it if its connection breaks.</summary>
-    public bool HasLeft
-    {
-        get => _hasLeft;
-        set => _hasLeft = value;
-    }
+    public bool HasLeft { get; set; }
 
     /// <summary>The peers that are not down.</summary>
     public HubPeer[] Present => Array.FindAll(_all, peer => !peer.Outage.IsActive);

@@ -11,27 +11,35 @@ namespace Swim.Web.SignalR;
 /// <param name="refused">Is called when a send has found that a peer is down.</param>
 internal sealed class HubSender(ITopic topic, HubPeers peers, HubBackplaneTelemetry telemetry, Action refused)
 {
-    public HeldBackFrames HeldBack { get; } = new(telemetry);
+    /// <summary>The messages that were sent before this instance had joined. It is active until the start is over.</summary>
+    public FrameBuffer HeldBack { get; } = new(16 << 20);
 
     /// <summary>Delivers a message at this instance and holds it back for the others. Returns false, and does nothing, once the start is over.</summary>
     /// <inheritdoc cref="SendAsync"/>
     public bool TryHoldBack(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message)
     {
-        if (!HeldBack.IsHolding)
+        if (!HeldBack.IsActive)
         {
             return false;
         }
 
         var delivery = address with { Forms = Serialize(message, protocols, _ => true) };
-        var isHeld = HeldBack.TryAdd(WriteWithinLimit(delivery));
 
-        if (isHeld)
+        if (!HeldBack.TryAdd(WriteWithinLimit(delivery), out var isFull) && !isFull)
         {
-            hub.Deliver(delivery);
+            return false;
         }
 
-        return isHeld;
+        if (isFull)
+        {
+            telemetry.NotJoined();
+        }
+
+        hub.Deliver(delivery);
+        return true;
     }
+
+    public void DropHeldBack() => HeldBack.End(_ => telemetry.NotJoined());
 
     /// <summary>Sends a message to the connections of some audiences, at all instances.</summary>
     /// <param name="hub">The hub.</param>

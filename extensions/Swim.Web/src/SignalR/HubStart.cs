@@ -92,7 +92,7 @@ internal sealed class HubStart(
     {
         _step = Step.Over;
         _ready.TrySetResult();
-        sender.HeldBack.Drop();
+        sender.DropHeldBack();
     }
 
     private void BeginNextStep()

@@ -14,7 +14,7 @@ public sealed class HubTests
     {
         var (sender, client) = StartTwo();
         CutOff(sender, client.Hub);
-        var text = new string('x', OutageBuffer.MaxBytes / 3);
+        var text = new string('x', HubPeer.MaxOutageBytes / 3);
 
         Send(sender, text);
         Assert.Empty(Losses());

@@ -1,21 +1,18 @@
 namespace Swim.Web.SignalR;
 
-/// <summary>
-/// The hub messages for a peer that is down but may return. The messenger keeps what it accepted before the peer was declared down, but
-/// accepts nothing more, so the later messages wait here. Any thread may use it.
-/// </summary>
-internal sealed class OutageBuffer
+/// <summary>Keeps hub messages for a time in which they cannot be sent, and then hands them over in their order. Any thread may use it.</summary>
+internal sealed class FrameBuffer(int maxBytes)
 {
-    public const int MaxBytes = 4 << 20;
-
     private readonly Lock _lock = new();
 
-    // It is null unless the peer is down.
+    // It is null outside of such a time.
     private volatile List<byte[]>? _frames;
     private int _bytes;
     private bool _isClosed;
 
     public bool IsActive => _frames is not null;
+
+    public bool HasFrames => _frames is { Count: > 0 };
 
     public void Begin()
     {
@@ -25,12 +22,12 @@ internal sealed class OutageBuffer
         }
     }
 
-    /// <summary>Returns false if the peer is not down, or if the buffer is full.</summary>
+    /// <summary>Returns false if it is not active, or is full.</summary>
     public bool TryAdd(byte[] frame, out bool isFull)
     {
         lock (_lock)
         {
-            isFull = _frames is not null && _bytes + frame.Length > MaxBytes;
+            isFull = _frames is not null && _bytes + frame.Length > maxBytes;
 
             if (_frames is null || isFull)
             {
@@ -54,7 +51,7 @@ internal sealed class OutageBuffer
         }
     }
 
-    /// <summary>Ends the last outage. A sender may still know a peer that is forgotten, and must not keep a frame that is never reported.</summary>
+    /// <summary>Ends it for good. A sender may still know a peer that is forgotten, and must not keep a frame that is never reported.</summary>
     public void Close(Action<byte[]> handle)
     {
         lock (_lock)
