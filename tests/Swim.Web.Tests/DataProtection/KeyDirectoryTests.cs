@@ -131,7 +131,7 @@ public sealed class KeyDirectoryTests : IDisposable
 
         one.CreateKey();
         Assert.Contains("cannot be saved", Assert.Single(one.Problems));
-        Assert.True(one.HasLogged(103));
+        await Deadline.UntilAsync(() => one.HasLogged(103), () => "the problem is logged");
         Assert.Equal("ann", await one.UserOfAsync(await one.LogInAsync("ann")));
 
         File.Delete(_folder["one"]);

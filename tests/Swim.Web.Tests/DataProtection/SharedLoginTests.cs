@@ -106,6 +106,22 @@ public sealed class SharedLoginTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
+    public async Task An_instance_whose_seed_stays_silent_makes_a_key_without_a_request()
+    {
+        await using var silent = new Relay();
+        await using var one = await LoginSite.StartAsync(new() { Swim = JoinLongerThanTheStartWaits });
+
+        await Deadline.UntilAsync(() => one.KeyIds.Length == 1, () => "the instance makes a key");
+
+        void JoinLongerThanTheStartWaits(SwimOptions options)
+        {
+            options.Seeds.Add($"{silent.EndPoint}");
+            options.AloneAfter = TimeSpan.FromSeconds(6);
+        }
+    }
+
+    [Fact]
     public async Task The_last_instance_says_that_the_keys_end()
     {
         await using var one = await LoginSite.StartAsync();

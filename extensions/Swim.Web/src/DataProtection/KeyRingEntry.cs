@@ -70,8 +70,9 @@ internal sealed class KeyRingEntry
             using var reader = XmlReader.Create(new StringReader(xml));
             return From(XElement.Load(reader));
         }
-        catch (XmlException)
+        catch (Exception exception) when (exception is XmlException or ArgumentException)
         {
+            // The reader accepts some names that the writer refuses, such as one with the prefix xmlns.
             return null;
         }
     }

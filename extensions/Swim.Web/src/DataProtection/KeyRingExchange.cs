@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Exchanges entries with the other instances of the application.
+/// Exchanges entries with the other instances of the application. It exists only once the rule of transport has been checked.
 /// <para>
 /// An exchange is a series of calls in which both sides name what they have, and send what the other lacks, until their rings are equal.
 /// Each instance repeats it with every other one until that has succeeded for its current ring. A process never forgets an entry, so this
@@ -12,137 +12,86 @@ namespace Swim.Web.DataProtection;
 /// </para>
 /// </summary>
 internal sealed class KeyRingExchange(
-    string application,
-    ISwimMessenger messenger,
+    IExtensionEffects effects,
+    TransportRule rule,
     KeyRingStore store,
     KeyRingProblems problems,
-    TimeProvider clock,
-    ILogger logger
-) : IMessageHandler
+    ILogger logger,
+    Action ended
+)
 {
-    private const int MaxReadableName = 60;
-
     // A full ring of usual keys takes about ten calls.
     private const int MaxCalls = 2_000;
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    private const long RetryAfter = TimeSpan.TicksPerSecond;
 
     // A crashed instance fails calls until it is declared down, which is no problem of the key ring.
-    private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(30);
+    private const long ReportAfter = 30 * TimeSpan.TicksPerSecond;
 
-    private readonly Lock _lock = new();
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+
     private readonly Dictionary<NodeIdentity, Peer> _peers = [];
-    private TransportRule? _rule;
-    private Func<NodeIdentity>? _self;
 
-    /// <summary>The name of the calls. Each application has its own, so members of other applications get none.</summary>
-    public string Topic { get; } =
-        application.Length <= MaxReadableName && application.All(one => one is > ' ' and <= '~')
-            ? $"data-protection.{application}"
-            : $"data-protection#{KeyRingEntry.HashOf(application)}";
+    public bool HasPeers => _peers.Count > 0;
 
-    /// <summary>Lets entries travel. Before this call nothing is sent or answered.</summary>
-    public void Open(TransportRule rule, Func<NodeIdentity> self)
-    {
-        lock (_lock)
-        {
-            _rule = rule;
-            _self = self;
-        }
-    }
+    /// <summary>Whether another instance has confirmed the current ring.</summary>
+    public bool IsConfirmed => _peers.Values.Any(peer => peer.ConfirmedVersion == store.Replica.Version);
 
-    /// <summary>Starts the exchanges that are due.</summary>
+    /// <summary>Whether this instance has a key, and also all that some other instance had.</summary>
+    public bool HasKeysOfOthers =>
+        store.Replica.KeyCount > 0 && _peers.Values.Any(peer => peer.ConfirmedVersion is not null);
+
+    /// <summary>Whether each other instance has answered, or has been reported as a problem.</summary>
+    public bool HasHeardAll =>
+        _peers.Values.All(peer => peer.ConfirmedVersion is not null || peer.IsReported);
+
+    /// <summary>When the next failed exchange is to be repeated.</summary>
+    public long RetryAt => _peers.Values.Min(peer => (long?)peer.RetryAt) ?? MemberClock.Never;
+
+    /// <summary>Begins the exchanges that a new instance, a change of the ring or an earlier failure makes due.</summary>
+    public void BeginDue() => Begin(peer => effects.Now.Ticks >= peer.RetryAt);
+
+    /// <summary>Begins the exchanges that are due, and repeats the failed ones at once.</summary>
     /// <param name="evenIfConfirmed">Whether to ask also the instances that have the current ring, because they may have more by now.</param>
-    /// <returns>For each other instance, whether it has confirmed the current ring. The tasks do not fail.</returns>
-    public Task<bool>[] Share(bool evenIfConfirmed = false)
+    /// <returns>Tells whether each of these instances has confirmed the current ring, or has failed to.</returns>
+    public Func<bool> Share(bool evenIfConfirmed = false)
     {
-        lock (_lock)
-        {
-            if (_self is null)
-            {
-                return [];
-            }
+        var version = store.Replica.Version;
+        Begin(peer => evenIfConfirmed || peer.RetryAt != MemberClock.Never);
+        var awaited = _peers.Values.Select(peer => (Peer: peer, peer.Ends)).ToList();
+        return () => awaited.TrueForAll(one => HasEnded(one.Peer, one.Ends));
 
-            FollowReceivers(_self());
-            var version = store.Replica.Version;
-
-            foreach (var peer in _peers.Values)
-            {
-                var isDue = peer.Exchange.IsCompleted && (evenIfConfirmed || peer.NeedsRetry);
-
-                if (isDue || peer.Version != version)
-                {
-                    peer.Version = version;
-                    peer.Exchange = Task.Run(() => ExchangeAsync(peer));
-                }
-            }
-
-            return [.. _peers.Values.Select(peer => peer.Exchange)];
-        }
+        bool HasEnded(Peer peer, int ends) =>
+            !peer.IsRunning || (peer.Ends > ends && peer.Version >= version);
     }
 
-    /// <summary>How many other instances there are, and how many of them have confirmed their latest exchange.</summary>
-    public (int Others, int Confirmed) CountConfirmations()
+    /// <summary>Takes the entries of a call, and replies with those that the caller lacks.</summary>
+    public void Answer(SwimMessage message)
     {
-        lock (_lock)
+        if (!rule.Allows(message.Sender.EndPoint.Address))
         {
-            var exchanges = _peers.Values.Select(peer => peer.Exchange);
-            return (
-                _peers.Count,
-                exchanges.Count(one => one is { IsCompletedSuccessfully: true, Result: true })
+            message.Fail("Without keys of the cluster, it shares its key ring only on loopback.");
+        }
+        else if (KeyRingMessage.Read(message.Payload.Span) is { } call)
+        {
+            Receive(
+                call,
+                message.Sender,
+                () => message.Reply(store.Replica.MessageFor(call.Names).ToBytes())
             );
-        }
-    }
-
-    public ValueTask HandleAsync(SwimMessage message, CancellationToken cancellationToken)
-    {
-        if (TryAnswer(message.Sender, message.Payload.Span, out var reply, out var refusal))
-        {
-            message.Reply(reply);
         }
         else
         {
-            message.Fail(refusal);
+            message.Fail("It cannot read the message. Run the same version of Swim.Web at all instances.");
         }
-
-        return ValueTask.CompletedTask;
     }
 
-    /// <summary>Takes the entries of a call, and makes the reply with those that the caller lacks.</summary>
-    public bool TryAnswer(
-        NodeIdentity caller,
-        ReadOnlySpan<byte> payload,
-        out byte[] reply,
-        out string refusal
-    )
+    /// <summary>Forgets the instances that are gone, and notes the new ones.</summary>
+    public void FollowReceivers()
     {
-        reply = [];
-        refusal = "";
+        var receivers = effects.Topic.Receivers;
 
-        if (!Allows(caller))
-        {
-            refusal = "Without keys of the cluster, it shares its key ring only on loopback.";
-            return false;
-        }
-
-        if (KeyRingMessage.Read(payload) is not { } call)
-        {
-            refusal = "It cannot read the message. Run the same version of Swim.Web at all instances.";
-            return false;
-        }
-
-        Receive(call, caller);
-        reply = store.Replica.MessageFor(call.Names).ToBytes();
-        return true;
-    }
-
-    private bool Allows(NodeIdentity member) => _rule?.Allows(member.EndPoint.Address) == true;
-
-    private void FollowReceivers(NodeIdentity self)
-    {
-        var receivers = messenger.GetReceivers(Topic).Where(one => !one.HasSameAddress(self)).ToHashSet();
-
-        foreach (var gone in _peers.Keys.Where(one => !receivers.Contains(one)).ToList())
+        foreach (var gone in _peers.Keys.Except(receivers).ToList())
         {
             _peers.Remove(gone);
             problems.Clear($"{gone}");
@@ -154,109 +103,142 @@ internal sealed class KeyRingExchange(
         }
     }
 
-    private void Receive(KeyRingMessage message, NodeIdentity sender)
+    /// <summary>A running exchange needs no second one beside it, because it ends only when it has carried the current ring.</summary>
+    private void Begin(Func<Peer, bool> isDue)
     {
-        foreach (var entry in store.Add(message.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>()))
-        {
-            KeyRingLog.Received(logger, entry.Name, sender);
-        }
-    }
+        FollowReceivers();
+        var version = store.Replica.Version;
 
-    private async Task<bool> ExchangeAsync(Peer peer)
-    {
-        try
+        foreach (
+            var peer in _peers.Values.Where(one => !one.IsRunning && (one.Version != version || isDue(one)))
+        )
         {
-            var obstacle = Allows(peer.Identity)
-                ? await CallUntilEqualAsync(peer.Identity).ConfigureAwait(false)
-                : "It is not on loopback, and the cluster has no keys. Set Swim:KeysFile or Swim:Keys.";
-            Conclude(peer, obstacle, needsRetry: false);
-            return obstacle is null;
-        }
-        catch (SwimMessageException exception)
-        {
-            Conclude(peer, exception.Message, needsRetry: true);
-            return false;
-        }
-        catch (ObjectDisposedException)
-        {
-            // This member has stopped.
-            return false;
-        }
-    }
+            peer.Version = version;
+            peer.RetryAt = MemberClock.Never;
 
-    /// <summary>Returns null once both rings are equal, or else an obstacle that a repetition would meet again.</summary>
-    private async Task<string?> CallUntilEqualAsync(NodeIdentity member)
-    {
-        var call = store.Replica.MessageFor(null);
-        string[]? theirNames = null;
-
-        for (var calls = 0; calls < MaxCalls; calls++)
-        {
-            var payload = await messenger
-                .CallAsync(member, Topic, call.ToBytes(), CallTimeout)
-                .ConfigureAwait(false);
-
-            if (KeyRingMessage.Read(payload.Span) is not { } reply)
+            if (rule.Allows(peer.Identity.EndPoint.Address))
             {
-                return "Its reply cannot be read. Run the same version of Swim.Web at all instances.";
+                peer.IsRunning = true;
+                Call(new Step(peer, store.Replica.MessageFor(null), TheirNames: null, Number: 1));
             }
-
-            Receive(reply, member);
-            var ownNames = call.Names;
-            call = store.Replica.MessageFor(reply.Names);
-
-            if (call.Entries.Length == 0 && !reply.Names.Except(call.Names).Any())
+            else
             {
-                return null;
-            }
-
-            // If a call has changed neither ring, one side refuses what the other sends.
-            if (ownNames.SequenceEqual(call.Names) && theirNames?.SequenceEqual(reply.Names) == true)
-            {
-                break;
-            }
-
-            theirNames = reply.Names;
-        }
-
-        return $"One of the two refuses entries of the other. {KeyRingStore.FullRing}";
-    }
-
-    private void Conclude(Peer peer, string? obstacle, bool needsRetry)
-    {
-        lock (_lock)
-        {
-            peer.NeedsRetry = needsRetry;
-            peer.FailingSince = obstacle is null ? null : peer.FailingSince ?? clock.GetTimestamp();
-
-            if (peer.FailingSince is not { } since)
-            {
-                problems.Clear($"{peer.Identity}");
-            }
-            else if (
-                _peers.ContainsKey(peer.Identity)
-                && (!needsRetry || clock.GetElapsedTime(since) >= ReportAfter)
-            )
-            {
-                problems.Report(
-                    $"{peer.Identity}",
-                    $"The Data Protection keys cannot be shared with {peer.Identity}, so a login at one instance may not count at the other. {obstacle}"
+                Report(
+                    peer,
+                    "It is not on loopback, and the cluster has no keys. Set Swim:KeysFile or Swim:Keys."
                 );
             }
         }
     }
 
+    private void Call(Step step) =>
+        effects.Call(step.Peer.Identity, step.Call.ToBytes(), CallTimeout, end => Replied(step, end));
+
+    private void Replied(Step step, CallEnd end)
+    {
+        var peer = step.Peer;
+
+        if (end.Reply is not { } payload)
+        {
+            peer.RetryAt = effects.Now.Ticks + RetryAfter;
+            peer.FailingSince ??= effects.Now.Ticks;
+            var isLasting = effects.Now.Ticks - peer.FailingSince >= ReportAfter;
+            End(peer, isLasting && end.Failure is SwimMessageException ? end.Failure.Message : null);
+        }
+        else if (KeyRingMessage.Read(payload.Span) is { } reply)
+        {
+            Receive(reply, peer.Identity, () => Continue(step, reply.Names));
+        }
+        else
+        {
+            End(peer, "Its reply cannot be read. Run the same version of Swim.Web at all instances.");
+        }
+    }
+
+    private void Continue(Step step, string[] theirNames)
+    {
+        var peer = step.Peer;
+
+        // The version is read first, because another thread may add an entry that the call lacks.
+        peer.Version = store.Replica.Version;
+        var call = store.Replica.MessageFor(theirNames);
+
+        // If a call has changed neither ring, one side refuses what the other sends.
+        var isStuck =
+            step.Call.Names.SequenceEqual(call.Names) && step.TheirNames?.SequenceEqual(theirNames) == true;
+
+        if (call.Entries.Length == 0 && !theirNames.Except(call.Names).Any())
+        {
+            peer.ConfirmedVersion = peer.Version;
+            peer.FailingSince = null;
+            peer.IsReported = false;
+            problems.Clear($"{peer.Identity}");
+            End(peer, obstacle: null);
+        }
+        else if (isStuck || step.Number == MaxCalls)
+        {
+            End(peer, $"One of the two refuses entries of the other. {KeyRingStore.FullRing}");
+        }
+        else
+        {
+            Call(new Step(peer, call, theirNames, step.Number + 1));
+        }
+    }
+
+    /// <summary>Adds the entries of a message, and continues when the new ones are saved, so that a confirmed entry survives a crash.</summary>
+    private void Receive(KeyRingMessage message, NodeIdentity sender, Action then)
+    {
+        var added = store.Replica.Add(message.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>());
+        added.ForEach(entry => KeyRingLog.Received(logger, entry.Name, sender));
+
+        if (added.Count > 0)
+        {
+            store.BeginSync(effects, then);
+        }
+        else
+        {
+            then();
+        }
+    }
+
+    private void End(Peer peer, string? obstacle)
+    {
+        peer.IsRunning = false;
+        peer.Ends++;
+
+        if (obstacle is not null && _peers.ContainsValue(peer))
+        {
+            Report(peer, obstacle);
+        }
+
+        ended();
+    }
+
+    private void Report(Peer peer, string obstacle)
+    {
+        peer.IsReported = true;
+        problems.Report(
+            $"{peer.Identity}",
+            $"The Data Protection keys cannot be shared with {peer.Identity}, so a login at one instance may not count at the other. {obstacle}"
+        );
+    }
+
+    /// <summary>One call of an exchange, with the names that the reply before it had.</summary>
+    private sealed record Step(Peer Peer, KeyRingMessage Call, string[]? TheirNames, int Number);
+
     private sealed class Peer(NodeIdentity identity)
     {
         public NodeIdentity Identity => identity;
 
-        /// <summary>The version of the replica at which the latest exchange began; null before the first.</summary>
+        /// <summary>The version of the replica that the latest call was made from; null before the first.</summary>
         public int? Version { get; set; }
+        public int? ConfirmedVersion { get; set; }
+        public bool IsRunning { get; set; }
 
-        public Task<bool> Exchange { get; set; } = Task.FromResult(false);
-
-        public bool NeedsRetry { get; set; }
-
+        /// <summary>How many exchanges have ended.</summary>
+        public int Ends { get; set; }
+        public long RetryAt { get; set; } = MemberClock.Never;
         public long? FailingSince { get; set; }
+        public bool IsReported { get; set; }
     }
 }

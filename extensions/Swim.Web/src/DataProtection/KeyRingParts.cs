@@ -16,42 +16,33 @@ internal sealed class KeyRingParts
         var chosenName = services
             .GetRequiredService<IOptions<DataProtectionOptions>>()
             .Value.ApplicationDiscriminator;
-        Application = string.IsNullOrEmpty(chosenName) ? DefaultNameOf(services) : chosenName;
-        Member = services.GetRequiredKeyedService<SwimService>(cluster);
-        Logger = Member.WithNames(loggers.CreateLogger<KeyRingService>());
-        Problems = new KeyRingProblems(Member.SetHint, Logger);
+        var application = string.IsNullOrEmpty(chosenName) ? DefaultNameOf(services) : chosenName;
+        var member = services.GetMemberContext(cluster);
+        var logger = member.CreateLogger(loggers.CreateLogger<KeyRingService>());
+        Problems = new KeyRingProblems(member.SetHint, logger);
 
         // A test host neither reads the keys of production nor adds its own to them.
-        directory = Member.Isolation is null ? directory : null;
+        directory = member.IsTestHost ? null : directory;
         Store = new KeyRingStore(
-            directory is null ? null : new KeyDirectory(directory, loggers, Logger),
+            directory is null ? null : new KeyDirectory(directory, loggers, logger),
             Problems
         );
-        Exchange = new KeyRingExchange(
-            Application,
-            Member.Messenger,
-            Store,
-            Problems,
-            TimeProvider.System,
-            Logger
-        );
-        Waits = new KeyRingWaits(Store, Exchange, Member.HostStart.WaitFor, TimeProvider.System);
+        Extension = KeyRingExtension.Attach(member, application, Store, Problems, MakeKey, logger);
+        Waits = new KeyRingWaits(Store.Replica, Extension, member);
         Repository = new SwimXmlRepository(Store, Waits);
+
+        // Data Protection makes a key when it is asked for its default one and has none.
+        Task MakeKey() =>
+            Task.FromResult(services.GetRequiredService<SharedKeyRing>().GetCurrentKeyRing().DefaultKeyId);
     }
 
-    public string Application { get; }
-    public ILogger Logger { get; }
-    public SwimService Member { get; }
     public KeyRingProblems Problems { get; }
     public KeyRingStore Store { get; }
-    public KeyRingExchange Exchange { get; }
+    public KeyRingExtension Extension { get; }
     public KeyRingWaits Waits { get; }
     public SwimXmlRepository Repository { get; }
 
     /// <summary>The name of an application that sets none, which is usually that of its assembly.</summary>
     public static string DefaultNameOf(IServiceProvider services) =>
         services.GetService<IHostEnvironment>()?.ApplicationName is { Length: > 0 } name ? name : "default";
-
-    public KeyRingService CreateService(SharedKeyRing ring) =>
-        new(Application, Member, Store, Exchange, Waits, ring, Problems, Logger);
 }

@@ -32,7 +32,7 @@ internal static class KeyRingRegistration
         services.AddLogging();
         services.AddSingleton(provider => new KeyRingParts(provider, cluster, directory));
         services.AddSingleton(CreateRing);
-        services.AddSingleton<IHostedService>(provider => Parts(provider).CreateService(Ring(provider)));
+        services.AddSingleton<IHostedService>(provider => new KeyRingService(Parts(provider).Extension));
         services.AddSingleton<IStartupFilter>(provider => new StartupGate(Parts(provider).Waits));
         services.AddOptions<KeyManagementOptions>().Configure<KeyRingParts>(SetRepository);
         services.AddOptions<KeyManagementOptions>().PostConfigure<KeyRingParts>(SetRepository);

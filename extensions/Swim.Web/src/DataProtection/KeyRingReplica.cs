@@ -16,7 +16,7 @@ internal sealed class KeyRingReplica
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, KeyRingEntry> _entries = new(StringComparer.Ordinal);
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _changed = new();
     private volatile int _keyCount;
     private volatile int _version;
 
@@ -25,7 +25,7 @@ internal sealed class KeyRingReplica
 
     public int KeyCount => _keyCount;
 
-    /// <summary>Completes at the next change.</summary>
+    /// <summary>Completes at the next change, on the thread that makes it.</summary>
     public Task Changed => Volatile.Read(ref _changed).Task;
 
     public KeyRingEntry[] Entries
@@ -53,6 +53,7 @@ internal sealed class KeyRingReplica
     {
         var ordered = InSafeOrder(entries);
         var added = new List<KeyRingEntry>();
+        TaskCompletionSource? changed = null;
 
         lock (_lock)
         {
@@ -67,11 +68,11 @@ internal sealed class KeyRingReplica
             if (added.Count > 0)
             {
                 _version++;
-                var next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                Interlocked.Exchange(ref _changed, next).SetResult();
+                changed = Interlocked.Exchange(ref _changed, new TaskCompletionSource());
             }
         }
 
+        changed?.SetResult();
         return added;
     }
 

@@ -1,3 +1,5 @@
+using Swim.Host;
+
 namespace Swim.Web.DataProtection;
 
 /// <summary>Keeps the replica and the directory, if there is one, in step.</summary>
@@ -41,24 +43,38 @@ internal sealed class KeyRingStore
 
     public string? DirectoryName => _directory?.FullName;
 
-    /// <summary>Adds entries and saves them, and returns those that were new.</summary>
-    public List<KeyRingEntry> Add(IEnumerable<KeyRingEntry> entries)
+    /// <summary>Adds entries and saves them.</summary>
+    public void Add(IEnumerable<KeyRingEntry> entries)
     {
-        var added = Replica.Add(entries);
-
-        if (added.Count > 0)
+        if (Replica.Add(entries).Count > 0)
         {
             SyncDirectory();
         }
+    }
 
-        return added;
+    /// <summary>Syncs the directory as an errand, and then calls back in a turn. Without a directory it calls back at once.</summary>
+    public void BeginSync(IExtensionEffects effects, Action ended)
+    {
+        if (_directory is null)
+        {
+            ended();
+            return;
+        }
+
+        effects.Begin(Sync, _ => ended());
+
+        Task Sync()
+        {
+            SyncDirectory();
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>
     /// Takes in what other programs have put into the directory, and writes what it lacks. A failure is only reported, because the ring
     /// still works from memory, and a later call tries again.
     /// </summary>
-    public void SyncDirectory()
+    private void SyncDirectory()
     {
         if (_directory is null)
         {
@@ -74,11 +90,13 @@ internal sealed class KeyRingStore
                 _directory.Write(Replica.Entries, stored);
                 _problems.Clear(Subject);
             }
-            catch (Exception exception) when (KeyDirectory.IsFailure(exception))
+            catch (Exception exception)
             {
+                // The message of an unexpected exception could quote a key.
+                var reason = KeyDirectory.IsFailure(exception) ? exception.Message : exception.GetType().Name;
                 _problems.Report(
                     Subject,
-                    $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {exception.Message}"
+                    $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {reason}"
                 );
             }
         }
