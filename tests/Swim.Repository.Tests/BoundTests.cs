@@ -29,21 +29,20 @@ public sealed class BoundTests
     private static readonly string[] Unbounded =
     [
         // They end with a token that was cancelled, or with the member.
-        "BackplaneService.cs: part()",
         "ClusterOwnership.cs: _following",
-        "JobRunner.cs: _changed.Reader.WaitToReadAsync(CancellationToken.None)",
-        "JobRunner.cs: following",
+        "JobRunner.cs: driver.Shared._ended.Task",
         "SwimNode.cs: _readers.FirstActive",
         "SwimService.Sharing.cs: _started.Task",
-        "ReadinessService.cs: _running",
+        "ChannelSocket.cs: _socket!.ReceiveAsync(_connection.Frames.Room)",
         "ServiceDirectory.cs: _started.Task",
         // The loop answers each request that it took, also when it stops.
-        "JobRunner.cs: _sharing",
         "NodeLoop.cs: result.Task",
         "StateWrites.cs: Task.WhenAny(written.Task,loop.Completion)",
         "StateWrites.cs: written.Task",
         // What is waited for has a token or a timeout of its own.
-        "Backplane.Sending.cs: publishing",
+        "RemovalSender.cs: publishing",
+        "ClosedPorts.cs: socket.ReceiveAsync(newbyte[1],timeout)",
+        "SwimService.Stopping.cs: finishing",
         "ClosedPorts.cs: Task.WhenAll(checks)",
         "ClusterHybridCache.Changes.cs: change",
         "ClusterHybridCache.Changes.cs: removing",
@@ -59,15 +58,17 @@ public sealed class BoundTests
         "RecentWrites.cs: previous",
         "RecentWrites.cs: send()",
         "SecondLevel.cs: reading",
-        "SwimService.cs: Task.WhenAll(Dependents.Select(one=>one.DisposeAsync().AsTask()))",
-        "LeaseRunner.cs: ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing|ConfigureAwaitOptions.ForceYielding)",
+        "SwimService.cs: Task.WhenAll(_databases.Select(one=>one.DisposeAsync().AsTask()))",
         "NodeMessenger.Transmitting.cs: ending",
         "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
         // It has completed.
+        "Extension.cs: ended.GetAwaiter().GetResult()",
         "ReadinessCheck.cs: run",
+        // An errand holds up neither its extension nor the member.
+        "Extension.cs: errand()",
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.
         "JobLock.cs: Handle.DisposeAsync()",
-        "JobRunner.cs: work",
+        "JobWork.cs: work",
     ];
 
     [Fact]
@@ -110,17 +111,16 @@ public sealed class BoundTests
             .Select(name => name?.Text)
             .ToHashSet();
 
-        Offenders.AssertNone(
+        var unbounded =
             from node in nodes
             let wait = Waited(node)
             where
                 wait is not null
                 && !Regex.IsMatch(wait, @"[tT]oken\b(?!\.None)|\bstop\b|WaitAsync\(|Delay\(|CancelAsync")
             where !own.Contains(Regex.Match(wait, @"(\w+)\(").Groups[1].Value)
-            let entry = $"{Path.GetFileName(node.SyntaxTree.FilePath)}: {wait}"
-            where !Unbounded.Contains(entry)
-            select entry
-        );
+            select $"{Path.GetFileName(node.SyntaxTree.FilePath)}: {wait}";
+
+        Offenders.AssertNone(unbounded.Except(Unbounded));
     }
 
     private static string? Waited(SyntaxNode node) =>

@@ -132,7 +132,11 @@ public sealed class OutsideWorldTests
         Offenders.AssertNone(
             UsersOf(outside)
                 .Where(room =>
-                    room.Split('/') is ["Swim.Host", not ("Sockets" or "Node" or "Pages" or "Hosting")]
+                    room.Split('/')
+                        is [
+                            "Swim.Host",
+                            not ("Scheduling" or "Sockets" or "Extending" or "Node" or "Pages" or "Hosting"),
+                        ]
                 )
         );
 

@@ -41,6 +41,7 @@ public sealed class RoomTests
         ["Removing"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Sharing"] = ["Member", "Options", "Telemetry", "Wire"],
         ["Signing"] = ["Member", "Options", "Wire"],
+        ["Scheduling"] = ["Member"],
         ["Sockets"] =
         [
             "Identity",
@@ -50,11 +51,12 @@ public sealed class RoomTests
             "Messaging",
             "Options",
             "Remembering",
+            "Scheduling",
             "Sharing",
             "Telemetry",
             "Wire",
         ],
-        ["Extending"] = ["Member", "Messaging", "Options", "Sharing", "Telemetry", "Wire"],
+        ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
         ["Node"] =
         [
             "Diagnosis",
@@ -68,6 +70,7 @@ public sealed class RoomTests
             "Recording",
             "Remembering",
             "Removing",
+            "Scheduling",
             "Sharing",
             "Signing",
             "Sockets",

@@ -23,7 +23,7 @@ public static class DashboardPageExtensions
     /// <summary>The pages of a member that has started. A service and its node have the same.</summary>
     internal static MemberPages GetPages(this ISwimCluster cluster)
     {
-        var node = SwimService.NodeOf(cluster);
+        var node = cluster as SwimNode ?? (cluster as SwimService)?.Running;
         return PagesOfMember.GetValue(node ?? cluster, member => new MemberPages(member, node));
     }
 }

@@ -48,7 +48,7 @@ internal sealed partial class SwimService
     }
 
     /// <summary>A tool may return from its main method without stopping its host, and what it has sent must still arrive.</summary>
-    private void FinishAtExit(object? sender, EventArgs arguments)
+    public void FinishAtExit(object? sender, EventArgs arguments)
     {
         using var limit = new CancellationTokenSource(2 * Settings.LeaveTimeout);
         _context?.FinishAsync(Ending.Exit, limit.Token).Wait(3 * Settings.LeaveTimeout);

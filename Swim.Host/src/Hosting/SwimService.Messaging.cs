@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
@@ -47,8 +46,4 @@ internal sealed partial class SwimService
             .WaitAsync(Settings.LeaveTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    /// <summary>Wraps the logger of an extension, so that its entries have the names of members and no control codes.</summary>
-    public ILogger WithNames(ILogger logger) =>
-        new NamingLog(logger) { Names = () => Running is { } node ? new KnownNames(node.Snapshot) : null };
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Host;
@@ -8,12 +7,6 @@ internal sealed partial class SwimService
 {
     /// <summary>Whether the host stops, and the member told the others to send it no new work.</summary>
     public bool IsDraining { get; private set; }
-
-    /// <summary>Ends what another member takes over, such as jobs. The host may stop its services in any order, or all at once.</summary>
-    public ConcurrentBag<Func<CancellationToken, Task>> BeforeLeaving { get; } = [];
-
-    /// <summary>Ends what needs the member until its end. A host that was not stopped disposes its services in any order.</summary>
-    public ConcurrentBag<IAsyncDisposable> Dependents { get; } = [];
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
@@ -28,15 +21,15 @@ internal sealed partial class SwimService
 
         try
         {
-            var ending = Task.WhenAll(BeforeLeaving.Select(end => end(cancellationToken)).Append(finishing));
-
             // Work in progress may need the other members, so the member does not leave at once.
             if (Settings.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)
             {
                 await DrainAsync(node, time, cancellationToken).ConfigureAwait(false);
             }
 
-            await ending.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await finishing
+                .WaitAsync(cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await node.LeaveAsync(cancellationToken)
                 .WaitAsync(Settings.LeaveTimeout, cancellationToken)
                 .ConfigureAwait(false);

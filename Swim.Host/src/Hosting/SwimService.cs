@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
@@ -18,7 +19,6 @@ internal delegate SwimNode NodeStarter(SwimNodeOptions options);
 /// </summary>
 internal sealed partial class SwimService(IServiceProvider services, string name)
     : ISwimCluster,
-        ITraitsRequester,
         IHostedLifecycleService,
         IAsyncDisposable,
         IDisposable
@@ -26,6 +26,9 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     private readonly TaskCompletionSource<SwimNode> _started = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
+
+    // They remove their rows while the member still runs. A host that was not stopped disposes its services in any order.
+    private readonly ConcurrentBag<DatabaseSeedProvider> _databases = [];
 
     private HostStart? _hostStart;
     private FileSeedProvider? _seedsFile;
@@ -63,7 +66,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public IReadOnlyList<SwimHint> Hints => Node.Hints;
 
-    public SwimNodeOptions NodeOptions => ((ITraitsRequester)Node).NodeOptions;
+    public SwimNodeOptions NodeOptions => Node.Options;
 
     private ILogger Logger =>
         field ??= new QueuedLog(
@@ -80,10 +83,6 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             : throw new InvalidOperationException(
                 "The member starts after all other services of the host. Wait for it with WaitUntilActiveAsync or WatchAsync."
             );
-
-    /// <summary>The running node behind a cluster. It is null for a service that is not running, and for a fake cluster.</summary>
-    public static SwimNode? NodeOf(ISwimCluster cluster) =>
-        cluster as SwimNode ?? (cluster as SwimService)?.Running;
 
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         Running?.SetHint(kind, subject, text);
@@ -151,7 +150,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
             foreach (var database in prepared.SeedProviders.OfType<DatabaseSeedProvider>())
             {
-                Dependents.Add(database);
+                _databases.Add(database);
                 database.Start(Running);
             }
 
@@ -196,7 +195,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     public async ValueTask DisposeAsync()
     {
         await FinishBeforeDisposalAsync().ConfigureAwait(false);
-        await Task.WhenAll(Dependents.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(_databases.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
 
         if (Running is { } node)
         {

@@ -4,13 +4,10 @@ namespace Swim.Host;
 internal sealed partial class NodeMessenger
 {
     /// <inheritdoc cref="Subscribe"/>
-    public ISwimSubscription SubscribeReserved(string name) => SubscribeAs(name, NameOwners.Of(name));
-
-    /// <summary>Subscribes a feature to its name. A messenger that wraps the member's own treats the feature like the application.</summary>
-    public static ISwimSubscription SubscribeFeature(ISwimMessenger messenger, string name, NameOwner owner)
+    public ISwimSubscription SubscribeReserved(string name)
     {
-        MessageBounds.RequireMessageName(name, nameof(name));
-        return messenger is NodeMessenger own ? own.SubscribeAs(name, owner) : messenger.Subscribe(name);
+        Activate();
+        return new NodeSubscription(this, name, NameOwners.Of(name));
     }
 
     /// <inheritdoc cref="Messenger.FateOf"/>
@@ -50,10 +47,4 @@ internal sealed partial class NodeMessenger
     ) => TransmitAsync(RecordKind.Call, target, name, payload, timeout, cancellationToken);
 
     public static bool IsReserved(string name) => name.StartsWith("swim:", StringComparison.Ordinal);
-
-    private NodeSubscription SubscribeAs(string name, NameOwner owner)
-    {
-        Activate();
-        return new NodeSubscription(this, name, owner);
-    }
 }

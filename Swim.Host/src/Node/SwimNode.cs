@@ -10,7 +10,7 @@ namespace Swim.Host;
 /// The class is thread-safe. Successive reads may see different states, so read <see cref="Snapshot"/> once
 /// if several values must be consistent.
 /// </remarks>
-public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDisposable
+public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 {
     private readonly NodeLoop _loop;
     private readonly AssembledMember _parts;
@@ -216,18 +216,6 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <inheritdoc cref="JoinHints.IsUnanswered"/>
     internal bool IsUnanswered => _parts.Diagnosis.Joining.IsUnanswered;
 
-    /// <inheritdoc cref="Diagnosis.MayBeCutOff"/>
-    internal bool MayBeCutOff => _parts.Diagnosis.MayBeCutOff;
-
-    /// <inheritdoc cref="Diagnosis.MayBeUnheard"/>
-    internal bool MayBeUnheard => _parts.Diagnosis.MayBeUnheard;
-
-    /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>
-    internal OfferRefusal? OfferRefusal => Member.Metadata.OfferRefusal;
-
-    /// <inheritdoc cref="JoinHints.Misconfiguration"/>
-    internal string? Misconfiguration => _parts.Diagnosis.Misconfiguration;
-
     /// <inheritdoc cref="Diagnosis.SeedsMisconfiguration"/>
     internal string? SeedsMisconfiguration
     {
@@ -241,7 +229,7 @@ public sealed partial class SwimNode : ISwimCluster, ITraitsRequester, IAsyncDis
     /// <summary>The messenger and the extensions of this member.</summary>
     internal MemberContext Context { get; }
 
-    SwimNodeOptions ITraitsRequester.NodeOptions => Member.Options;
+    internal SwimNodeOptions Options => Member.Options;
 
     /// <summary>The log of this node, which knows the names of members.</summary>
     internal NamingLog Logger => Member.Logger;

@@ -31,7 +31,7 @@ internal sealed class MemberPages
     /// <param name="node">The same member, unless it is a stand-in without sockets.</param>
     public MemberPages(ISwimCluster cluster, SwimNode? node)
     {
-        var options = (node as ITraitsRequester)?.NodeOptions;
+        var options = node?.Options;
         var messenger = options is { Streams: true } ? (NodeMessenger)node!.Messenger : null;
         _cluster = cluster;
         _calls = new PageCalls(cluster, messenger);

@@ -37,7 +37,7 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
     /// <summary>Begins to register the member. Its address is known only now, because it may have taken a free port.</summary>
     public void Start(SwimNode node)
     {
-        var nodeOptions = ((ITraitsRequester)node).NodeOptions;
+        var nodeOptions = node.Options;
         _stopTimeout = nodeOptions.LeaveTimeout;
 
         // Some drivers block in their asynchronous methods.

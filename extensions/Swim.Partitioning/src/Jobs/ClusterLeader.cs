@@ -15,6 +15,10 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) 
 
     public async Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default)
     {
+        await member
+            .HostStart.Explain(member.Started.WaitAsync(cancellationToken), nameof(WaitForLeadershipAsync))
+            .ConfigureAwait(false);
+
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -31,9 +35,7 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) 
                 began = _began.Task;
             }
 
-            await member
-                .HostStart.Explain(began.WaitAsync(cancellationToken), nameof(WaitForLeadershipAsync))
-                .ConfigureAwait(false);
+            await began.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -104,7 +104,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
             {
                 var change = Task.WhenAny(replaced, _ended.Task).WaitAsync(cancellationToken);
                 await (
-                    _cluster.FindContext()?.HostStart.Explain(change, nameof(WatchAsync)) ?? change
+                    _cluster.FindContext()?.HostStart.Explain(change, "IOwnership.WatchAsync") ?? change
                 ).ConfigureAwait(false);
             }
         }

@@ -47,19 +47,6 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
 
     public void Post(Action<Messenger> action) => Driver.Post(action);
 
-    /// <summary>Calls back when a transmission has ended, at once if it has.</summary>
-    public void WhenEnded(Transmission transmission, Action ended)
-    {
-        if (transmission.HasEnded)
-        {
-            ended();
-        }
-        else
-        {
-            transmission.Ended = () => process.Scheduler.Post(ended);
-        }
-    }
-
     public IChannelSocket Connect(ChannelConnection connection, NodeIdentity to)
     {
         var socket = new VirtualSocket(cluster, this) { Connection = connection };

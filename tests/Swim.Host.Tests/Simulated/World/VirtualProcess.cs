@@ -56,7 +56,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
             Published.Add,
-            Joined,
+            Joined: () => { },
             Context.Messenger.Driver.Post
         );
         Parts = new AssembledMember(options, world, Create);
@@ -113,9 +113,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     public Action<SwimEvent<NodeIdentity>>? Told { get; set; }
 
     public bool IsRunning => !_isKilled && !Member.IsStopped;
-
-    /// <summary>Whether the member has joined and has waited for its first sync, as <see cref="SwimNode.WaitWhileJoiningAsync"/> does.</summary>
-    public bool HasJoined { get; private set; }
 
     /// <summary>While true, the store of events is full for extensions.</summary>
     public bool AreEventsRefused { get; set; }
@@ -304,11 +301,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         editor(tags);
         _machine.Do(() => Member.Metadata.SetTags(tags));
         return Task.CompletedTask;
-    }
-
-    private void Joined()
-    {
-        HasJoined = true;
     }
 
     private object? Run(Errand errand)
