@@ -257,6 +257,7 @@ public sealed class ForwardingRetryTests
                         {
                             Config = SwimConfig.Local(),
                             LeaveOnDispose = false,
+                            Name = $"{node.Name}\u001b[2J",
                         }
                 ),
             Map = (app, _) =>
@@ -270,6 +271,9 @@ public sealed class ForwardingRetryTests
         await ((IAsyncDisposable)owner.Cluster).DisposeAsync();
 
         Assert.StartsWith("502 ", await answer.Within("the request ends"));
+
+        // The name is the text of another process, so its control codes must not reach a terminal.
+        await entry.Log.SaysAsync($"at its owner {PrintableText.Of("b\u001b[2J")} (");
     }
 
     [Fact]

@@ -1,0 +1,56 @@
+namespace Swim.Repository.Tests;
+
+/// <summary>An extension reaches its member only through the door, because a cast to a class of the host fails without a word.</summary>
+public sealed class DoorTests
+{
+    // What extensions may use beside the room Extending and the public API. None of these runs a member.
+    private static readonly string[] Helpers =
+    [
+        // They find the context, and register with the host.
+        "ExtensionStarter",
+        "FirstTagEditor",
+        "IMemberHealthCheck",
+        "MemberContexts",
+        // They are values of the view, or read a snapshot.
+        "Leaving",
+        "MemberNames",
+        "MemberOffer",
+        "MemberTags",
+        "MemberTraits",
+        "Moment",
+        "OfferRefusal",
+        "Standing",
+        "Standings",
+        // They count and show.
+        "AttributeValues",
+        "MemberMeter",
+        "MemberPages",
+        "MessageErrors",
+        "MessageInstruments",
+        "PageDocument",
+        "PageJson",
+        "PageOrder",
+        "PrintableText",
+        // They check arguments, and read or write bytes.
+        "Bounds",
+        "ContentReader",
+        "TextFile",
+    ];
+
+    [Fact]
+    public void Extensions_use_only_the_door_the_public_interfaces_and_these_helpers_of_the_host()
+    {
+        var host = Project.Production.Single(project => project.Name == "Swim.Host");
+        var rooms = new Rooms(host);
+        var used =
+            from project in Project.Production
+            where project.File.StartsWith("extensions", StringComparison.Ordinal)
+            from use in TypeUses.In(project.Assembly)
+            where use.Used.Assembly == host.Assembly
+            where use.Used.Name == "SwimNode" || !(use.Used.IsVisible || rooms.Of(use.Used) == "Extending")
+            select use.Used.Name;
+
+        Offenders.AssertNone(used.Except(Helpers));
+        Offenders.AssertNone(Helpers.Except(used));
+    }
+}
