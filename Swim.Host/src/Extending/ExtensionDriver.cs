@@ -101,6 +101,9 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     public ITopic Topic => _topic ?? throw new InvalidOperationException("The extension has no topic.");
 
+    // Several ends of a host can wait at once, and none waits any longer when the time of one is up.
+    private bool IsWaitOver => _isStopped || _isOverdue || !_extension.HasUnfinishedWork;
+
     /// <summary>Takes the lock and reads the clock. Disposing the result sets the timer and releases the lock. A turn may contain another.</summary>
     public Turn Enter()
     {
@@ -166,7 +169,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
             Run(() => _extension.Finish(ending));
 
-            if (_isStopped || _isOverdue || !_extension.HasUnfinishedWork)
+            if (IsWaitOver)
             {
                 return;
             }
@@ -347,7 +350,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     private void EndTurn()
     {
-        if (_finished is { } finished && (_isStopped || !_extension.HasUnfinishedWork))
+        if (_finished is { } finished && IsWaitOver)
         {
             _finished = null;
             Defer(finished.SetResult);

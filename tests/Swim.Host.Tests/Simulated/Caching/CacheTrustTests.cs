@@ -247,7 +247,13 @@ public sealed class CacheTrustTests : CacheTest
         Read(30);
 
         AssertNoClearings();
-        Assert.InRange(caches[0].ConfirmedAge!.Value.TotalSeconds, 0, 0.5);
+
+        // Channels confirm once a second by themselves, so a single look could come just after that.
+        for (var tenth = 0; tenth < 10; tenth++)
+        {
+            Cluster.Run(0.1);
+            Assert.InRange(caches[0].ConfirmedAge!.Value.TotalSeconds, 0, 0.5);
+        }
     }
 
     [Theory]

@@ -75,6 +75,17 @@ public sealed class DriverTests
     }
 
     [Fact]
+    public void A_stop_that_loses_its_patience_also_ends_the_wait_of_a_disposal()
+    {
+        var one = Form(1)[0];
+        Of(one).WorkTime = TimeSpan.FromHours(1);
+        _drivers[1].FinishAsync(Ending.Stop, TimeSpan.FromSeconds(1), CancellationToken.None);
+        var disposal = _drivers[1].FinishAsync(Ending.Stop, TimeSpan.FromMinutes(1), CancellationToken.None);
+
+        _cluster.Within(2, () => disposal.IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public void An_extension_that_throws_is_stopped_and_logged_and_the_others_continue()
     {
         var all = Form(2);
