@@ -162,7 +162,7 @@ public sealed class ForwardingRetryTests
 
         Assert.Matches("^502 .*may have run", answer);
         Assert.Single(owner.Handled, "closed");
-        Assert.Single(entry.Logged(4));
+        Assert.Single(await entry.LoggedAsync(4));
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed class ForwardingRetryTests
             (503, TimeSpan.FromSeconds(1)),
             ((int)response.StatusCode, response.Headers.RetryAfter?.Delta)
         );
-        Assert.Matches("owner b .*AddOwnerForwarding", Assert.Single(entry.Logged(3)));
+        Assert.Matches("owner b .*AddOwnerForwarding", Assert.Single(await entry.LoggedAsync(3)));
     }
 
     [Theory]

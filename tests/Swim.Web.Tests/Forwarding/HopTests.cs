@@ -128,7 +128,7 @@ public sealed class HopTests
 
         var shard = await shards.StartAsync();
 
-        Assert.Single(shard.Logged(5));
-        Assert.Empty(shard.Logged(6));
+        Assert.Single(await shard.LoggedAsync(5));
+        Assert.Empty(await shard.LoggedAsync(6));
     }
 }

@@ -40,5 +40,10 @@ internal sealed class Shard : TestWebHost
     public Task RetriesAsync(string reason) =>
         Deadline.UntilAsync(() => Retries(reason) > 0, () => $"{Name} retries because of {reason}");
 
-    public IEnumerable<string> Logged(int id) => Log.Of("Swim.Yarp", id).Select(entry => entry.Message);
+    /// <summary>A request does not wait for its log entries, so this does.</summary>
+    public async Task<IEnumerable<string>> LoggedAsync(int id)
+    {
+        await Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
+        return Log.Of("Swim.Yarp", id).Select(entry => entry.Message);
+    }
 }
