@@ -44,6 +44,7 @@ internal sealed partial class SwimService
             attach(services, Context);
         }
 
+        _ = services.GetKeyedService<EarlyDisposal>(name);
         AppDomain.CurrentDomain.ProcessExit += FinishAtExit;
     }
 
@@ -65,5 +66,16 @@ internal sealed partial class SwimService
             using var limit = new CancellationTokenSource(Leaving.UsualTime);
             await context.FinishAsync(Ending.Stop, limit.Token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// A container disposes its services in the reverse order of their creation. This one is created after the extensions, so a host that is
+    /// disposed without a stop ends them while their caches and the services of their jobs still work.
+    /// </summary>
+    public sealed class EarlyDisposal(SwimService service) : IAsyncDisposable, IDisposable
+    {
+        public void Dispose() => service.Dispose();
+
+        public ValueTask DisposeAsync() => service.DisposeAsync();
     }
 }

@@ -111,6 +111,7 @@ public static class SwimServiceCollectionExtensions
         services.AddOptions<SwimOptions>(name).ValidateOnStart();
         services.AddSingleton<IValidateOptions<SwimOptions>>(Validator);
         services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, name));
+        services.AddKeyedSingleton(name, (provider, _) => new SwimService.EarlyDisposal(Service(provider)));
         services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider));
         services.AddKeyedSingleton<ISwimMessenger>(name, (provider, _) => Service(provider).Messenger);
         services.AddKeyedSingleton<ISwimControl>(name, (provider, _) => Service(provider));

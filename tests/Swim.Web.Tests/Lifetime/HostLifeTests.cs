@@ -227,6 +227,68 @@ public sealed class HostLifeTests
     }
 
     [Fact]
+    public async Task A_host_that_is_only_disposed_ends_its_member_before_what_the_extensions_use()
+    {
+        await using var service = new FullService(null, AddUser);
+        await service.StartAsync(Deadline.Token);
+        var used = service.Services.GetRequiredService<UsedService>();
+
+        await service.AbandonAsync();
+
+        Assert.Equal(MemberPhase.Stopped, used.PhaseAtDisposal);
+
+        static void AddUser(ISwimBuilder swim)
+        {
+            swim.Services.AddSingleton(services => new UsedService(services.GetMemberContext("")));
+            swim.AddExtension((services, _) => services.GetRequiredService<UsedService>());
+        }
+    }
+
+    [Fact]
+    public async Task A_job_that_the_application_runs_itself_is_handed_over_but_returns_only_when_the_member_has_stopped()
+    {
+        await using var service = await new FullService().StartedAsync();
+        var member = service.Services.GetMemberContext("");
+        var began = new TaskCompletionSource();
+        var options = new ClusterJobOptions { Name = "own", SettleTime = TimeSpan.FromMilliseconds(1) };
+        var running = RunAsync();
+        await began.Task.Within("the job begins");
+
+        await service.Services.GetSwimService("").StoppingAsync(Deadline.Token);
+        await service.EndAsync(stops: true);
+
+        Assert.Equal(MemberPhase.Stopped, await running.Within("the call returns"));
+
+        async Task<MemberPhase> RunAsync()
+        {
+            await ClusterJob.RunAsync(service.Cluster, WorkAsync, options, null, Deadline.Token);
+            return member.View.Phase;
+        }
+
+        Task WorkAsync(CancellationToken stop)
+        {
+            began.TrySetResult();
+            return Task.Delay(Timeout.Infinite, stop);
+        }
+    }
+
+    [Fact]
+    public async Task The_removals_of_an_import_before_the_start_become_one_that_clears_all()
+    {
+        await using var staying = await new FullService().StartedAsync();
+        await staying.GetAsync("kept", "old");
+        await using var import = new FullService(staying);
+
+        await import.Cache.RemoveAsync(Enumerable.Range(0, 100_001).Select(key => $"{key}"), Deadline.Token);
+        await import.StartAsync(Deadline.Token);
+
+        await Deadline.PollAsync(
+            async () => await staying.GetAsync("kept", "new") == "new",
+            () => "all is cleared"
+        );
+    }
+
+    [Fact]
     public void A_container_that_has_only_resolved_features_can_be_disposed_synchronously()
     {
         var services = new ServiceCollection().AddLogging();
@@ -318,6 +380,13 @@ public sealed class HostLifeTests
         }
 
         public ValueTask DisposeAsync() => client.DisposeAsync();
+    }
+
+    private sealed class UsedService(IMemberContext member) : IDisposable
+    {
+        public MemberPhase? PhaseAtDisposal { get; private set; }
+
+        public void Dispose() => PhaseAtDisposal = member.View.Phase;
     }
 
     private sealed class Starter(Func<Task> start) : IHostedService

@@ -74,6 +74,7 @@ internal sealed class CacheKeeper : Extension
     {
         _mayWarnOfLoss = true;
         Memory.Metrics.Start();
+        Sender.Start();
     }
 
     public void ClearIfExpired()

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
 
@@ -14,7 +15,13 @@ internal sealed class RemovalSender(
     // Callers wait only beyond this, so that one paused instance does not hold up requests, and a bulk removal still loses nothing.
     private const long MaxUnacceptedBytes = 8 * 1024 * 1024;
 
+    // A host may never start, as in an import. Beyond this many removals, one that clears all takes their place.
+    private const int MaxHeld = 100_000;
+
     private readonly TimeProvider _clock = effects.Member.Clock;
+
+    // The removals from before the start of the host; null from then on.
+    private volatile List<Removal>? _held = [];
     private long _unacceptedBytes;
     private long _sentAtTimestamp;
     private volatile bool _hasSent;
@@ -44,7 +51,20 @@ internal sealed class RemovalSender(
     {
         memory.Metrics.Sent(removals.Length);
         memory.History.Sent(removals.Length);
-        return Publish(removals);
+        return TryHold(removals) ? null : Publish(removals);
+    }
+
+    /// <summary>The host starts, so the removals that were held are sent.</summary>
+    public void Start()
+    {
+        if (_held is { } held)
+        {
+            lock (held)
+            {
+                _ = Publish(CollectionsMarshal.AsSpan(held));
+                _held = null;
+            }
+        }
     }
 
     public void ResendIfLost()
@@ -55,6 +75,27 @@ internal sealed class RemovalSender(
         {
             HasLostRemovals = false;
             _ = Publish([Removal.All]);
+        }
+    }
+
+    private bool TryHold(ReadOnlySpan<Removal> removals)
+    {
+        if (_held is not { } held)
+        {
+            return false;
+        }
+
+        lock (held)
+        {
+            held.AddRange(removals);
+
+            if (held.Count > MaxHeld)
+            {
+                held.Clear();
+                held.Add(Removal.All);
+            }
+
+            return _held is not null;
         }
     }
 

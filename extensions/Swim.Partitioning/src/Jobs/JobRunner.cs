@@ -20,6 +20,7 @@ internal sealed class JobRunner : Extension, IJobEffects
     private readonly LastRunSaver _saver;
     private readonly ConcurrentDictionary<SwimHintKind, string?> _hints = [];
     private readonly TaskCompletionSource _ended = new();
+    private readonly TaskCompletionSource _stopped = new();
     private JobMetrics? _metrics;
     private Stage _stage;
     private string? _obstacle;
@@ -86,6 +87,10 @@ internal sealed class JobRunner : Extension, IJobEffects
         using var driver = Attach(member, setup);
         using var stopping = stop.Register(End);
         await driver.Shared._ended.Task.ConfigureAwait(false);
+
+        // A member that drains has handed the job over. A caller that repeats this call until it is cancelled would begin it again here.
+        var stopped = driver.Shared._stopped.Task;
+        await stopped.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await member
             .FlushLogAsync()
             .WaitAsync(JobWork.MaxLogWait, CancellationToken.None)
@@ -162,7 +167,11 @@ internal sealed class JobRunner : Extension, IJobEffects
         }
     }
 
-    public override void Stop() => End();
+    public override void Stop()
+    {
+        Effects.Defer(_stopped.SetResult);
+        End();
+    }
 
     /// <summary>Begins no further run, and cancels the one under way.</summary>
     public void End()
