@@ -112,6 +112,14 @@ internal sealed class LeaseDay
         _cluster.Network.Heal();
         _cluster.Degrade(0);
 
+        // R22.7: a holder that is taken for ended cannot tell the others of the run that it had under way.
+        var walledIn = _job.History.Where(run =>
+            _cluster.Machines.Exists(machine => machine.RejectsUdp && machine.Number == run.Machine)
+        );
+        walledIn
+            .LastOrDefault(run => run.BeganAt <= began + 0.1 && run.EndedAt >= began - 0.1)
+            ?.IsUntold = true;
+
         foreach (var machine in _cluster.Machines)
         {
             machine.RejectsTcp = false;
@@ -190,6 +198,9 @@ internal sealed class LeaseDay
                 ? _job.Holders.FirstOrDefault() ?? _cluster.Draw(Serving)
                 : _cluster.Draw(Serving);
         var choice = _stopping.Contains(machine.Process) || machine.Process.IsPaused ? 0 : Random.Next(4);
+
+        // R22.7: a process that starts behind a firewall which rejects everything takes its seeds for ended.
+        choice = choice == 1 && machine.RejectsUdp ? 0 : choice;
 
         // R22.7: the holder of two voters is a quorum by itself, so the other may not know of its runs during a fault.
         if (choice == 1 && Serving.Length == 2)
