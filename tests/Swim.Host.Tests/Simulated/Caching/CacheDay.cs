@@ -19,6 +19,7 @@ internal sealed class CacheDay
     private readonly bool _isStormy;
     private double _faultUntil;
     private double _deployedAt;
+    private double _startedAt;
 
     public CacheDay(int randomSeed)
     {
@@ -93,6 +94,7 @@ internal sealed class CacheDay
         var cache = _caches[^1];
         cache.Log.OnLog = entry => Tell($"{cache}: {entry.Message}");
         Tell($"{cache} starts");
+        _startedAt = Now;
         _startedInFault.UnionWith(Now < _faultUntil ? [cache] : []);
         return cache;
     }
@@ -231,6 +233,8 @@ internal sealed class CacheDay
                 break;
         }
 
+        // An instance that has started in this very moment has not sent a packet yet.
+        _startedInFault.UnionWith(_startedAt == Now ? [_caches[^1]] : []);
         _faultUntil = Now + seconds;
         History.TroubleUntil = _faultUntil + RecoverySeconds;
         _cluster.After(seconds, _cluster.Network.Heal);
