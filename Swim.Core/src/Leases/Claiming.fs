@@ -1,0 +1,210 @@
+/// A member without the lease follows the holder, polls the others, and claims (R22.4).
+module internal Swim.Core.Leases.Claiming
+
+open Swim.Core.Leases.Departures
+open Swim.Core.Leases.Founder
+
+[<Literal>]
+let private PollPeriod = LeaseState.Second
+
+/// Each member polls this much later than the next older one, so that they seldom claim at once.
+[<Literal>]
+let private RankDelay = LeaseState.Second / 4L
+
+/// A poll that has a quorum waits this long for the others, one of which may still be ending a run.
+[<Literal>]
+let private PollPatience = LeaseState.Second / 2L
+
+/// R22.2: a voter that has just gone may have promised itself to a holder of which this member knows nothing, so it still counts.
+/// That is needless if all other voters grant, because such a holder would be one of them. Only those that were gone by `goneBy` are
+/// discounted, because a voter that has gone after a claim was sent may have held the lease meanwhile, with a higher number.
+let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
+    let wasGone (voter: 'Id) : bool = goneAt step voter <= goneBy
+    let grants (voter: 'Id) : bool = hasGranted round voter && not (isGone step voter)
+    let counts (voter: 'Id) : bool = not (wasGone voter) || step.Now - goneAt step voter < Voting.longestPromise step
+
+    let isWon (voters: LeaseVoters<'Id>) : bool =
+        voters.Members |> Array.forall (fun voter -> wasGone voter || hasGranted round voter)
+        || (Array.contains step.Self voters.Members && Electorate.hasQuorum grants counts voters)
+
+    match step.State.Electorate with
+    | Some electorate when not (needsFirstElectorate step) ->
+        Array.contains step.Self electorate.Voters.Members && Electorate.forBoth isWon electorate
+    | _ -> false
+
+let private beginRound (step: LeaseContext<'Id>) (kind: RequestKind) (number: int64) (asked: 'Id[]) : Round<'Id> =
+    let request = Voting.request step kind number None
+    let id = step.State.Rounds + 1L
+    let mutable replies = []
+    step.State <- { step.State with Rounds = id }
+
+    for other in asked do
+        if other = step.Self then
+            replies <- [ struct (other, Some(Voting.decide step other request)) ]
+        else
+            step.Emit(LeaseEffect.Ask(other, request, Ticket.OfRound id))
+
+    { Id = id; BeganAt = step.Now; Asked = asked; Replies = replies }
+
+let private isComplete (round: Round<'Id>) : bool = round.Replies.Length = round.Asked.Length
+
+/// Members whose claims have collided try again at different times.
+let private endRound (step: LeaseContext<'Id>) : unit =
+    let rank = step.Candidates |> Array.tryFindIndex (fun other -> other = step.Self) |> Option.defaultValue 0
+    step.Role <- Role.Waiting
+    step.Pace <- { step.Pace with PollAt = step.Now + PollPeriod + int64 (min rank 8) * RankDelay / 4L }
+
+let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
+    let round = claim.Round
+
+    // New voters are their own quorum, so all that have answered the poll must grant.
+    let isGranted =
+        if claim.Founding.IsSome then Array.forall (hasGranted round) round.Asked else hasQuorum step round round.BeganAt
+
+    let isWon = isGranted && hasGranted round step.Self && obj.ReferenceEquals(claim.Under, step.State.Electorate)
+
+    // A holder may have continued without a voter that granted this claim and then ended, unless that was only a moment ago.
+    let timeLeft = claim.SentAt + (step.Times.PromiseTime - step.Times.LeaseTime) / 2L - step.HolderNow
+
+    if isWon && timeLeft > 0L then
+        endRound step
+        step.Pace <- { step.Pace with FreeSince = None }
+        Option.iter (LeaseEffect.Founded >> step.Emit) claim.Founding
+        Holding.beginTenure step claim
+    elif isComplete round || timeLeft <= 0L then
+        Holding.release step claim.Number None
+        step.Pace <- { step.Pace with FreeSince = Some step.Now }
+        endRound step
+    else
+        step.WakeAt(step.Now + timeLeft)
+
+let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option) (asked: 'Id[]) : unit =
+    let number = max (step.Vote.Highest + 1L) step.TimeOfDay
+    let round = beginRound step RequestKind.Claim number asked
+
+    let claim =
+        {
+            Round = round
+            Number = number
+            SentAt = step.HolderNow
+            Under = step.State.Electorate
+            Founding = founding
+        }
+
+    step.Role <- Role.Claiming claim
+    judgeClaim step claim
+
+let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'Id> option =
+    let isFirst = needsFirstElectorate step
+    let voters = if isFirst then step.Roster.Seen else step.Voters |> Array.filter (isGone step >> not) |> List.ofArray
+    let silent = voters |> List.filter (fun voter -> (replyOf poll voter).IsNone && not (step.Is(Facts.Removed, voter)))
+    let isUnheard = isFirst && mayBeUnheard step
+
+    if isRefused step poll then
+        Some Verdict.HeldElsewhere
+    elif not isUnheard && silent.IsEmpty then
+        step.Pace <- { step.Pace with UnansweredSince = None }
+        None
+    else
+        // The first polls of a healthy start also go unanswered, because the connections are not open yet. That happens again with
+        // each member that joins before the first holder is chosen.
+        step.Pace <- { step.Pace with UnansweredSince = step.Pace.UnansweredSince |> Option.orElse (Some step.Now) }
+        let askingSince = if isFirst then step.Pace.UnansweredSince else step.Pace.FreeSince
+
+        if askingSince.IsSome && not (step.HasLasted(askingSince, 3L * PollPeriod)) then Some Verdict.Asking
+        elif isUnheard then Some Verdict.SeedsSilent
+        else Some(Verdict.VotersSilent silent)
+
+let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
+    let running = poll.Asked |> Array.tryFind (replyOf poll >> Option.exists _.IsRunning)
+    noteDoubts step poll
+    endRound step
+
+    if running.IsSome || not step.IsCandidate || not (isFreeFor step step.Self) then
+        step.State <- { step.State with Refusal = Option.map Verdict.StillRunning running }
+    elif hasQuorum step poll step.Now then
+        beginClaim step None (Voting.addressees step)
+    else
+        match Founder.after step poll with
+        | Some _ as founding -> beginClaim step founding (Array.filter (hasGranted poll) poll.Asked)
+        | None ->
+            let refusal = whyRefused step poll
+            step.State <- { step.State with Refusal = refusal }
+
+let private judgePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
+    if isComplete poll || (step.Now >= poll.BeganAt + PollPatience && hasQuorum step poll step.Now) then
+        concludePoll step poll
+    else
+        step.WakeAt(poll.BeganAt + PollPatience)
+
+/// Sets the time of the first poll after the lease has become free.
+let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =
+    let pace = step.Pace
+    let isFirst = Option.contains step.Self pace.Successor || step.State.Electorate.IsNone || step.Candidates.Length = 1
+    let delay = int64 (rank + 1) * RankDelay + (if pace.Successor.IsSome then LeaseState.Second else 0L)
+    let pollAt = if isFirst then step.Now else step.Now + delay
+    step.Pace <- { pace with FreeSince = Some step.Now; PollAt = pollAt; Successor = None }
+
+let private pollIfDue (step: LeaseContext<'Id>) : unit =
+    match step.Roster.OldestSince with
+    | Some since when needsFirstElectorate step && since + step.Times.SettleTime > step.Pace.PolledAt ->
+        step.Pace <- { step.Pace with PollAt = min step.Pace.PollAt (since + step.Times.SettleTime) }
+    | _ -> ()
+
+    if step.Now < step.Pace.PollAt then
+        step.WakeAt step.Pace.PollAt
+    elif not step.MayPoll then
+        step.Emit LeaseEffect.WantsToPoll
+    else
+        let since = step.Pace.WaitingSince |> Option.orElse (Some step.Now)
+        step.Pace <- { step.Pace with WaitingSince = since; PolledAt = step.Now }
+        let poll = beginRound step RequestKind.Poll 0L (Voting.addressees step)
+        step.Role <- Role.Polling poll
+        judgePoll step poll
+
+let private wait (step: LeaseContext<'Id>) : unit =
+    match binding step with
+    | Some promise when promise.To <> step.Self ->
+        if step.Pace.FreeSince.IsSome || step.State.Refusal.IsSome || step.State.Loss.IsSome then
+            step.State <- { step.State with Pace = { step.Pace with FreeSince = None }; Refusal = None; Loss = None }
+    | _ when step.IsCandidate && step.Role.IsWaiting ->
+        let wasHolder (other: 'Id) : bool = step.Vote.Heard |> Option.exists (fun (struct (heard, _)) -> heard = other)
+        let rivals = step.Candidates |> Array.filter (fun other -> not (isGone step other || wasHolder other))
+        let rank = rivals |> Array.tryFindIndex (fun other -> other = step.Self) |> Option.defaultValue -1
+
+        // In a large cluster the job is left to the oldest members, which bounds the calls.
+        if rank < Electorate.MaxVoters || Array.contains step.Self step.Voters then
+            if step.Pace.FreeSince.IsNone then
+                takeRank step rank
+
+            pollIfDue step
+    | _ -> ()
+
+/// Takes the reply to a poll or a claim, unless that round is over.
+let takeAnswer (step: LeaseContext<'Id>) (voter: 'Id) (id: int64) (reply: Reply<'Id> option) : unit =
+    let answered (round: Round<'Id>) : Round<'Id> = { round with Replies = struct (voter, reply) :: round.Replies }
+
+    match step.Role with
+    | Role.Polling poll when poll.Id = id -> step.Role <- Role.Polling(answered poll)
+    | Role.Claiming claim when claim.Round.Id = id -> step.Role <- Role.Claiming { claim with Round = answered claim.Round }
+    | _ -> ()
+
+/// Does what is due for a member that does not hold the lease.
+let proceed (step: LeaseContext<'Id>) : unit =
+    noteMembers step
+
+    // Only a member that keeps polling waits for a quorum. A process that was paused has not.
+    if step.Pace.WaitingSince.IsSome && step.Now - step.Pace.PolledAt > LeaseState.PauseTime then
+        step.Pace <- { step.Pace with WaitingSince = None }
+
+    match step.Role with
+    | Role.Polling poll -> judgePoll step poll
+    | Role.Claiming claim -> judgeClaim step claim
+    | Role.Waiting
+    | Role.Ending _ -> wait step
+    | Role.Holding _ -> ()
+
+    if step.Role.IsWaiting then
+        step.WakeAt step.Pace.PollAt
+
+    binding step |> Option.iter (endOf step >> step.WakeAt)

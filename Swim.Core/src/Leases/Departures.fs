@@ -1,0 +1,119 @@
+/// Which members are gone, what that does to a promise, and how a false end is undone (R22.1, R22.2, R22.9).
+module internal Swim.Core.Leases.Departures
+
+open System
+
+/// A holder whose end is forged needs a moment to notice that, or to be heard.
+[<Literal>]
+let private TimeAfterEnd = LeaseState.Second
+
+/// When this member learned that another is on the list, or the end of time.
+let rec timeIn (marks: struct ('Id * int64) list) (other: 'Id) : int64 =
+    match marks with
+    | [] -> Int64.MaxValue
+    | struct (marked, at) :: rest -> if marked = other then at else timeIn rest other
+
+let isIn (marks: struct ('Id * int64) list) (other: 'Id) : bool = timeIn marks other < Int64.MaxValue
+
+let goneAt (step: LeaseContext<'Id>) (other: 'Id) : int64 =
+    min (timeIn step.Roster.Left other) (timeIn step.Roster.Ended other)
+
+let isGone (step: LeaseContext<'Id>) (other: 'Id) : bool = goneAt step other < Int64.MaxValue
+
+let isStopping (step: LeaseContext<'Id>) (other: 'Id) : bool = List.contains other step.Roster.Stopping
+
+/// Whether a member is active without being a candidate.
+let isBystander (step: LeaseContext<'Id>) (other: 'Id) : bool =
+    other <> step.Self && not (Array.contains other step.Candidates) && step.Is(Facts.Active, other)
+
+let hasNoJob (step: LeaseContext<'Id>) (other: 'Id) : bool = isStopping step other || isBystander step other
+
+/// Whether no electorate is known that can still form a quorum.
+let needsFirstElectorate (step: LeaseContext<'Id>) : bool = Array.forall (isGone step) step.Voters
+
+/// The members whose departure matters: voters, those that may become voters, and those that have a promise.
+let ofInterest (step: LeaseContext<'Id>) : 'Id list =
+    let vote = step.Vote
+    let mutable all = List.ofArray step.Voters @ step.Roster.Seen @ step.Roster.Strangers
+
+    for promise in [ vote.Promise; vote.CutShort ] do
+        match promise with
+        | Some promise when not (List.contains promise.To all) -> all <- promise.To :: all
+        | _ -> ()
+
+    match vote.Heard with
+    | Some(struct (holder, _)) when not (List.contains holder all) -> holder :: all
+    | _ -> all
+
+/// A node can be disposed while its process continues. So a holder that has left without a release may still be ending its run.
+let endOf (step: LeaseContext<'Id>) (promise: Promise<'Id>) : int64 =
+    let endedAt = timeIn step.Roster.Ended promise.To
+
+    if endedAt = Int64.MaxValue then
+        promise.Until
+    elif isIn step.Roster.Left promise.To then
+        min promise.Until (endedAt + max TimeAfterEnd step.Times.SettleTime)
+    else
+        min promise.Until (endedAt + TimeAfterEnd)
+
+/// The promise that binds this member now.
+let binding (step: LeaseContext<'Id>) : Promise<'Id> option =
+    match step.Vote.Promise with
+    | Some promise when step.Now < endOf step promise -> step.Vote.Promise
+    | _ -> None
+
+let isFreeFor (step: LeaseContext<'Id>) (asker: 'Id) : bool =
+    binding step |> Option.forall (fun promise -> promise.To = asker)
+
+let noteLeft (step: LeaseContext<'Id>) (other: 'Id) : unit =
+    if not (isIn step.Roster.Left other) then
+        step.Roster <- { step.Roster with Left = struct (other, step.Now) :: step.Roster.Left }
+
+/// Another member's report does not count against a process that this one hears.
+let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
+    if other <> step.Self && not (isIn step.Roster.Ended other) && not (step.Is(Facts.Heard, other)) then
+        step.Roster <- { step.Roster with Ended = struct (other, step.Now) :: step.Roster.Ended }
+
+/// R22.9: a process that was taken for ended is heard. Its lease may still run, so the promise to it binds again.
+let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
+    let others = step.Roster.Ended |> List.filter (fun (struct (marked, _)) -> marked <> other)
+    step.Roster <- { step.Roster with Ended = others }
+
+    if step.Vote.CutShort |> Option.exists (fun promise -> promise.To = other) then
+        step.Lose Loss.HolderRevived
+        step.Vote <- { step.Vote with Promise = step.Vote.CutShort; CutShort = None }
+
+let private forgetOthers (step: LeaseContext<'Id>) (relevant: 'Id list) : unit =
+    let roster = step.Roster
+    let isRelevant (struct (marked: 'Id, _: int64)) : bool = List.contains marked relevant
+    let isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
+
+    if not (List.forall isRelevant roster.Left && List.forall isRelevant roster.Ended && List.forall isCandidate roster.Stopping) then
+        step.Roster <-
+            { roster with
+                Left = List.filter isRelevant roster.Left
+                Ended = List.filter isRelevant roster.Ended
+                Stopping = List.filter isCandidate roster.Stopping
+            }
+
+/// Brings the lists of those that are gone in line with the facts.
+let follow (step: LeaseContext<'Id>) : unit =
+    if step.Vote.CutShort |> Option.exists (fun promise -> step.Now >= promise.Until) then
+        step.Vote <- { step.Vote with CutShort = None }
+
+    for struct (other, _) in step.Roster.Ended do
+        if step.Is(Facts.Heard, other) then
+            revive step other
+
+    let relevant = ofInterest step
+
+    for other in relevant do
+        let facts = step.Surroundings.FactsOf.Invoke other
+
+        if facts.HasFlag Facts.Left then
+            noteLeft step other
+
+        if facts.HasFlag Facts.Ended then
+            noteEnded step other
+
+    forgetOthers step relevant

@@ -1,0 +1,84 @@
+namespace Swim.Core.Leases
+
+open System
+
+/// The working copy of one step of a lease. No caller sees it.
+[<Sealed>]
+type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start: LeaseState<'Id>) =
+
+    let mutable state = start
+
+    member _.State
+        with get (): LeaseState<'Id> = state
+        and set (next: LeaseState<'Id>) = state <- next
+
+    /// The effects so far, the latest first.
+    member val Effects: LeaseEffect<'Id> list = [] with get, set
+
+    member val DueAt: int64 = Int64.MaxValue with get, set
+
+    member _.Now: int64 = input.Now
+
+    /// The time by which a lease ends.
+    member _.HolderNow: int64 = input.Now + input.Slept
+
+    member _.TimeOfDay: int64 = input.TimeOfDay
+    member _.Times: LeaseTimes = input.Times
+    member _.Candidates: 'Id[] = input.Candidates
+    member _.Surroundings: Surroundings<'Id> = input.Surroundings
+    member _.MayPoll: bool = input.MayPoll
+    member _.Self: 'Id = input.Surroundings.Self
+
+    member _.Role
+        with get (): Role<'Id> = state.Role
+        and set (role: Role<'Id>) = state <- { state with Role = role }
+
+    member _.Vote
+        with get (): Vote<'Id> = state.Vote
+        and set (vote: Vote<'Id>) = state <- { state with Vote = vote }
+
+    member _.Roster
+        with get (): Roster<'Id> = state.Roster
+        and set (roster: Roster<'Id>) = state <- { state with Roster = roster }
+
+    member _.Pace
+        with get (): Pace<'Id> = state.Pace
+        and set (pace: Pace<'Id>) = state <- { state with Pace = pace }
+
+    /// The members of the electorate.
+    member _.Voters: 'Id[] = Electorate.members state.Electorate
+
+    /// The candidates that may become voters.
+    member _.FirstCandidates: 'Id[] =
+        if input.Candidates.Length > Electorate.MaxVoters then
+            Array.take Electorate.MaxVoters input.Candidates
+        else
+            input.Candidates
+
+    member step.IsCandidate: bool = state.Jobs > 0 && Array.contains step.Self input.Candidates
+
+    member _.Is(fact: Facts, other: 'Id) : bool =
+        (input.Surroundings.FactsOf.Invoke other &&& fact) = fact
+
+    member step.Emit(effect: LeaseEffect<'Id>) : unit = step.Effects <- effect :: step.Effects
+
+    member step.WakeAt(time: int64) : unit =
+        if time > input.Now && time < step.DueAt then
+            step.DueAt <- time
+
+    /// Whether something began at least this long ago.
+    member _.HasLasted(since: int64 option, ticks: int64) : bool =
+        match since with
+        | Some time -> input.Now - time >= ticks
+        | None -> false
+
+    /// Ends the lease, if this member holds it.
+    member step.Lose(loss: Loss) : unit =
+        match state.Role with
+        | Role.Holding tenure ->
+            for peer in tenure.Peers do
+                if peer.Member <> state.Self then
+                    step.Emit(LeaseEffect.StopRenewing peer.Member)
+
+            state <- { state with Role = Role.Ending tenure; Loss = Some loss }
+        | _ -> ()

@@ -1,0 +1,138 @@
+namespace Swim.Core.Leases
+
+open System
+
+/// What membership and this member's own evidence say about a process (R20.11).
+[<Flags>]
+type internal Facts =
+    | None = 0
+    | Active = 1
+    | Left = 2
+    | Removed = 4
+    | LacksMetadata = 8
+    | Ended = 16
+    | Heard = 32
+    | Rejected = 64
+
+/// The options of a lease, in ticks.
+[<ReferenceEquality>]
+type internal LeaseTimes =
+    {
+        /// How long a quorum's grant lasts.
+        LeaseTime: int64
+        /// How long a grant binds a voter.
+        PromiseTime: int64
+        /// How long a member waits before it makes the first electorate.
+        SettleTime: int64
+        /// How long a minority waits before it continues alone. With None it never does.
+        MaxPartitionTime: int64 option
+    }
+
+/// What a member knows of its cluster. All of its leases share one.
+[<ReferenceEquality>]
+type internal Surroundings<'Id> =
+    {
+        Self: 'Id
+        /// Whether the member has joined, or acts alone.
+        HasJoined: bool
+        /// Whether other members may be running that do not hear this one, such as its seeds.
+        MayBeUnheard: bool
+        /// Whether no other member is active.
+        IsAlone: bool
+        /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
+        Strangers: 'Id[]
+        HasOlderStranger: bool
+        FactsOf: Func<'Id, Facts>
+    }
+
+/// All that a step reads besides its state and its event.
+[<Struct; NoEquality; NoComparison>]
+type internal LeaseInput<'Id> =
+    {
+        /// The monotonic ticks, by which promises end. They stand still while the machine sleeps, which only makes promises longer.
+        Now: int64
+        /// How long the machine may have slept. A lease must not get longer by that.
+        Slept: int64
+        /// The time of day in milliseconds, from which numbers are made.
+        TimeOfDay: int64
+        Times: LeaseTimes
+        /// The active members that have the job and match its filter, the oldest first.
+        Candidates: 'Id[]
+        Surroundings: Surroundings<'Id>
+        /// R22.11: false while the transport has too many requests of other leases.
+        MayPoll: bool
+    }
+
+/// Says what the answer to a request belongs to.
+[<RequireQualifiedAccess; NoEquality; NoComparison>]
+type internal Ticket =
+    | OfRound of id: int64
+    | OfRelease of isAwaited: bool
+
+/// R22.11: a member has granted the renewal that it granted last once more.
+[<Struct; NoEquality; NoComparison>]
+type internal Repetition<'Id> =
+    {
+        Voter: 'Id
+        /// When the repetition was sent, by the time that includes sleep.
+        SentAt: int64
+        GrantedAt: int64
+    }
+
+[<RequireQualifiedAccess; NoEquality; NoComparison>]
+type internal LeaseEvent<'Id> =
+    /// Time has passed, or the input has changed.
+    | Tick
+    | Requested of sender: 'Id * request: Request<'Id>
+    | Answered of voter: 'Id * ticket: Ticket * reply: Reply<'Id> option
+    /// The time of the sending includes sleep.
+    | RenewalAnswered of voter: 'Id * renewal: Request<'Id> * sentAt: int64 * reply: Reply<'Id>
+    | JobAdded
+    | JobRemoved
+    /// A run begins, unless the lease of that number has ended.
+    | RunBegins of number: int64
+    | RunEnded
+    /// The first lease is to begin without the wait for the settle time.
+    | Hurried
+    /// The job has failed here repeatedly, and the next member is to take it.
+    | HandOver
+    | Reported of progress: ILeaseProgress
+
+[<RequireQualifiedAccess; NoEquality; NoComparison>]
+type internal LeaseEffect<'Id> =
+    /// Exactly one `Answered` with that ticket must follow.
+    | Ask of voter: 'Id * request: Request<'Id> * ticket: Ticket
+    /// The renewal is to be sent once a second, in place of any earlier one.
+    | Renew of voter: 'Id * renewal: Request<'Id>
+    | StopRenewing of voter: 'Id
+    /// The reply to the request of this step. Without it, the request fails.
+    | Answer of reply: Reply<'Id>
+    /// The `RunBegins` or the `HandOver` of this step has succeeded.
+    | Accepted
+    /// A poll is due, and waits for `MayPoll`.
+    | WantsToPoll
+    | Founded of founding: Founding<'Id>
+
+/// What the job needs to know after a step.
+type internal LeaseSummary<'Id> =
+    {
+        Verdict: Verdict<'Id>
+        /// R22.6: whether a quorum has this holder's last report.
+        IsReported: bool
+        /// Whether this member neither holds the lease, nor has yet to tell its successor.
+        IsReleased: bool
+        /// Whether no older member could hold it.
+        IsOldest: bool
+        /// Whether no job uses it and no other member counts on its vote, so that it can be dropped.
+        IsUnused: bool
+    }
+
+[<Struct; NoEquality; NoComparison>]
+type internal LeaseOutcome<'Id> =
+    {
+        State: LeaseState<'Id>
+        Effects: LeaseEffect<'Id> list
+        Summary: LeaseSummary<'Id>
+        /// When it needs a `Tick`, unless another event comes first.
+        DueAt: int64
+    }

@@ -1,0 +1,123 @@
+namespace Swim.Core.Leases
+
+/// The members whose answers count for a lease.
+[<ReferenceEquality>]
+type internal LeaseVoters<'Id> =
+    {
+        Members: 'Id[]
+        /// The voter whose half wins.
+        Tiebreaker: 'Id option
+    }
+
+/// R22.3: one version of the list of voters. Only a holder changes it.
+[<ReferenceEquality>]
+type internal LeaseElectorate<'Id> =
+    {
+        /// The number of that holder.
+        Number: int64
+        /// Counts its changes.
+        Change: int
+        Voters: LeaseVoters<'Id>
+        /// While a change is joint, the voters before it.
+        Previous: LeaseVoters<'Id> option
+    }
+
+/// R22.6: how far the schedule of a job is done. The lease only orders these reports and passes them on.
+type internal ILeaseProgress =
+    /// The number of the holder that reports it.
+    abstract Number: int64
+    /// Counts the reports of that holder.
+    abstract Sequence: int64
+
+/// What each request and each reply tells the other member.
+[<ReferenceEquality>]
+type internal News<'Id> =
+    {
+        Electorate: LeaseElectorate<'Id> option
+        Left: 'Id[]
+        Ended: 'Id[]
+        Progress: ILeaseProgress option
+        /// Whether the sender no longer runs the job, although it still votes.
+        IsStopping: bool
+    }
+
+/// The values are those of the wire format.
+type internal RequestKind =
+    /// Asks whether a claim would be granted. It binds no one.
+    | Poll = 0uy
+    | Claim = 1uy
+    | Renew = 2uy
+    | Release = 3uy
+
+[<ReferenceEquality>]
+type internal Request<'Id> =
+    {
+        Kind: RequestKind
+        /// The number that is claimed, renewed or released.
+        Number: int64
+        /// The ticks for which a grant binds the receiver.
+        PromiseTime: int64
+        News: News<'Id>
+        /// For a release, the member that is to claim the lease.
+        Successor: 'Id option
+        /// The number of the last lease that the sender knows to be released.
+        Released: int64
+    }
+
+[<ReferenceEquality>]
+type internal Reply<'Id> =
+    {
+        /// For a poll, whether a claim would be granted.
+        IsGranted: bool
+        HighestNumber: int64
+        /// The ticks since the sender last heard a holder, if it ever has.
+        SinceHolder: int64 option
+        /// Whether a run of the job is under way at the sender.
+        IsRunning: bool
+        News: News<'Id>
+    }
+
+module internal Electorate =
+
+    /// The holder renews its lease at each voter, so their number must not grow with the cluster.
+    [<Literal>]
+    let MaxVoters = 31
+
+    /// The voters of both lists.
+    let members (electorate: LeaseElectorate<'Id> option) : 'Id[] =
+        match electorate with
+        | None -> [||]
+        | Some { Voters = voters; Previous = None } -> voters.Members
+        | Some { Voters = voters; Previous = Some previous } ->
+            Array.append voters.Members previous.Members |> Array.distinct
+
+    let isNewer (one: LeaseElectorate<'Id> option) (other: LeaseElectorate<'Id> option) : bool =
+        match one, other with
+        | None, _ -> false
+        | _, None -> true
+        | Some one, Some other -> one.Number > other.Number || (one.Number = other.Number && one.Change > other.Change)
+
+    /// Whether both lists of a joint electorate pass a test, or the one list of any other.
+    let inline forBoth ([<InlineIfLambda>] isWon: LeaseVoters<'Id> -> bool) (electorate: LeaseElectorate<'Id>) : bool =
+        isWon electorate.Voters && Option.forall isWon electorate.Previous
+
+    /// R22.2: whether those that have granted are more than half of the voters that count, or half with the tiebreaker.
+    let hasQuorum (hasGranted: 'Id -> bool) (counts: 'Id -> bool) (voters: LeaseVoters<'Id>) : bool =
+        let mutable all = 0
+        let mutable granting = 0
+        let mutable hasTiebreaker = false
+
+        for voter in voters.Members do
+            if counts voter then
+                all <- all + 1
+
+                if hasGranted voter then
+                    granting <- granting + 1
+                    hasTiebreaker <- hasTiebreaker || Option.contains voter voters.Tiebreaker
+
+        all = 0 || 2 * granting > all || (2 * granting = all && hasTiebreaker)
+
+    let areSame (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
+        one.Tiebreaker = other.Tiebreaker
+        && one.Members |> Array.forall (fun voter -> Array.contains voter other.Members)
+        && other.Members |> Array.forall (fun voter -> Array.contains voter one.Members)

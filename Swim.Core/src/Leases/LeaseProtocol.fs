@@ -1,0 +1,111 @@
+/// The lease of one job at one member as a pure function (R22): state × input × event → state × effects.
+module internal Swim.Core.Leases.LeaseProtocol
+
+open System
+open Swim.Core.Leases.Departures
+
+/// Does all that the state, the time and the facts call for.
+let private proceed (step: LeaseContext<'Id>) : unit =
+    step.DueAt <- Int64.MaxValue
+
+    if step.Surroundings.HasJoined then
+        Departures.follow step
+
+        match step.Role with
+        | Role.Holding tenure -> Holding.hold step tenure
+        | _ -> ()
+
+        match step.Role with
+        | Role.Ending ended when step.State.Runs = 0 -> Holding.releaseEnded step ended
+        | _ -> ()
+
+        Claiming.proceed step
+
+let private verdictOf (step: LeaseContext<'Id>) : Verdict<'Id> =
+    let state = step.State
+
+    match step.Role, binding step with
+    | _ when not step.Surroundings.HasJoined -> Verdict.NotJoined
+    | Role.Holding tenure, _ when not tenure.IsYielding -> Verdict.Holds tenure.Number
+    | Role.Holding tenure, _ -> Verdict.Lost(if tenure.Successor.IsSome then Loss.Failed else Loss.Stopped)
+    | _, Some promise when promise.To <> step.Self -> Verdict.HeldBy promise.To
+    | _ when state.Refusal.IsSome -> state.Refusal.Value
+    | _ when state.Loss.IsSome -> Verdict.Lost state.Loss.Value
+    | _ when not step.IsCandidate -> Verdict.NotChosen
+    | _ when needsFirstElectorate step -> Verdict.Settling
+    | _ -> Verdict.Passing
+
+let private summaryOf (step: LeaseContext<'Id>) : LeaseSummary<'Id> =
+    let state = step.State
+    let isOther (other: 'Id) : bool = other <> step.Self && not (isGone step other)
+    let isIdle = state.OpenReleases = 0 && (step.Role.IsWaiting || step.Role.IsPolling)
+    let isReleased = isIdle || not step.Surroundings.HasJoined
+    let oldest = step.Candidates |> Array.tryFind (fun other -> not (isGone step other || isStopping step other))
+
+    let isCountedOn () : bool =
+        Array.contains step.Self step.Voters && Array.exists isOther (Array.append step.Voters step.Candidates)
+
+    {
+        Verdict = verdictOf step
+        IsReported =
+            match step.Role with
+            | Role.Holding tenure -> Holding.isReported state tenure
+            | _ -> false
+        IsReleased = isReleased
+        IsOldest = Option.contains step.Self oldest
+        IsUnused = state.Jobs = 0 && isReleased && (binding step).IsNone && not (isCountedOn ())
+    }
+
+let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
+    let state = step.State
+
+    match event with
+    | LeaseEvent.Tick -> ()
+    | LeaseEvent.Requested(sender, request) ->
+        if request.PromiseTime <= Voting.MaxPromiseTime then
+            step.Emit(LeaseEffect.Answer(Voting.decide step sender request))
+    | LeaseEvent.Answered(voter, ticket, reply) ->
+        Option.iter (Voting.takeReply step voter) reply
+
+        match ticket with
+        | Ticket.OfRound id -> Claiming.takeAnswer step voter id reply
+        | Ticket.OfRelease true -> step.State <- { step.State with OpenReleases = state.OpenReleases - 1 }
+        | Ticket.OfRelease false -> ()
+    | LeaseEvent.RenewalAnswered(voter, renewal, sentAt, reply) ->
+        Voting.takeReply step voter reply
+        Holding.takeGrant step voter renewal sentAt reply
+    | LeaseEvent.JobAdded -> step.State <- { state with Jobs = state.Jobs + 1 }
+    | LeaseEvent.JobRemoved -> step.State <- { state with Jobs = state.Jobs - 1 }
+    | LeaseEvent.RunBegins number ->
+        if verdictOf step = Verdict.Holds number then
+            step.State <- { state with Runs = state.Runs + 1 }
+            step.Emit LeaseEffect.Accepted
+    | LeaseEvent.RunEnded -> step.State <- { state with Runs = state.Runs - 1 }
+    | LeaseEvent.Hurried -> Founder.hurry step
+    | LeaseEvent.HandOver -> Holding.handOver step
+    | LeaseEvent.Reported progress -> Voting.takeProgress step progress
+
+/// Brings the lease up to the present, handles an event, and does what follows from it.
+let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'Id>) : LeaseOutcome<'Id> =
+    let context = LeaseContext(input, state)
+
+    if state.Self <> context.Self then
+        context.Lose Loss.NewIdentity
+        context.State <- { context.State with Self = context.Self }
+
+    proceed context
+
+    if not event.IsTick then
+        handle context event
+        proceed context
+
+    {
+        State = context.State
+        Effects = List.rev context.Effects
+        Summary = summaryOf context
+        DueAt = context.DueAt
+    }
+
+/// R22.6: whether a run at that member can no longer succeed, or is not waited for any more.
+let isWrittenOff (state: LeaseState<'Id>) (other: 'Id) : bool =
+    isIn state.Roster.Ended other || not (Array.contains other (Electorate.members state.Electorate))

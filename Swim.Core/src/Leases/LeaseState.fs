@@ -1,0 +1,243 @@
+namespace Swim.Core.Leases
+
+open System
+
+/// R22.1: this member grants no claim and no renewal of another member until then.
+type internal Promise<'Id> = { To: 'Id; Number: int64; Until: int64 }
+
+/// What a member has promised, and the numbers that it has heard. It has these in every role.
+[<ReferenceEquality>]
+type internal Vote<'Id> =
+    {
+        Promise: Promise<'Id> option
+        /// A promise that was given up before its time, because its holder seemed to have ended (R22.9).
+        CutShort: Promise<'Id> option
+        /// The sender and the time of the last renewal that was granted, which may be this member's own.
+        Heard: struct ('Id * int64) option
+        Highest: int64
+        HighestGranted: int64
+        Released: int64
+        /// Members may have different options during a deployment.
+        LongestPromise: int64
+    }
+
+/// What a member knows of the others.
+[<ReferenceEquality>]
+type internal Roster<'Id> =
+    {
+        /// The members that have left, each with the time at which this one learned that.
+        Left: struct ('Id * int64) list
+        Ended: struct ('Id * int64) list
+        /// The members that have said that they no longer run the job.
+        Stopping: 'Id list
+        /// The members of the job that were seen while no known electorate could form a quorum.
+        Seen: 'Id list
+        /// The members that were active during that time, and have not said whether they have the job.
+        Strangers: 'Id list
+        OldestSince: int64 option
+        /// When another member last sent a request or a reply.
+        NewsAt: int64
+    }
+
+/// When a member without the lease polls, and how long it has polled in vain.
+[<ReferenceEquality>]
+type internal Pace<'Id> =
+    {
+        FreeSince: int64 option
+        WaitingSince: int64 option
+        UnansweredSince: int64 option
+        PollAt: int64
+        PolledAt: int64
+        /// When an older member, or the last holder, last failed to answer a poll.
+        BlockedAt: int64
+        /// The member that the last release has named.
+        Successor: 'Id option
+        IsHurried: bool
+    }
+
+/// A poll or a claim, and its replies so far. A member that cannot be reached has the reply None.
+[<ReferenceEquality>]
+type internal Round<'Id> =
+    {
+        Id: int64
+        BeganAt: int64
+        Asked: 'Id[]
+        Replies: struct ('Id * Reply<'Id> option) list
+    }
+
+/// Why a member may make a new electorate (R22.5, R22.8).
+[<RequireQualifiedAccess>]
+type internal Grounds<'Id> =
+    | NoVoters
+    /// It leaves out members that may still be running.
+    | Alone
+    | WithoutRemoved of removed: 'Id[]
+
+/// A new electorate. It begins as a joint change, so that its founder is no quorum before the others know it.
+[<ReferenceEquality>]
+type internal Founding<'Id> =
+    {
+        First: LeaseVoters<'Id>
+        Before: LeaseVoters<'Id>
+        Grounds: Grounds<'Id>
+    }
+
+[<ReferenceEquality>]
+type internal Claim<'Id> =
+    {
+        Round: Round<'Id>
+        Number: int64
+        /// When it was sent, by the time that includes sleep.
+        SentAt: int64
+        /// The electorate under which it was sent.
+        Under: LeaseElectorate<'Id> option
+        Founding: Founding<'Id> option
+    }
+
+/// The latest renewal that a member has granted.
+[<ReferenceEquality>]
+type internal Grant<'Id> =
+    {
+        Renewal: Request<'Id>
+        At: int64
+        /// How long it supports the lease, by the time that includes sleep.
+        Until: int64
+        IsOfStopping: bool
+    }
+
+/// A member to which the holder's renewals go. The holder itself is one.
+[<ReferenceEquality>]
+type internal Peer<'Id> =
+    {
+        Member: 'Id
+        Sent: Request<'Id>
+        Grant: Grant<'Id> option
+    }
+
+[<ReferenceEquality>]
+type internal Tenure<'Id> =
+    {
+        Number: int64
+        Since: int64
+        /// When the lease runs out, by the time that includes sleep.
+        Until: int64
+        /// Whether its run is to end, so that it can be released.
+        IsYielding: bool
+        Successor: 'Id option
+        Peers: Peer<'Id>[]
+    }
+
+[<RequireQualifiedAccess; ReferenceEquality>]
+type internal Role<'Id> =
+    /// It follows the holder, or waits for the time of its next poll.
+    | Waiting
+    | Polling of poll: Round<'Id>
+    | Claiming of claim: Claim<'Id>
+    | Holding of tenure: Tenure<'Id>
+    /// Its lease has ended, and is released as soon as its run has.
+    | Ending of ended: Tenure<'Id>
+
+type internal Loss =
+    | NoQuorum = 0
+    | Rejected = 1
+    | Stopped = 2
+    | Failed = 3
+    | TakenOver = 4
+    | HolderRevived = 5
+    | NewIdentity = 6
+
+/// Whether this member may run the job, and otherwise why not.
+[<RequireQualifiedAccess>]
+type internal Verdict<'Id> =
+    | Holds of number: int64
+    | NotJoined
+    | Lost of loss: Loss
+    | HeldBy of holder: 'Id
+    | HeldElsewhere
+    | StillRunning of at: 'Id
+    | Asking
+    | SeedsSilent
+    | VotersSilent of silent: 'Id list
+    | NotChosen
+    | Settling
+    | Passing
+
+/// The lease of one job at one member (R22).
+[<ReferenceEquality>]
+type internal LeaseState<'Id> =
+    {
+        Self: 'Id
+        Role: Role<'Id>
+        Vote: Vote<'Id>
+        Electorate: LeaseElectorate<'Id> option
+        Progress: ILeaseProgress option
+        Roster: Roster<'Id>
+        Pace: Pace<'Id>
+        /// The jobs that use it. Several can, and then run at the same member.
+        Jobs: int
+        Runs: int
+        Rounds: int64
+        /// The releases whose answers a stop waits for.
+        OpenReleases: int
+        /// Why the last poll has led to no claim.
+        Refusal: Verdict<'Id> option
+        Loss: Loss option
+    }
+
+module internal LeaseState =
+
+    [<Literal>]
+    let Second = TimeSpan.TicksPerSecond
+
+    /// R22.11: how often the transport repeats a renewal.
+    [<Literal>]
+    let RenewalPeriod = Second
+
+    /// A member that has not polled for this long was paused. It is longer than a poll, its timeout and a claim take together.
+    [<Literal>]
+    let PauseTime = 8L * Second
+
+    let create (self: 'Id) (now: int64) : LeaseState<'Id> =
+        {
+            Self = self
+            Role = Role.Waiting
+            Vote =
+                {
+                    Promise = None
+                    CutShort = None
+                    Heard = None
+                    Highest = 0L
+                    HighestGranted = 0L
+                    Released = 0L
+                    LongestPromise = 0L
+                }
+            Electorate = None
+            Progress = None
+            Roster =
+                {
+                    Left = []
+                    Ended = []
+                    Stopping = []
+                    Seen = []
+                    Strangers = []
+                    OldestSince = None
+                    NewsAt = now
+                }
+            Pace =
+                {
+                    FreeSince = None
+                    WaitingSince = None
+                    UnansweredSince = None
+                    PollAt = now
+                    PolledAt = now
+                    BlockedAt = Int64.MinValue / 2L
+                    Successor = None
+                    IsHurried = false
+                }
+            Jobs = 0
+            Runs = 0
+            Rounds = 0L
+            OpenReleases = 0
+            Refusal = None
+            Loss = None
+        }

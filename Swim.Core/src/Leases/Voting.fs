@@ -1,0 +1,192 @@
+/// What a member learns from the others, and what it promises to them (R22.1 to R22.4).
+module internal Swim.Core.Leases.Voting
+
+open System
+open Swim.Core.Leases.Departures
+
+/// Numbers are times of day in milliseconds, and no clock is wrong by a thousand years.
+[<Literal>]
+let private MaxLead = 1000L * 365L * TimeSpan.MillisecondsPerDay
+
+[<Literal>]
+let MaxPromiseTime = 3L * TimeSpan.TicksPerDay
+
+/// R22.4: the limit moves with the clock, so a claim above the highest number that was accepted is accepted too.
+let private isPlausible (step: LeaseContext<'Id>) (number: int64) : bool = number <= step.TimeOfDay + MaxLead
+
+let private noteNumber (step: LeaseContext<'Id>) (number: int64) : unit =
+    if number > step.Vote.Highest && isPlausible step number then
+        step.Vote <- { step.Vote with Highest = number }
+
+let longestPromise (step: LeaseContext<'Id>) : int64 = max step.Vote.LongestPromise step.Times.PromiseTime
+
+let private marked (marks: struct ('Id * int64) list) : 'Id[] =
+    marks |> List.map (fun (struct (other, _)) -> other) |> List.toArray
+
+let private newsOf (state: LeaseState<'Id>) : News<'Id> =
+    {
+        Electorate = state.Electorate
+        Left = marked state.Roster.Left
+        Ended = marked state.Roster.Ended
+        Progress = state.Progress
+        IsStopping = state.Jobs = 0
+    }
+
+/// Whether a member in this state would still tell what it has told.
+let isCurrent (state: LeaseState<'Id>) (told: News<'Id>) : bool =
+    let areSame (marks: struct ('Id * int64) list) (others: 'Id[]) : bool =
+        marks.Length = others.Length && Array.forall (isIn marks) others
+
+    obj.ReferenceEquals(told.Electorate, state.Electorate)
+    && obj.ReferenceEquals(told.Progress, state.Progress)
+    && told.IsStopping = (state.Jobs = 0)
+    && areSame state.Roster.Left told.Left
+    && areSame state.Roster.Ended told.Ended
+
+let request (step: LeaseContext<'Id>) (kind: RequestKind) (number: int64) (successor: 'Id option) : Request<'Id> =
+    {
+        Kind = kind
+        Number = number
+        PromiseTime = step.Times.PromiseTime
+        News = newsOf step.State
+        Successor = successor
+        Released = step.Vote.Released
+    }
+
+/// The members to which requests go: this one, the voters, and those that may become voters.
+let addressees (step: LeaseContext<'Id>) : 'Id[] =
+    let all = ResizeArray [ step.Self ]
+
+    for others in [ step.Voters; step.FirstCandidates ] do
+        for other in others do
+            if not (all.Contains other || isIn step.Roster.Ended other) then
+                all.Add other
+
+    all.ToArray()
+
+/// R22.6: the report of the latest holder stands, and of its reports the last.
+let takeProgress (step: LeaseContext<'Id>) (progress: ILeaseProgress) : unit =
+    let isNewer (known: ILeaseProgress) : bool =
+        progress.Number > known.Number || (progress.Number = known.Number && progress.Sequence > known.Sequence)
+
+    if Option.forall isNewer step.State.Progress && isPlausible step progress.Number then
+        step.State <- { step.State with Progress = Some progress }
+
+let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) : unit =
+    match news.Electorate with
+    | Some electorate when Electorate.isNewer news.Electorate step.State.Electorate && isPlausible step electorate.Number ->
+        step.Lose Loss.TakenOver
+        step.State <- { step.State with Electorate = news.Electorate }
+        noteNumber step electorate.Number
+    | _ -> ()
+
+    if news.Left.Length + news.Ended.Length > 0 then
+        for other in ofInterest step do
+            if other <> step.Self && Array.contains other news.Left then
+                noteLeft step other
+
+            if Array.contains other news.Ended then
+                noteEnded step other
+
+    Option.iter (takeProgress step) news.Progress
+    let others = step.Roster.Stopping |> List.filter (fun other -> other <> sender)
+
+    step.Roster <-
+        { step.Roster with
+            NewsAt = if sender = step.Self then step.Roster.NewsAt else step.Now
+            Stopping = if news.IsStopping && Array.contains sender step.Candidates then sender :: others else others
+        }
+
+let takeReply (step: LeaseContext<'Id>) (sender: 'Id) (reply: Reply<'Id>) : unit =
+    noteNumber step reply.HighestNumber
+    takeNews step sender reply.News
+
+/// The successor's claim may arrive before the release itself, so each request says which lease was released last.
+let private takeReleased (step: LeaseContext<'Id>) (released: int64) : unit =
+    if released > step.Vote.Released && isPlausible step released then
+        step.Vote <- { step.Vote with Released = released }
+
+    if step.Vote.Promise |> Option.exists (fun promise -> promise.Number = released) then
+        step.Vote <- { step.Vote with Promise = None }
+
+let private takeRelease (step: LeaseContext<'Id>) (sender: 'Id) (release: Request<'Id>) : unit =
+    if step.Vote.Promise |> Option.exists (fun promise -> promise.To = sender && promise.Number <= release.Number) then
+        step.Vote <- { step.Vote with Promise = None }
+
+    if release.Successor.IsSome then
+        step.Pace <- { step.Pace with FreeSince = None; Successor = release.Successor }
+
+let private promiseTo (step: LeaseContext<'Id>) (sender: 'Id) (granted: Request<'Id>) : unit =
+    let vote = step.Vote
+    let isCutShort (earlier: Promise<'Id>) : bool = earlier.To <> sender && step.Now < earlier.Until
+
+    step.Vote <-
+        { vote with
+            Promise = Some { To = sender; Number = granted.Number; Until = step.Now + granted.PromiseTime }
+            CutShort = if Option.exists isCutShort vote.Promise then vote.Promise else vote.CutShort
+            Heard = if granted.Kind = RequestKind.Renew then Some(struct (sender, step.Now)) else vote.Heard
+            HighestGranted = max vote.HighestGranted granted.Number
+        }
+
+/// Answers a request of another member, or of this one.
+let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply<'Id> =
+    let isOutdated = Electorate.isNewer step.State.Electorate asked.News.Electorate
+    takeNews step sender asked.News
+    takeReleased step asked.Released
+
+    if asked.Kind <> RequestKind.Poll then
+        noteNumber step asked.Number
+
+    if asked.PromiseTime > step.Vote.LongestPromise then
+        step.Vote <- { step.Vote with LongestPromise = asked.PromiseTime }
+
+    // The others no longer count the vote of a member that has left. Only its own run may still need the lease.
+    let isFree = isFreeFor step sender && (sender = step.Self || not (isGone step step.Self))
+
+    let isGranted =
+        isFree
+        && isPlausible step asked.Number
+        && match asked.Kind with
+           | RequestKind.Claim -> step.State.Runs = 0 && asked.Number > step.Vote.HighestGranted
+           | RequestKind.Renew -> not isOutdated && asked.Number <> step.Vote.Released
+           | _ -> true
+
+    match asked.Kind with
+    | RequestKind.Claim
+    | RequestKind.Renew when isGranted -> promiseTo step sender asked
+    | RequestKind.Release -> takeRelease step sender asked
+    | _ -> ()
+
+    {
+        IsGranted = isGranted
+        HighestNumber = step.Vote.Highest
+        SinceHolder = step.Vote.Heard |> Option.map (fun (struct (_, at)) -> step.Now - at)
+        IsRunning = step.State.Runs > 0
+        News = newsOf step.State
+    }
+
+/// R22.11: whether a member in this state would grant a renewal again, and tell the holder nothing new.
+let wouldRepeat (state: LeaseState<'Id>) (now: int64) (holder: 'Id) (renewal: Request<'Id>) (reply: Reply<'Id>) : bool =
+    let isForRenewal (promise: Promise<'Id>) : bool =
+        promise.To = holder && promise.Number = renewal.Number && now < promise.Until
+
+    reply.IsGranted
+    && Option.exists isForRenewal state.Vote.Promise
+    && renewal.Number <> state.Vote.Released
+    && not (isIn state.Roster.Left state.Self)
+    && reply.HighestNumber = state.Vote.Highest
+    && isCurrent state reply.News
+
+/// R22.11: the member has granted the renewal again at that time, in this state.
+let repeatPromise (state: LeaseState<'Id>) (holder: 'Id) (renewal: Request<'Id>) (at: int64) : LeaseState<'Id> =
+    match state.Vote.Promise with
+    | Some promise when promise.To = holder && promise.Until < at + renewal.PromiseTime ->
+        { state with
+            Vote =
+                { state.Vote with
+                    Promise = Some { promise with Until = at + renewal.PromiseTime }
+                    Heard = Some(struct (holder, at))
+                }
+            Roster = if holder = state.Self then state.Roster else { state.Roster with NewsAt = max at state.Roster.NewsAt }
+        }
+    | _ -> state
