@@ -17,6 +17,7 @@ public sealed class InternalsTests
         "Swim.Caching -> Swim.Caching.FusionCache",
         "Swim.Caching -> Swim.Caching.OutputCache",
         "Swim.Core -> Swim.CSharp",
+        "Swim.Core -> Swim.Partitioning",
         "Swim.Host -> Swim.AspNetCore",
         "Swim.Host -> Swim.Caching",
         "Swim.Host -> Swim.Partitioning",

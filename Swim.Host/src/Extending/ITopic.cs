@@ -34,6 +34,13 @@ internal interface ITopic
     /// <summary>Has the publishers confirm their messages now, and not within the next second.</summary>
     void RequestConfirmation();
 
+    /// <summary>
+    /// R20.1: adds to the offer what older members need to know, in place of what an earlier call has added. The aliases use only the room that
+    /// all other names and the tags leave, the first ones first. Calls to them arrive as calls of this topic.
+    /// </summary>
+    /// <exception cref="SwimMessageException">It is the first call, and the offer has no room for the capability.</exception>
+    void Show(string capability, string[] aliases);
+
     /// <summary>Sends to all subscribers, including this one. Until the member has joined, the message waits.</summary>
     ValueTask PublishAsync(ReadOnlyMemory<byte> payload);
 

@@ -103,7 +103,7 @@ internal sealed class OwnMetadata(HostedMember member)
     /// </summary>
     private void Say(Dictionary<string, string> tags, KeyClaim keys, string field = "Tags")
     {
-        var offer = _wantedOffer;
+        var offer = _wantedOffer is { WithoutAliases: { } plain } && !Fits(tags, keys, _wantedOffer) ? plain : _wantedOffer;
         OfferRefusal? refusal = null;
         ReadOnlyMemory<byte> said;
 
@@ -113,7 +113,7 @@ internal sealed class OwnMetadata(HostedMember member)
         }
         catch (ArgumentException exception) when (offer is not null)
         {
-            offer = offer.IsDispensable ? null : _saidOffer;
+            offer = offer.IsDispensable ? null : _saidOffer?.WithoutAliases ?? _saidOffer;
             said = Encode(tags, keys, offer, field);
             refusal = new OfferRefusal(exception.Message, IsWithdrawn: offer is null);
         }
@@ -132,6 +132,19 @@ internal sealed class OwnMetadata(HostedMember member)
         if (refusal is not null && !wasRefused)
         {
             Log.OfferRefused(member.Logger, refusal.Reason);
+        }
+    }
+
+    private bool Fits(Dictionary<string, string> tags, KeyClaim keys, MemberOffer offer)
+    {
+        try
+        {
+            Encode(tags, keys, offer, nameof(tags));
+            return true;
+        }
+        catch (ArgumentException)
+        {
+            return false;
         }
     }
 

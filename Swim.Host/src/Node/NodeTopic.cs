@@ -39,6 +39,12 @@ internal sealed class NodeTopic : ITopicReader
 
     public void RequestConfirmation() => _subscription.RequestConfirmation();
 
+    public void Show(string capability, string[] aliases)
+    {
+        using var turn = _messenger.Driver.Enter();
+        turn.Messenger.Show(Name, capability, aliases);
+    }
+
     public ValueTask PublishAsync(ReadOnlyMemory<byte> payload) =>
         TransmitAsync(RecordKind.Published, default, payload);
 

@@ -34,6 +34,33 @@ internal sealed record MemberOffer(
 
     public bool SpeaksChannels => Capabilities.Contains(Channels);
 
+    /// <summary>The same offer without its aliases, for when the tags need their room; null if it has none. It is not part of the tag.</summary>
+    public MemberOffer? WithoutAliases { get; private init; }
+
+    /// <summary>The length of the longest form of a name in the tag, with its word and its serial number.</summary>
+    public static int LengthOf(string name) => Uri.EscapeDataString(name).Length + 16;
+
+    /// <summary>Adds as many of these names to the subscriptions as fit.</summary>
+    public MemberOffer WithAliases(IEnumerable<string> aliases)
+    {
+        var subscriptions = new Dictionary<string, uint>(Subscriptions, StringComparer.Ordinal);
+        var room = MaxLength - ToTag().Length;
+
+        foreach (var alias in aliases.Take(MessagingOptions.MaxNames - Subscriptions.Count))
+        {
+            room -= LengthOf(alias);
+
+            if (room >= 0)
+            {
+                subscriptions.TryAdd(alias, 0);
+            }
+        }
+
+        return subscriptions.Count == Subscriptions.Count
+            ? this
+            : this with { Subscriptions = subscriptions, WithoutAliases = this };
+    }
+
     public string ToTag()
     {
         IEnumerable<string> words =

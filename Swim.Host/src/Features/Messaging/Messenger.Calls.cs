@@ -117,6 +117,7 @@ internal sealed partial class Messenger
     private bool TryTakeCall(
         PeerChannel channel,
         ulong id,
+        string name,
         Inbox? inbox,
         TraceHeaders trace,
         ReadOnlySpan<byte> payload
@@ -154,7 +155,7 @@ internal sealed partial class Messenger
         inbox
             .Subscribers[0]
             .Add(
-                new SwimMessage(SwimMessageKind.Call, inbox.Name, channel.Peer.Identity, Copy(payload))
+                new SwimMessage(SwimMessageKind.Call, name, channel.Peer.Identity, Copy(payload))
                 {
                     Trace = trace,
                     Call = call,

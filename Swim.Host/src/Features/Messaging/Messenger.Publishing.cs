@@ -5,6 +5,7 @@ internal sealed partial class Messenger
 {
     private readonly HashSet<string> _capabilities = new(StringComparer.Ordinal) { MemberOffer.Channels };
     private readonly Dictionary<string, Publication> _publications = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Capability, string[] Aliases)> _shown = [];
     private MemberOffer _offer = MemberOffer.None;
 
     /// <exception cref="SwimMessageException">The offer has no room for another name.</exception>
@@ -21,6 +22,28 @@ internal sealed partial class Messenger
         }
 
         _capabilities.Add(name);
+        Declare();
+    }
+
+    /// <inheritdoc cref="ITopic.Show"/>
+    public void Show(string topic, string capability, string[] aliases)
+    {
+        if (IsClosed)
+        {
+            return;
+        }
+
+        if (_shown.TryGetValue(topic, out var earlier))
+        {
+            _capabilities.Remove(earlier.Capability);
+        }
+        else if (LackOfRoomInOffer(capability, _capabilities.Count - 1, "capabilities") is { } lack)
+        {
+            throw lack;
+        }
+
+        _capabilities.Add(capability);
+        _shown[topic] = (capability, aliases);
         Declare();
     }
 
@@ -79,8 +102,7 @@ internal sealed partial class Messenger
 
     private SwimMessageException? LackOfRoomInOffer(string name, int count, string what)
     {
-        // The longest form of a name in the tag, with its word and its serial number.
-        var length = Uri.EscapeDataString(name).Length + 16;
+        var length = MemberOffer.LengthOf(name);
         var fits =
             count < MessagingOptions.MaxNames && _offer.ToTag().Length + length <= MemberOffer.MaxLength;
         return fits ? null : MessageErrors.TooManyNames(name, what);
@@ -96,7 +118,7 @@ internal sealed partial class Messenger
         {
             IsDispensable = _capabilities.Concat(_inboxes.Keys).Concat(_publications.Keys).All(HasFallback),
         };
-        effects.Declare(_offer);
+        effects.Declare(_offer.WithAliases(_shown.Values.SelectMany(shown => shown.Aliases)));
 
         if (_self is not null)
         {
@@ -105,6 +127,11 @@ internal sealed partial class Messenger
             RouteWaiting();
         }
     }
+
+    private Inbox? InboxOfAlias(string name) =>
+        _shown.FirstOrDefault(shown => shown.Value.Aliases.Contains(name)).Key is { } topic
+            ? _inboxes.GetValueOrDefault(topic)
+            : null;
 
     private bool HasFallback(string name) =>
         (_inboxes.GetValueOrDefault(name)?.Owner ?? NameOwners.Of(name)) == NameOwner.FeatureWithFallback;

@@ -295,6 +295,7 @@ internal sealed partial class Messenger
     {
         var reader = new ContentReader(body);
         var callId = kind == RecordKind.Call ? reader.ReadNumber<ulong>() : 0;
+        var named = reader;
         var inbox = FindInbox(ref reader);
         var trace = new TraceHeaders(reader.ReadText(), reader.ReadText());
         var payload = reader.Rest;
@@ -310,7 +311,8 @@ internal sealed partial class Messenger
 
         if (kind == RecordKind.Call)
         {
-            return TryTakeCall(channel, callId, inbox, trace, payload);
+            var name = inbox?.Name ?? named.ReadText();
+            return TryTakeCall(channel, callId, name, inbox ?? InboxOfAlias(name), trace, payload);
         }
 
         if (inbox is not null)
@@ -319,7 +321,7 @@ internal sealed partial class Messenger
         }
         else if (kind == RecordKind.Sent)
         {
-            ReportUnclaimed(channel, new ContentReader(body).ReadText());
+            ReportUnclaimed(channel, named.ReadText());
         }
 
         return true;

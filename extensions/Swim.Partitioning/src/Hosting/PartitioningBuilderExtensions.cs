@@ -96,29 +96,31 @@ public static class PartitioningBuilderExtensions
 
         if (own.Schedule is not null)
         {
-            Claim(builder, nameof(own.Name), own.Name);
-            Claim(
-                builder,
-                nameof(own.LastRunFile),
-                own.LastRunFile is { } file ? Path.GetFullPath(file) : null
-            );
+            var registered = RegisteredJobs.Of(builder);
+            registered.Claim(nameof(own.Name), own.Name);
+            registered.Claim(nameof(own.LastRunFile), own.LastRunFile is { } file ? Path.GetFullPath(file) : null);
 
             // An agent or another service may be the oldest member. Jobs without a schedule share their turn with members of
             // earlier releases, which have no such tag.
             var tag = $"job.{own.Name}";
-            builder.AddTags(_ => new Dictionary<string, string> { [tag] = "on" });
+            registered.AddTag(tag, isNeeded: own.RunOnEachSide);
+            own.Tag = tag;
             own.Filter = new MemberFilter
             {
                 Names = own.Filter.Names,
-                Tags = new Dictionary<string, string>(own.Filter.Tags) { [tag] = "on" },
+                Tags = new Dictionary<string, string>(own.Filter.Tags) { [tag] = LeaseSettings.TagValue },
             };
         }
 
-        builder.Services.TryAddScoped<TJob>();
-        builder.Services.TryAddScoped(_ =>
-            JobRun.Current
-            ?? throw new InvalidOperationException("JobRun exists only in the scope of a job's run.")
-        );
+        if (RegisteredJobs.Of(builder).TryAddClass(typeof(TJob)))
+        {
+            builder.Services.TryAddScoped<TJob>();
+            builder.Services.TryAddScoped(_ =>
+                JobRun.Current
+                ?? throw new InvalidOperationException("JobRun exists only in the scope of a job's run.")
+            );
+        }
+
         AddRunner<TJob>(builder, job, own, provider => stop => RunAsync<TJob>(provider, stop));
         return builder;
     }
@@ -144,13 +146,7 @@ public static class PartitioningBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         Bounds.RequireLength(name, 76, nameof(name));
-        Bounds.Require(
-            !builder.Services.Any(service =>
-                service.ServiceType == typeof(ClusterLeader) && name.Equals(service.ServiceKey)
-            ),
-            nameof(name),
-            $"is '{name}' for two leaders. Add each once"
-        );
+        Bounds.Require(RegisteredJobs.Of(builder).TryAddLeader(name), nameof(name), $"is '{name}' for two leaders. Add each once");
         var options = new ClusterJobOptions();
         configure?.Invoke(options);
         Bounds.Require(options.Schedule is null, nameof(options.Schedule), "must not be set for a leader");
@@ -213,15 +209,7 @@ public static class PartitioningBuilderExtensions
         Func<IServiceProvider, Func<CancellationToken, Task>> work
     )
     {
-        var isLeader = typeof(TCategory) == typeof(IClusterLeader);
-        var rival = (Cluster: builder.Name, job.Name, IsLeader: !isLeader);
-        Bounds.Require(
-            !builder.Services.Any(service => rival.Equals(service.ServiceKey)),
-            nameof(options.Name),
-            $"is '{job.Name}' for a job and a leader, which would take each other's runs for their own. Give each its own"
-        );
-        builder.Services.AddKeyedSingleton<object>((builder.Name, job.Name, isLeader), job);
-
+        RegisteredJobs.Of(builder).Add(job);
         builder.AddExtension(Attach);
 
         void Attach(IServiceProvider provider, IMemberContext member)
@@ -239,18 +227,6 @@ public static class PartitioningBuilderExtensions
             };
             JobRunner.Attach(member, setup);
         }
-    }
-
-    /// <summary>Refuses the value of an option that another job with a schedule has.</summary>
-    private static void Claim(ISwimBuilder builder, string option, string? value)
-    {
-        var key = (builder.Name, option, value);
-        Bounds.Require(
-            value is null || !builder.Services.Any(service => key.Equals(service.ServiceKey)),
-            option,
-            $"is '{value}' for two jobs with a Schedule, which would take each other's runs for their own. Give each its own"
-        );
-        builder.Services.AddKeyedSingleton<object>(key, option);
     }
 
     private static ClusterOwnership Ownership(IServiceProvider services, string name) =>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Microsoft.Extensions.Configuration;
+using Swim.Core.Leases;
 using Swim.Host;
 using static Swim.Host.Bounds;
 
@@ -150,6 +151,17 @@ public sealed class ClusterJobOptions
     public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 
     /// <summary>
+    /// The tag by which members without leases know who has this job; null if it has none. It is part of <see cref="Filter"/>. Only the
+    /// first jobs of a member have room for theirs.
+    /// </summary>
+    internal string? Tag { get; set; }
+
+    internal MemberFilter FilterWithoutTag() =>
+        Tag is null
+            ? Filter
+            : new MemberFilter { Names = Filter.Names, Tags = Filter.Tags.Where(tag => tag.Key != Tag).ToDictionary() };
+
+    /// <summary>
     /// A voter waits a quarter longer than the lease lasts, for the drift of clocks and the end of the run. A settle time above the default
     /// says that the run needs longer.
     /// </summary>
@@ -157,7 +169,13 @@ public sealed class ClusterJobOptions
     {
         var isSlowToEnd = SettleTime > new ClusterJobOptions().SettleTime && SettleTime > LeaseTime / 4;
         var promiseTime = LeaseTime + (isSlowToEnd ? SettleTime : LeaseTime / 4);
-        return new(job.LeaseName, Filter, LeaseTime, promiseTime, SettleTime, MaxPartitionTime);
+        var times = new LeaseTimes(
+            LeaseTime.Ticks,
+            promiseTime.Ticks,
+            SettleTime.Ticks,
+            MaxPartitionTime == Timeout.InfiniteTimeSpan ? null : new(MaxPartitionTime.Ticks)
+        );
+        return new(job.LeaseId, FilterWithoutTag(), Tag, times);
     }
 
     /// <summary>Makes a copy for an isolated test host, which begins its jobs soon and leaves the files of production alone.</summary>

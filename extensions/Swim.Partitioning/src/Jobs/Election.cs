@@ -9,12 +9,39 @@ namespace Swim.Partitioning;
 internal abstract record Election
 {
     /// <param name="job">The job.</param>
+    /// <param name="tag">The tag of the job; null if it has none.</param>
     /// <param name="hasLease">Whether it has a lease at this member.</param>
     /// <param name="view">What the member knows.</param>
-    public static Election Of(JobIdentity job, bool hasLease, JobView view)
+    public static Election Of(JobIdentity job, string? tag, bool hasLease, JobView view)
     {
         var snapshot = view.Snapshot;
         var own = snapshot.GetMetadata(snapshot.Identity);
+        var election = OfAnnouncement(job, hasLease, own, view);
+        var lacksTag = tag is not null && !own.Tags.ContainsKey(tag);
+
+        if (election is ByAge && lacksTag)
+        {
+            return new None("It has no lease, and too many jobs with a Schedule for a tag of each");
+        }
+
+        var lacksName = !own.Offer.Subscriptions.ContainsKey(job.LeaseName);
+
+        foreach (var member in election is ByLease && (lacksTag || lacksName) ? snapshot.Members : [])
+        {
+            var other = snapshot.GetMetadata(member.Identity);
+
+            if (job.NeedsNameAt(other) || (lacksTag && !other.Offer.SpeaksChannels && other.Tags.ContainsKey(tag!)))
+            {
+                return new Unseen(member.Identity);
+            }
+        }
+
+        return election;
+    }
+
+    private static Election OfAnnouncement(JobIdentity job, bool hasLease, MemberMetadata own, JobView view)
+    {
+        var snapshot = view.Snapshot;
         var isAnnounced = hasLease
             ? own.Offer.Subscriptions.ContainsKey(job.LeaseName)
             : own.Capabilities.Contains(job.TurnName);
@@ -41,6 +68,9 @@ internal abstract record Election
     /// <summary>The oldest member runs the job.</summary>
     /// <param name="Obstacle">Why this member has no offer; null if it has announced that it takes no lease.</param>
     public sealed record ByAge(string? Obstacle) : Election;
+
+    /// <summary>R22.12: a member that has the job cannot know that this one has it too, so the job is left to that member.</summary>
+    public sealed record Unseen(NodeIdentity By) : Election;
 
     /// <summary>The others cannot know that this member has the job, so it must not run it.</summary>
     public sealed record None(string Obstacle) : Election;

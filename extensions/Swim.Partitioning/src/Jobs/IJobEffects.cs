@@ -38,5 +38,8 @@ internal readonly record struct JobView(
     DateTimeOffset Now
 )
 {
+    /// <summary>For how long nothing has happened to the job.</summary>
+    public TimeSpan Calm { get; init; }
+
     public SwimSnapshot<NodeIdentity> Snapshot => Member.Snapshot!;
 }

@@ -17,7 +17,7 @@ internal sealed class JobElection(
     ILogger logger
 )
 {
-    private readonly MemberChoice _choice = new(options.Filter);
+    private readonly MemberChoice _choice = new(options.FilterWithoutTag());
     private Election? _election;
     private bool _isStuck;
     private bool _hasNamesake;
@@ -51,7 +51,7 @@ internal sealed class JobElection(
     /// <param name="tryLoseTurn">Ends the turn, and returns whether no run is under way.</param>
     public bool TryChooseKind(JobView view, Func<bool> tryLoseTurn)
     {
-        var election = Election.Of(job, ownLease is not null, view);
+        var election = Election.Of(job, options.Tag, ownLease is not null, view);
         var lease = election is Election.ByLease ? ownLease : null;
 
         if (lease != Lease)
@@ -79,19 +79,33 @@ internal sealed class JobElection(
             var reason = $"this member cannot tell the others that it has the job. {obstacle.TrimEnd('.')}";
             Explain(reason, isStuck: true, isLogged: true);
         }
+        else if (election is Election.Unseen { By: var other })
+        {
+            var reason = $"it is left to {view.Snapshot.Describe(other)}, which cannot know that this member has it too";
+            Explain(reason, isStuck: false, isLogged: true);
+        }
+
+        // The other member may still be ending a run when it is no longer in the way.
+        if (_election is Election.Unseen { By: var former } && view.Snapshot.StandingOf(former) != Standing.Active)
+        {
+            Oldest.WaitForOthers(view);
+        }
 
         _election = election;
-        return election is not Election.None;
+        return election is Election.ByLease or Election.ByAge;
     }
 
     /// <summary>The number of this member's turn, or null if it has none. Says why the job does not run here, once for each reason.</summary>
     public long? Follow(JobView view, long? number, JobPhase phase)
     {
         var snapshot = view.Snapshot;
-        var candidates = Array.ConvertAll(_choice.From(snapshot), member => member.Identity);
+        NodeIdentity[] candidates =
+        [
+            .. _choice.From(snapshot).Select(member => member.Identity).Where(member => MayHaveJob(member, snapshot)),
+        ];
         Candidates = candidates.Length;
         NoteNamesakes(candidates, snapshot);
-        var oldest = Oldest.Choose(candidates, view, _election!, isRunning: phase == JobPhase.Running);
+        var oldest = Oldest.Choose(candidates, Lease?.Candidates ?? [], view, _election!, isRunning: phase == JobPhase.Running);
         var lease = Lease?.Status;
 
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
@@ -127,6 +141,15 @@ internal sealed class JobElection(
             : lease is null ? number ?? view.Now.ToUnixTimeMilliseconds()
             : lease.Number;
     }
+
+    /// <summary>A member that has no room for the tag of a job is known by its lease.</summary>
+    private bool MayHaveJob(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot) =>
+        options.Tag is null
+        || (
+            snapshot.GetMetadata(member).Tags.TryGetValue(options.Tag, out var value)
+                ? value == LeaseSettings.TagValue
+                : Lease?.Candidates.Contains(member) == true
+        );
 
     private void Use(Lease? lease)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -15,7 +16,7 @@ internal sealed class JobFilters
     private readonly Lock _lock = new();
 
     // The jobs that have the plain name of their lease.
-    private readonly List<(JobIdentity Job, string Filter, CancellationToken Stop)> _plain = [];
+    private readonly Dictionary<LeaseId, List<(string Filter, CancellationToken Stop)>> _plain = [];
 
     public static JobFilters Of(IMemberContext member) => OfMember.GetOrCreateValue(member);
 
@@ -30,15 +31,29 @@ internal sealed class JobFilters
 
         lock (_lock)
         {
-            _plain.RemoveAll(other => other.Stop.IsCancellationRequested);
+            var namesakes = CollectionsMarshal.GetValueRefOrAddDefault(_plain, job.LeaseId, out _) ??= [];
+            namesakes.RemoveAll(other => other.Stop.IsCancellationRequested);
 
-            if (_plain.Exists(other => other.Job.LeaseName == job.LeaseName && other.Filter != text))
+            if (namesakes.Exists(other => other.Filter != text))
             {
                 return job.For(filter);
             }
 
-            _plain.Add((job, text, stop));
+            namesakes.Add((text, stop));
+            stop.UnsafeRegister(_ => Forget(job.LeaseId), null);
             return job;
+        }
+    }
+
+    /// <summary>Jobs may come and go with ever new names.</summary>
+    private void Forget(LeaseId lease)
+    {
+        lock (_lock)
+        {
+            if (_plain.GetValueOrDefault(lease)?.TrueForAll(one => one.Stop.IsCancellationRequested) == true)
+            {
+                _plain.Remove(lease);
+            }
         }
     }
 }

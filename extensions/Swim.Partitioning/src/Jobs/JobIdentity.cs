@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Swim.Host;
 
@@ -12,7 +13,12 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
 {
     private const int MaxNameInKey = 76;
 
-    /// <summary>The name of the calls about its lease.</summary>
+    // Each of thousands of jobs asks about the same offers.
+    private static readonly ConditionalWeakTable<MemberOffer, ILookup<string, string>> KindsByFamily = [];
+
+    public LeaseId LeaseId => new(Convert.ToUInt64(Family, 16), Convert.ToUInt64(Kind, 16));
+
+    /// <inheritdoc cref="LeaseId.Name"/>
     public string LeaseName => $"swim:lease/{Family}/{Kind}";
 
     /// <summary>The capability of a member that has the job, and runs it without a lease.</summary>
@@ -60,12 +66,12 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
 
     /// <summary>Whether a member has a different job of the same name.</summary>
     public bool HasNamesakeAt(MemberMetadata member) =>
-        member
-            .Offer.Subscriptions.Keys.Concat(member.Capabilities)
-            .Any(name =>
-                name.Contains(Family, StringComparison.Ordinal)
-                && !name.EndsWith(Kind, StringComparison.Ordinal)
-            );
+        KindsByFamily.GetValue(member.Offer, KindsIn)[Family].Any(kind => kind != Kind);
+
+    /// <summary>R22.12: whether a member has this job, and knows who else has it only from the names in their offers.</summary>
+    public bool NeedsNameAt(MemberMetadata member) =>
+        member.Capabilities.Contains(TurnName)
+        || (LeaseLists.ReadsOnlyNames(member.Offer) && member.Offer.Subscriptions.ContainsKey(LeaseName));
 
     /// <summary>R22.7: whether a member may run this job when it is the oldest, without asking for the lease.</summary>
     public bool RunsWithoutLeaseAt(MemberMetadata member) =>
@@ -82,6 +88,13 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
         PlainLeaseName is not null
         && member.Offer.Subscriptions.ContainsKey(PlainLeaseName)
         && !member.Offer.Subscriptions.ContainsKey(LeaseName);
+
+    private static ILookup<string, string> KindsIn(MemberOffer offer) =>
+        offer
+            .Subscriptions.Keys.Concat(offer.Capabilities)
+            .Select(name => name.Split('/'))
+            .Where(parts => parts is ["swim:lease" or "swim:turn", _, _])
+            .ToLookup(parts => parts[1], parts => parts[2]);
 
     public static string HashOf(string text) => $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Swim.Core.Leases;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -25,6 +26,7 @@ internal sealed class JobRunner : Extension, IJobEffects
     private Stage _stage;
     private string? _obstacle;
     private RunMark? _sharing;
+    private long _eventAt;
     private int _writes;
     private bool _hasWarnedOfSeeds;
 
@@ -66,7 +68,7 @@ internal sealed class JobRunner : Extension, IJobEffects
     public JobTurns? Turns { get; private set; }
 
     /// <summary>Null if the job has no lease.</summary>
-    public LeaseKeeper? Lease { get; private set; }
+    public Lease? Lease { get; private set; }
 
     public override bool HasUnfinishedWork => _stage is Stage.Stopping or Stage.Releasing;
 
@@ -156,7 +158,7 @@ internal sealed class JobRunner : Extension, IJobEffects
         }
     }
 
-    public override void Tick() => Step();
+    public override void Tick() => Advance();
 
     /// <summary>A process that exits does not wait for a run, because the run itself may have called for the exit.</summary>
     public override void Finish(Ending ending)
@@ -184,7 +186,7 @@ internal sealed class JobRunner : Extension, IJobEffects
     void IJobEffects.Begin(JobRun run)
     {
         WarnIfSeedsAreSilent();
-        _work.Begin(run, Turns!.UsesLease ? Lease!.Lease : null, RunEnded);
+        _work.Begin(run, Turns!.UsesLease ? Lease : null, RunEnded);
     }
 
     void IJobEffects.Cancel() => _work.Cancel();
@@ -237,16 +239,12 @@ internal sealed class JobRunner : Extension, IJobEffects
 
         try
         {
-            _obstacle = Jobs.Add(
-                this,
-                options.RunOnEachSide ? null : options.LeaseSettingsOf(Job),
-                _setup.Clock,
-                Use
-            );
+            var settings = options.RunOnEachSide ? null : options.LeaseSettingsOf(Job);
+            (Lease, _obstacle) = Jobs.Add(this, settings, _setup.Clock);
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {
-            _obstacle = Jobs.Add(this, settings: null, _setup.Clock, Use);
+            (Lease, _obstacle) = Jobs.Add(this, settings: null, _setup.Clock);
 
             if (_obstacle is null)
             {
@@ -258,28 +256,31 @@ internal sealed class JobRunner : Extension, IJobEffects
             }
         }
 
+        Lease?.Changed += LeaseChanged;
+        Lease?.Founded += Founded;
+        Turns = new JobTurns(Job, options, saved, Lease, this, _logger);
+        Jobs.List(this);
+
         if (Member.FindCluster() is { } cluster)
         {
             cluster.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(cluster, Jobs));
         }
 
         Step();
-
-        void Use(LeaseKeeper? lease)
-        {
-            Lease = lease;
-            lease?.StatusChanged += LeaseChanged;
-            lease?.Lease.WentOnAlone += WentOnAlone;
-            lease?.Lease.WentOnWithoutRemoved += WentOnWithoutRemoved;
-            Turns = new JobTurns(Job, options, saved, lease?.Lease, this, _logger);
-        }
     }
 
+    /// <summary>Takes a step because something has happened.</summary>
     private void Step()
+    {
+        _eventAt = Now.Ticks;
+        Advance();
+    }
+
+    private void Advance()
     {
         if (Turns is not null && _stage <= Stage.Stopping)
         {
-            var wait = Turns.Step(JobView);
+            var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
             _metrics!.HasTurn = Turns.HasTurn;
             DueAt = Now.Ticks + wait?.Ticks ?? MemberClock.Never;
         }
@@ -320,7 +321,7 @@ internal sealed class JobRunner : Extension, IJobEffects
             return;
         }
 
-        if (View.Phase == MemberPhase.Stopped || (_writes == 0 && Lease?.Lease.IsReleasing != true))
+        if (View.Phase == MemberPhase.Stopped || (_writes == 0 && Lease?.IsReleasing != true))
         {
             Conclude();
         }
@@ -339,15 +340,15 @@ internal sealed class JobRunner : Extension, IJobEffects
         }
 
         _stage = Stage.Ended;
-        Lease?.StatusChanged -= LeaseChanged;
-        Lease?.Lease.WentOnAlone -= WentOnAlone;
-        Lease?.Lease.WentOnWithoutRemoved -= WentOnWithoutRemoved;
+        Lease?.Changed -= LeaseChanged;
+        Lease?.Founded -= Founded;
+        Lease?.Close();
         Jobs.Remove(this);
         _metrics?.Stop();
         Effects.Defer(_ended.SetResult);
     }
 
-    /// <summary>It runs on any thread, under the lease's lock.</summary>
+    /// <summary>It runs on any thread, in a turn of the lease's keeper.</summary>
     private void LeaseChanged(LeaseStatus status)
     {
         _work.Follow(status);
@@ -373,8 +374,16 @@ internal sealed class JobRunner : Extension, IJobEffects
         }
     }
 
-    private void WentOnAlone(int members) => JobLog.ContinuesAlone(_logger, Job.Name, members);
-
-    private void WentOnWithoutRemoved(string members) =>
-        JobLog.ContinuesWithoutRemoved(_logger, Job.Name, members);
+    private void Founded(Founding<NodeIdentity> founding)
+    {
+        if (founding.Grounds.IsAlone)
+        {
+            JobLog.ContinuesAlone(_logger, Job.Name, founding.First.Members.Length);
+        }
+        else if (founding.Grounds is Grounds<NodeIdentity>.WithoutRemoved { removed: var removed })
+        {
+            var names = string.Join(", ", removed.Take(5).Select(Member.View.NameOf));
+            JobLog.ContinuesWithoutRemoved(_logger, Job.Name, names);
+        }
+    }
 }

@@ -12,6 +12,8 @@ internal sealed class JobTurns
     // Further requests are refused, because one run answers all that wait.
     private const int MaxRequests = 1024;
 
+    private static readonly TimeSpan MaxIdleWait = TimeSpan.FromMinutes(5);
+
     private static readonly SwimHintKind[] OwnHints =
     [
         SwimHintKind.JobWaits,
@@ -106,7 +108,8 @@ internal sealed class JobTurns
             ? (_election.Oldest.YieldsAt - view.Elapsed) ?? TakeTurn(view, own)
             : null;
         RefuseRequestsIfIdle();
-        wait = _options.Schedule is null || wait < MaxWait ? wait : MaxWait;
+        var longest = LongestWait(view);
+        wait = _options.Schedule is null || wait < longest ? wait : longest;
         _expectedBy = view.Now + wait + MaxWait;
         var untilOverdue = _runs.Phase == JobPhase.Running ? _runs.Active!.Watch(view) : null;
         return new[] { wait, untilOverdue, _runs.Write(view.Elapsed, _isStopping) }.Min();
@@ -158,6 +161,13 @@ internal sealed class JobTurns
             _requests.Add(ended);
         }
     }
+
+    /// <summary>
+    /// A lease tells of the clock and of other members' runs, so its job looks only for states that arrive after an event. It does that ever
+    /// more rarely, so that thousands of idle jobs cost little.
+    /// </summary>
+    private TimeSpan LongestWait(JobView view) =>
+        UsesLease ? TimeSpan.FromTicks(Math.Clamp(view.Calm.Ticks, MaxWait.Ticks, MaxIdleWait.Ticks)) : MaxWait;
 
     private bool TryLoseTurn()
     {

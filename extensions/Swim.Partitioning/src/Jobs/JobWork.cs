@@ -67,7 +67,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         // On a busy machine the lease may have ended while this call was queued.
         if (running.Lease is { } lease)
         {
-            Follow(lease.Status);
+            Follow(lease.Refresh());
         }
 
         // A member that cannot reach this one begins about one settle time after the cancellation.

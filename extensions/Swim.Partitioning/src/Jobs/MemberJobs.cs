@@ -10,8 +10,8 @@ internal sealed class MemberJobs(IMemberContext member)
     public const string CallName = "swim:jobs";
 
     private readonly Lock _lock = new();
-    private readonly List<JobRunner> _runners = [];
-    private readonly Dictionary<string, ExtensionDriver<LeaseKeeper>> _leases = [];
+    private readonly HashSet<JobRunner> _runners = [];
+    private ExtensionDriver<LeaseKeeper>? _leases;
     private ExtensionDriver<RunCalls>? _calls;
 
     /// <summary>Whether the member can call the others.</summary>
@@ -39,25 +39,20 @@ internal sealed class MemberJobs(IMemberContext member)
     /// <param name="runner">The job.</param>
     /// <param name="settings">The settings of its lease; null if it wants none.</param>
     /// <param name="clock">Its clock.</param>
-    /// <param name="use">Is called with the lease, or with null if the job has none. It must make it used before another job can drop it.</param>
-    /// <returns>Why the member cannot tell the others that it runs the job without a lease; null if it can, or need not.</returns>
-    /// <exception cref="SwimMessageException">The member has too many names for another lease. <paramref name="use"/> has not been called.</exception>
-    public string? Add(
-        JobRunner runner,
-        LeaseSettings? settings,
-        TimeProvider clock,
-        Action<LeaseKeeper?> use
-    )
+    /// <returns>
+    /// Its lease, if it has one. Otherwise why the member cannot tell the others that it runs the job without a lease, unless it can.
+    /// </returns>
+    /// <exception cref="SwimMessageException">The member's offer has no room for its leases.</exception>
+    public (Lease? Lease, string? Obstacle) Add(JobRunner runner, LeaseSettings? settings, TimeProvider clock)
     {
         lock (_lock)
         {
-            DropUnusedLeases();
-            LeaseKeeper? lease = null;
+            Lease? lease = null;
             var refusal = !HasPort ? "This member has no channels. Turn Streams on." : null;
 
             if (HasPort)
             {
-                lease = settings is null ? null : LeaseWith(settings, clock);
+                lease = settings is null ? null : Open(settings, clock);
                 refusal = lease is null ? Refusal(() => member.AddCapability(runner.Job.TurnName)) : null;
 
                 // If this is refused, the job still runs, but other members cannot ask for a run.
@@ -66,9 +61,16 @@ internal sealed class MemberJobs(IMemberContext member)
                 );
             }
 
-            use(lease);
+            return (lease, refusal);
+        }
+    }
+
+    /// <summary>Lists a job that is ready to be asked and to report.</summary>
+    public void List(JobRunner runner)
+    {
+        lock (_lock)
+        {
             _runners.Add(runner);
-            return refusal;
         }
     }
 
@@ -77,7 +79,6 @@ internal sealed class MemberJobs(IMemberContext member)
         lock (_lock)
         {
             _runners.Remove(runner);
-            DropUnusedLeases();
         }
     }
 
@@ -117,33 +118,12 @@ internal sealed class MemberJobs(IMemberContext member)
         }
     }
 
-    private LeaseKeeper LeaseWith(LeaseSettings settings, TimeProvider clock)
+    /// <summary>All leases of a member have the clock of its first job.</summary>
+    private Lease Open(LeaseSettings settings, TimeProvider clock)
     {
-        if (_leases.TryGetValue(settings.Name, out var driver))
-        {
-            driver.Shared.Lease.Reconfigure(settings);
-            return driver.Shared;
-        }
-
-        driver = member.Attach(
-            effects => new LeaseKeeper(effects, settings, clock),
-            UseOf(settings.Name),
-            clock
-        );
-        _leases[settings.Name] = driver;
-        return driver.Shared;
-    }
-
-    private void DropUnusedLeases()
-    {
-        foreach (var (name, driver) in _leases)
-        {
-            if (driver.Shared.Lease.IsUnused)
-            {
-                driver.Dispose();
-                _leases.Remove(name);
-            }
-        }
+        _leases ??= member.Attach(effects => new LeaseKeeper(effects), UseOf(LeaseKeeper.TopicName), clock);
+        using var turn = _leases.Enter();
+        return new Lease(_leases, turn.Extension.Open(settings));
     }
 
     /// <summary>Answers the members that ask for a run. A run continues if its caller no longer waits.</summary>

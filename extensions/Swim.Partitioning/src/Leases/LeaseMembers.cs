@@ -1,66 +1,106 @@
+using Swim.Core.Leases;
 using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The settings of a lease.</summary>
-/// <param name="Name">The name of its calls, which all members of the job subscribe to.</param>
-/// <param name="Filter">The members that may hold it.</param>
-/// <param name="LeaseTime">How long a quorum's grant lasts.</param>
-/// <param name="PromiseTime">How long a grant binds a voter.</param>
-/// <param name="SettleTime">How long a member waits before it makes the first electorate.</param>
-/// <param name="MaxPartitionTime">How long a minority waits before it continues alone.</param>
-internal sealed record LeaseSettings(
-    string Name,
-    MemberFilter Filter,
-    TimeSpan LeaseTime,
-    TimeSpan PromiseTime,
-    TimeSpan SettleTime,
-    TimeSpan MaxPartitionTime
-);
-
-/// <summary>What membership says about the members of a job. It is computed when the members change, and not for each renewal.</summary>
+/// <summary>What one view says about the members, for all leases. It is made when something changes, and not for each step.</summary>
 internal sealed class LeaseMembers
 {
-    public LeaseMembers(SwimSnapshot<NodeIdentity> snapshot, LeaseSettings settings)
+    private readonly IMemberContext _member;
+    private readonly LeaseLists _lists;
+    private readonly Dictionary<string, Chosen> _byFilter = [];
+
+    // A step must see the same facts throughout, and all leases must take a step when one of them changes.
+    private readonly Dictionary<NodeIdentity, Facts> _facts = [];
+
+    public LeaseMembers(IMemberContext member, MemberView view, LeaseLists lists)
     {
-        Snapshot = snapshot;
-        Strangers = [.. snapshot.Members.Select(member => member.Identity).Where(LacksMetadata)];
-        HasOlderStranger = Strangers.Exists(member => member.Generation < Self.Generation);
-        Active =
-        [
-            .. from member in new MemberChoice(settings.Filter).From(snapshot)
-            let metadata = snapshot.GetMetadata(member.Identity)
-            where
-                member.Identity == snapshot.Identity
-                || metadata.Offer.Subscriptions.ContainsKey(settings.Name)
-            orderby Math.Max(member.Identity.Generation, metadata.Traits?.RankedAs ?? 0), member
-                .Identity
-                .Generation
-            select member.Identity,
-        ];
+        _member = member;
+        _lists = lists;
+        Snapshot = view.Snapshot!;
+        var self = Snapshot.Identity;
+        NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
+        Surroundings = new Surroundings<NodeIdentity>(
+            self,
+            hasJoined: !view.IsJoining,
+            mayBeUnheard: view.Reach.HasFlag(Reach.MayBeUnheard),
+            isAlone: Snapshot.Members.Count == 0,
+            strangers,
+            hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
+            FactsOf
+        );
     }
 
     public SwimSnapshot<NodeIdentity> Snapshot { get; }
 
-    /// <summary>The active members whose metadata has not arrived, or that have none. Each of them may have the job.</summary>
-    public List<NodeIdentity> Strangers { get; }
+    public Surroundings<NodeIdentity> Surroundings { get; }
 
-    public bool HasOlderStranger { get; }
+    /// <summary>Whether the evidence about a process differs from what a step has read. No change of the view tells of that.</summary>
+    public bool IsOutdated => _facts.Any(known => Read(known.Key) != known.Value);
 
-    public NodeIdentity Self => Snapshot.Identity;
+    /// <summary>The active members that have the job and match its filter, the oldest first. Most leases share one array.</summary>
+    public NodeIdentity[] CandidatesOf(LeaseSettings lease)
+    {
+        if (!_byFilter.TryGetValue(lease.FilterKey, out var chosen))
+        {
+            chosen = Choose(lease.Filter);
+            _byFilter[lease.FilterKey] = chosen;
+        }
 
-    /// <summary>The active members that have the job and match its filter, the oldest first.</summary>
-    public List<NodeIdentity> Active { get; }
+        return Array.TrueForAll(chosen.Members, HasJob)
+            ? chosen.Identities
+            : [.. chosen.Members.Where(HasJob).Select(member => member.Identity)];
 
-    public bool IsActive(NodeIdentity member) =>
-        member != Self && Snapshot.StandingOf(member) == Standing.Active;
+        bool HasJob((NodeIdentity Identity, MemberMetadata Metadata) member) =>
+            (member.Identity == Snapshot.Identity || _lists.MayHave(member.Identity, lease.Id))
+            && (
+                lease.Tag is null
+                || member.Metadata.Tags.GetValueOrDefault(lease.Tag) is null or LeaseSettings.TagValue
+            );
+    }
 
-    public bool LacksMetadata(NodeIdentity member) => Snapshot.GetMetadata(member).InstanceId == Guid.Empty;
+    private Chosen Choose(MemberFilter filter)
+    {
+        (NodeIdentity Identity, MemberMetadata Metadata)[] members =
+        [
+            .. from member in new MemberChoice(filter).From(Snapshot)
+            let metadata = Snapshot.GetMetadata(member.Identity)
+            let generation = member.Identity.Generation
+            orderby Math.Max(generation, metadata.Traits?.RankedAs ?? 0), generation
+            select (member.Identity, metadata),
+        ];
+        return new Chosen(members, Array.ConvertAll(members, member => member.Identity));
+    }
 
-    public bool HasLeft(NodeIdentity member) => Snapshot.StandingOf(member) == Standing.Left;
+    private bool LacksMetadata(NodeIdentity member) => Snapshot.GetMetadata(member).InstanceId == Guid.Empty;
 
-    /// <summary>Whether a newer identity has its address, so that its process has ended or has begun anew.</summary>
-    public bool IsReplaced(NodeIdentity member) => Snapshot.StandingOf(member) == Standing.Replaced;
+    private Facts FactsOf(NodeIdentity process)
+    {
+        if (!_facts.TryGetValue(process, out var facts))
+        {
+            facts = Read(process);
+            _facts[process] = facts;
+        }
 
-    public string NameOf(NodeIdentity member) => Snapshot.Describe(member);
+        return facts;
+    }
+
+    private Facts Read(NodeIdentity process)
+    {
+        var state = _member.StateOf(process) with { Standing = Snapshot.StandingOf(process) };
+        return If(state.Standing == Standing.Active, Facts.Active)
+            | If(state.Standing == Standing.Left, Facts.Left)
+            | If(Snapshot.IsRemoved(process), Facts.Removed)
+            | If(LacksMetadata(process), Facts.LacksMetadata)
+            | If(state.HasEnded, Facts.Ended)
+            | If(state.IsHeard, Facts.Heard)
+            | If(state.Fate == Fate.Rejected, Facts.Rejected);
+
+        static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;
+    }
+
+    private sealed record Chosen(
+        (NodeIdentity Identity, MemberMetadata Metadata)[] Members,
+        NodeIdentity[] Identities
+    );
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
 
@@ -36,11 +37,13 @@ internal sealed record LatestRun(
 /// <param name="Mark">The last run that has succeeded, in the form of the last-run file.</param>
 /// <param name="Run">The latest run.</param>
 /// <param name="Failures">How many runs in a row have failed, at any member.</param>
-internal sealed record JobProgress(long Number, long Sequence, string? Mark, LatestRun Run, int Failures)
-{
-    public bool IsNewerThan(JobProgress? other) =>
-        other is null || (Number, Sequence).CompareTo((other.Number, other.Sequence)) > 0;
-}
+internal sealed record JobProgress(long Number, long Sequence, string? Mark, LatestRun Run, int Failures) : ILeaseProgress;
+
+/// <summary>The JSON of a <see cref="LeaseVoters{Id}"/>.</summary>
+internal sealed record VotersJson(NodeIdentity[] Members, NodeIdentity? Tiebreaker);
+
+/// <summary>The JSON of a <see cref="LeaseElectorate{Id}"/>.</summary>
+internal sealed record ElectorateJson(long Number, int Change, VotersJson Voters, VotersJson? Previous);
 
 /// <summary>What each request and each reply tells the other member.</summary>
 /// <param name="Electorate">The newest electorate that the sender knows.</param>
@@ -49,7 +52,7 @@ internal sealed record JobProgress(long Number, long Sequence, string? Mark, Lat
 /// <param name="Progress">The progress of the job.</param>
 /// <param name="IsStopping">Whether the sender no longer runs the job, although it still votes.</param>
 internal sealed record LeaseNews(
-    Electorate? Electorate,
+    ElectorateJson? Electorate,
     NodeIdentity[] Left,
     NodeIdentity[] Ended,
     JobProgress? Progress,
@@ -96,6 +99,7 @@ internal sealed record LeaseReply(
 )]
 [JsonSerializable(typeof(LeaseRequest))]
 [JsonSerializable(typeof(LeaseReply))]
+[JsonSerializable(typeof(JobProgress))]
 internal sealed partial class LeaseJson : JsonSerializerContext
 {
     /// <summary>Returns null if the bytes are too many, or are no such JSON.</summary>

@@ -197,7 +197,7 @@ public sealed class FalseEndTests : LeasedCluster
         var all = Form(3);
         var news = new LeaseNews(null, [], [all[0].Identity], null, IsStopping: false);
         var poll = new LeaseRequest(LeaseRequestKind.Poll, 0, TimeSpan.FromSeconds(20), news, null, 0);
-        var reply = all[1].Process.Job!.Lease.Answer(all[2].Identity, poll)!;
+        var reply = Ask(all[2], all[1], poll)!;
 
         Assert.Empty(reply.News.Ended);
     }

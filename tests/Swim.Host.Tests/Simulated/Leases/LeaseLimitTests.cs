@@ -127,19 +127,20 @@ public sealed class LeaseLimitTests : LeasedCluster
     public void A_lease_takes_the_filter_of_a_job_that_replaces_the_earlier_one()
     {
         Options.Filter = new MemberFilter { Names = ["absent"] };
-        var lease = Cluster.Form(1, prepare: one => one.Job = Job)[0].Process.Job!.Lease;
+        var member = Cluster.Form(1, prepare: one => one.Job = Job)[0];
         Cluster.Run(15);
-        Assert.Null(lease.Status.Number);
+        Assert.Empty(Job.History);
 
-        lease.Reconfigure(lease.Settings with { Filter = MemberFilter.All });
-        Cluster.Within(15, () => lease.Status.Number is not null);
+        var next = new VirtualJob(Cluster, new() { Name = "report" });
+        next.StartAt(member, member.Process);
+        Cluster.Within(15, () => next.History.Count > 0);
     }
 
     private void SendAbsurd(string field, VirtualMachine faulty, VirtualMachine[] all)
     {
         var run = new LatestRun(faulty.Identity, Midnight, Midnight, 1, IsCatchUp: false, IsOpen: false);
         var news = new LeaseNews(
-            field == "electorate" ? new Electorate(Huge, 0, new Voters([faulty.Identity], null), null) : null,
+            field == "electorate" ? new ElectorateJson(Huge, 0, new VotersJson([faulty.Identity], null), null) : null,
             [],
             [],
             field == "progress" ? new JobProgress(Huge, 1, null, run, 0) : null,
@@ -172,6 +173,6 @@ public sealed class LeaseLimitTests : LeasedCluster
             null,
             field == "released" ? Huge : 0
         );
-        Assert.All(all, one => Assert.NotNull(one.Process.Job!.Lease.Answer(faulty.Identity, request)));
+        Assert.All(all, one => Assert.NotNull(Ask(faulty, one, request)));
     }
 }

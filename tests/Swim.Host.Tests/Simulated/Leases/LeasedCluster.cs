@@ -18,6 +18,15 @@ public abstract class LeasedCluster
         return all;
     }
 
+    /// <summary>Calls the lease of a member as one without an exchange does. Returns null if the call fails.</summary>
+    private protected LeaseReply? Ask(VirtualMachine from, VirtualMachine to, LeaseRequest request)
+    {
+        var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(request, LeaseJson.Default.LeaseRequest);
+        var call = from.Process.Context.CallAsync(to.Identity, Job.Identity.LeaseName, json, LeaseLink.CallTimeout, default);
+        Cluster.Within(3, () => call.IsCompleted);
+        return call.IsCompletedSuccessfully ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply) : null;
+    }
+
     /// <summary>The seconds until the run of this number begins.</summary>
     private protected double UntilRun(int count, double atMost)
     {

@@ -63,13 +63,12 @@ public sealed class RemovedVoterTests
     public void The_removal_of_a_running_quorum_gives_two_holders_with_a_warning_until_they_meet()
     {
         var all = Form(2);
-        List<string> warnings = [];
-        all[1].Process.Job!.Lease.WentOnWithoutRemoved += warnings.Add;
         _cluster.Split(all[0]);
         _cluster.Run(60);
         all[1].Remove(all[0]);
         _cluster.Within(10, () => _job.Runners.Length == 2);
-        Assert.Equal(["10.0.0.1:7946"], warnings);
+        _cluster.Run(1);
+        Assert.Contains("10.0.0.1:7946", Assert.Single(_job.Log.Entries(30)).Message);
 
         _cluster.Network.Heal();
         _cluster.Within(90, () => _cluster.IsWhole && _job.Runners is [_]);

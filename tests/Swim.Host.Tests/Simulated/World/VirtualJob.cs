@@ -85,7 +85,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
         public VirtualJob Job { get; }
         public JobRunner Runner => _driver.Shared;
-        public Lease Lease => Runner.Lease!.Lease;
+        public Lease Lease => Runner.Lease!;
         public VirtualRun? Active { get; private set; }
 
         /// <summary>Ends the job as its token does, while the member continues.</summary>
@@ -154,8 +154,8 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             run.HasSucceeded = fault is null;
             _untold = run;
             Active = null;
-            Runner.Lease?.StatusChanged -= LeaseChanged;
-            Runner.Lease?.StatusChanged += LeaseChanged;
+            Runner.Lease?.Changed -= LeaseChanged;
+            Runner.Lease?.Changed += LeaseChanged;
             _ = fault is null ? ended.TrySetResult() : ended.TrySetException(fault);
         }
 

@@ -1,0 +1,82 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The jobs and leaders that were registered for one cluster. A search of the services for each of thousands would be slow.</summary>
+internal sealed class RegisteredJobs
+{
+    // The tags of jobs may take a quarter of the metadata. A tag has four bytes for its lengths.
+    private const int MaxTagBytes = 16 << 10;
+
+    private static readonly ConditionalWeakTable<IServiceCollection, Shared> OfServices = [];
+
+    private readonly Shared _shared;
+    private readonly HashSet<(string Option, string Value)> _claims = [];
+    private readonly Dictionary<string, bool> _isLeader = [];
+    private readonly ISwimBuilder _builder;
+    private int _tagBytes;
+
+    private RegisteredJobs(ISwimBuilder builder, Shared shared)
+    {
+        _builder = builder;
+        _shared = shared;
+    }
+
+    public static RegisteredJobs Of(ISwimBuilder builder)
+    {
+        var shared = OfServices.GetOrCreateValue(builder.Services);
+
+        if (!shared.Clusters.TryGetValue(builder.Name, out var jobs))
+        {
+            jobs = new RegisteredJobs(builder, shared);
+            shared.Clusters[builder.Name] = jobs;
+        }
+
+        return jobs;
+    }
+
+    /// <exception cref="ArgumentException">A job and a leader have the same name.</exception>
+    public void Add(JobIdentity job)
+    {
+        _isLeader.TryAdd(job.Name, job.IsLeader);
+        Bounds.Require(
+            _isLeader[job.Name] == job.IsLeader,
+            nameof(ClusterJobOptions.Name),
+            $"is '{job.Name}' for a job and a leader, which would take each other's runs for their own. Give each its own"
+        );
+    }
+
+    /// <summary>Returns false if any cluster has that leader, because its name is the key of a service.</summary>
+    public bool TryAddLeader(string name) => _shared.Leaders.Add(name);
+
+    /// <summary>Returns false if a job of this class was registered before.</summary>
+    public bool TryAddClass(Type job) => _shared.Classes.Add(job);
+
+    /// <summary>Refuses the value of an option that another job with a schedule has.</summary>
+    public void Claim(string option, string? value) =>
+        Bounds.Require(
+            value is null || _claims.Add((option, value)),
+            option,
+            $"is '{value}' for two jobs with a Schedule, which would take each other's runs for their own. Give each its own"
+        );
+
+    /// <summary>Gives the member the tag of a job. A job with a lease needs it only beside members without one, so it may go without.</summary>
+    public void AddTag(string tag, bool isNeeded)
+    {
+        _tagBytes += System.Text.Encoding.UTF8.GetByteCount(tag) + LeaseSettings.TagValue.Length + 4;
+
+        if (isNeeded || _tagBytes <= MaxTagBytes)
+        {
+            _builder.AddTags(_ => new Dictionary<string, string> { [tag] = LeaseSettings.TagValue });
+        }
+    }
+
+    private sealed class Shared
+    {
+        public Dictionary<string, RegisteredJobs> Clusters { get; } = [];
+        public HashSet<string> Leaders { get; } = [];
+        public HashSet<Type> Classes { get; } = [];
+    }
+}

@@ -1,0 +1,288 @@
+using System.Buffers.Binary;
+using System.Text.Json;
+using Microsoft.FSharp.Core;
+using Swim.Core.Leases;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>R22.11: one call about all leases of two members.</summary>
+/// <param name="Sequence">Is one more than that of the last exchange only if the sender has got its reply.</param>
+/// <param name="Withdrawn">The leases whose renewals no longer stand.</param>
+/// <param name="Requests">The requests.</param>
+internal sealed record Exchange(long Sequence, LeaseId[] Withdrawn, (LeaseId Lease, Request<NodeIdentity> Request)[] Requests);
+
+/// <summary>The reply to an <see cref="Exchange"/>.</summary>
+/// <param name="IsRepeated">Whether the receiver has granted all standing renewals again, but for those that have lapsed.</param>
+/// <param name="Lapsed">The leases whose renewals no longer stand.</param>
+/// <param name="Replies">The reply to each request, or null if it has none.</param>
+internal sealed record ExchangeReply(bool IsRepeated, LeaseId[] Lapsed, Reply<NodeIdentity>?[] Replies);
+
+/// <summary>The bytes of the calls <c>swim:leases</c>, in section 17 of the wire format. The readers return null for malformed bytes.</summary>
+internal static class ExchangeCodec
+{
+    public const int IdSize = 16;
+
+    /// <summary>The most requests of one exchange. It bounds the time for which an exchange keeps other work waiting.</summary>
+    public const int MaxRequests = 256;
+
+    /// <summary>The most members of a list, which names voters of two electorates and members that may become voters.</summary>
+    public const int MaxMembers = 256;
+
+    private const byte ExchangeKind = 1;
+    private const byte ListKind = 2;
+
+    // The report of a job has a few hundred bytes. A larger one is left out, so that it cannot spoil the exchange of other leases.
+    private const int MaxProgressSize = 4096;
+
+    public static ReadOnlyMemory<byte> ListRequest { get; } = new[] { ListKind };
+
+    public static void Write(Span<byte> bytes, LeaseId lease)
+    {
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, lease.Family);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[sizeof(ulong)..], lease.Kind);
+    }
+
+    public static byte[] WriteList(IReadOnlyCollection<LeaseId> leases) => Encode(writer => writer.Write(leases));
+
+    public static HashSet<LeaseId>? ReadList(ReadOnlyMemory<byte> bytes) =>
+        Decode(bytes, reader => reader.ReadIds().ToHashSet());
+
+    public static byte[] Write(Exchange exchange) =>
+        Encode(writer =>
+        {
+            writer.Write(ExchangeKind);
+            writer.Write7BitEncodedInt64(exchange.Sequence);
+            writer.Write(exchange.Withdrawn);
+            writer.Write7BitEncodedInt(exchange.Requests.Length);
+
+            foreach (var (lease, request) in exchange.Requests)
+            {
+                writer.Write(lease);
+                writer.Write(request);
+            }
+        });
+
+    public static Exchange? ReadExchange(ReadOnlyMemory<byte> bytes) =>
+        Decode(
+            bytes,
+            reader =>
+                reader.ReadByte() != ExchangeKind
+                    ? null
+                    : new Exchange(
+                        reader.Read7BitEncodedInt64(),
+                        reader.ReadIds(),
+                        reader.ReadAll(MaxRequests, () => (reader.ReadId(), reader.ReadRequest()))
+                    )
+        );
+
+    public static byte[] Write(ExchangeReply reply) =>
+        Encode(writer =>
+        {
+            writer.Write(reply.IsRepeated);
+            writer.Write(reply.Lapsed);
+            writer.Write7BitEncodedInt(reply.Replies.Length);
+
+            foreach (var one in reply.Replies)
+            {
+                writer.WriteOptional(one is null ? null : FSharpOption<Reply<NodeIdentity>>.Some(one), writer.Write);
+            }
+        });
+
+    public static ExchangeReply? ReadReply(ReadOnlyMemory<byte> bytes) =>
+        Decode(
+            bytes,
+            reader => new ExchangeReply(
+                reader.ReadBoolean(),
+                reader.ReadIds(),
+                reader.ReadAll(MaxRequests, () => reader.ReadOptional(reader.ReadReply)?.Value)
+            )
+        );
+
+    private static byte[] Encode(Action<Writer> write)
+    {
+        using var stream = new MemoryStream();
+        using var writer = new Writer(stream);
+        write(writer);
+        return stream.ToArray();
+    }
+
+    /// <summary>Bytes after the end are ignored, so that a later release can append fields.</summary>
+    private static T? Decode<T>(ReadOnlyMemory<byte> bytes, Func<Reader, T?> read)
+        where T : class
+    {
+        using var reader = new Reader(new MemoryStream(bytes.ToArray()));
+
+        try
+        {
+            return read(reader);
+        }
+        catch (Exception exception) when (exception is EndOfStreamException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Writer(Stream stream) : BinaryWriter(stream)
+    {
+        private readonly Dictionary<NodeIdentity, int> _indexes = [];
+
+        public void Write(LeaseId lease)
+        {
+            Write(lease.Family);
+            Write(lease.Kind);
+        }
+
+        public void Write(IReadOnlyCollection<LeaseId> leases) => WriteAll(leases, Write);
+
+        public void Write(Request<NodeIdentity> request)
+        {
+            Write((byte)request.Kind);
+            Write7BitEncodedInt64(request.Number);
+            Write7BitEncodedInt64(request.PromiseTime);
+            Write(request.News);
+            WriteOptional(request.Successor, Write);
+            Write7BitEncodedInt64(request.Released);
+        }
+
+        public void Write(Reply<NodeIdentity> reply)
+        {
+            Write(reply.IsGranted);
+            Write7BitEncodedInt64(reply.HighestNumber);
+            WriteOptional(reply.SinceHolder, Write7BitEncodedInt64);
+            Write(reply.IsRunning);
+            Write(reply.News);
+        }
+
+        public void WriteOptional<T>(FSharpOption<T>? option, Action<T> write)
+        {
+            Write(option is not null);
+
+            if (option is not null)
+            {
+                write(option.Value);
+            }
+        }
+
+        private void Write(News<NodeIdentity> news)
+        {
+            WriteOptional(news.Electorate, Write);
+            WriteAll(news.Left, Write);
+            WriteAll(news.Ended, Write);
+            var json = news.Progress?.Value is JobProgress progress
+                ? JsonSerializer.SerializeToUtf8Bytes(progress, LeaseJson.Default.JobProgress)
+                : [];
+            var size = json.Length <= MaxProgressSize ? json.Length : 0;
+            Write7BitEncodedInt(size);
+            Write(json, 0, size);
+            Write(news.IsStopping);
+        }
+
+        private void Write(LeaseElectorate<NodeIdentity> electorate)
+        {
+            Write7BitEncodedInt64(electorate.Number);
+            Write7BitEncodedInt(electorate.Change);
+            Write(electorate.Voters);
+            WriteOptional(electorate.Previous, Write);
+        }
+
+        private void Write(LeaseVoters<NodeIdentity> voters)
+        {
+            WriteAll(voters.Members, Write);
+            WriteOptional(voters.Tiebreaker, Write);
+        }
+
+        /// <summary>An identity is written once in a message, and is an index from then on.</summary>
+        private void Write(NodeIdentity identity)
+        {
+            var isNew = _indexes.TryAdd(identity, _indexes.Count);
+            Write7BitEncodedInt(_indexes[identity]);
+
+            if (isNew)
+            {
+                Write(identity.ToString());
+            }
+        }
+
+        private void WriteAll<T>(IReadOnlyCollection<T> items, Action<T> write)
+        {
+            Write7BitEncodedInt(items.Count);
+
+            foreach (var item in items)
+            {
+                write(item);
+            }
+        }
+    }
+
+    private sealed class Reader(Stream stream) : BinaryReader(stream)
+    {
+        private readonly List<NodeIdentity> _identities = [];
+
+        public LeaseId ReadId() => new(ReadUInt64(), ReadUInt64());
+
+        public LeaseId[] ReadIds() => ReadAll(MessagingOptions.MaxPayloadBytes / IdSize, ReadId);
+
+        public Request<NodeIdentity> ReadRequest() =>
+            new(
+                (RequestKind)ReadByte() is <= RequestKind.Release and var kind ? kind : throw new FormatException(),
+                Read7BitEncodedInt64(),
+                Read7BitEncodedInt64(),
+                ReadNews(),
+                ReadOptional(ReadIdentity),
+                Read7BitEncodedInt64()
+            );
+
+        public Reply<NodeIdentity> ReadReply() =>
+            new(ReadBoolean(), Read7BitEncodedInt64(), ReadOptional(Read7BitEncodedInt64), ReadBoolean(), ReadNews());
+
+        public FSharpOption<T>? ReadOptional<T>(Func<T> read) => ReadBoolean() ? FSharpOption<T>.Some(read()) : null;
+
+        public T[] ReadAll<T>(int most, Func<T> read)
+        {
+            var count = ReadCount(most);
+            var items = count == 0 ? [] : new T[count];
+
+            for (var index = 0; index < count; index++)
+            {
+                items[index] = read();
+            }
+
+            return items;
+        }
+
+        /// <summary>Each item has at least a byte, so a count cannot make the reader allocate much more than it has received.</summary>
+        private int ReadCount(int most) =>
+            Read7BitEncodedInt() is >= 0 and var count && count <= Math.Min(most, BaseStream.Length - BaseStream.Position)
+                ? count
+                : throw new FormatException();
+
+        private News<NodeIdentity> ReadNews() =>
+            new(ReadOptional(ReadElectorate), ReadMembers(), ReadMembers(), ReadProgress(), ReadBoolean());
+
+        private FSharpOption<ILeaseProgress>? ReadProgress() =>
+            LeaseJson.Read(ReadBytes(ReadCount(MaxProgressSize)), LeaseJson.Default.JobProgress) is { } progress
+                ? FSharpOption<ILeaseProgress>.Some(progress)
+                : null;
+
+        private LeaseElectorate<NodeIdentity> ReadElectorate() =>
+            new(Read7BitEncodedInt64(), Read7BitEncodedInt(), ReadVoters(), ReadOptional(ReadVoters));
+
+        private LeaseVoters<NodeIdentity> ReadVoters() => new(ReadMembers(), ReadOptional(ReadIdentity));
+
+        private NodeIdentity[] ReadMembers() => ReadAll(MaxMembers, ReadIdentity);
+
+        private NodeIdentity ReadIdentity()
+        {
+            var index = Read7BitEncodedInt();
+
+            if (index == _identities.Count)
+            {
+                var text = System.Text.Encoding.UTF8.GetString(ReadBytes(ReadCount(byte.MaxValue)));
+                _identities.Add(NodeIdentity.TryParse(text, out var identity) ? identity : throw new FormatException());
+            }
+
+            return (uint)index < _identities.Count ? _identities[index] : throw new FormatException();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using Microsoft.FSharp.Core;
+using Swim.Core.Leases;
+
+namespace Swim.Partitioning;
+
+/// <summary>Converts between the messages of the step and their JSON, which members without an exchange speak.</summary>
+internal static class JsonForms
+{
+    public static LeaseRequest ToJson(this Request<NodeIdentity> request) =>
+        new(
+            (LeaseRequestKind)request.Kind,
+            request.Number,
+            TimeSpan.FromTicks(request.PromiseTime),
+            ToJson(request.News),
+            request.Successor?.Value,
+            request.Released
+        );
+
+    public static LeaseReply ToJson(this Reply<NodeIdentity> reply) =>
+        new(
+            reply.IsGranted,
+            reply.HighestNumber,
+            reply.SinceHolder is { Value: var ticks } ? TimeSpan.FromTicks(ticks) : null,
+            reply.IsRunning,
+            ToJson(reply.News)
+        );
+
+    public static Request<NodeIdentity> ToStep(this LeaseRequest request) =>
+        new(
+            (RequestKind)request.Kind,
+            request.Number,
+            request.PromiseTime.Ticks,
+            ToStep(request.News),
+            OptionOf(request.Successor),
+            request.Released
+        );
+
+    public static Reply<NodeIdentity> ToStep(this LeaseReply reply) =>
+        new(reply.IsGranted, reply.HighestNumber, OptionOf(reply.SinceHolder?.Ticks), reply.IsRunning, ToStep(reply.News));
+
+    /// <summary>Whether its lists can be passed on in an exchange.</summary>
+    public static bool IsInBounds(this LeaseNews news) =>
+        new[] { news.Left, news.Ended, news.Electorate?.Voters.Members, news.Electorate?.Previous?.Members }.All(members =>
+            members is not { Length: > ExchangeCodec.MaxMembers }
+        );
+
+    private static LeaseNews ToJson(News<NodeIdentity> news) =>
+        new(
+            news.Electorate?.Value is { } known
+                ? new ElectorateJson(
+                    known.Number,
+                    known.Change,
+                    ToJson(known.Voters),
+                    known.Previous is { Value: var previous } ? ToJson(previous) : null
+                )
+                : null,
+            news.Left,
+            news.Ended,
+            (JobProgress?)news.Progress?.Value,
+            news.IsStopping
+        );
+
+    private static VotersJson ToJson(LeaseVoters<NodeIdentity> voters) => new(voters.Members, voters.Tiebreaker?.Value);
+
+    private static News<NodeIdentity> ToStep(LeaseNews news) =>
+        new(
+            news.Electorate is { } known ? new(ToStep(known)) : null,
+            news.Left,
+            news.Ended,
+            news.Progress is { } progress ? new(progress) : null,
+            news.IsStopping
+        );
+
+    private static LeaseElectorate<NodeIdentity> ToStep(ElectorateJson known) =>
+        new(known.Number, known.Change, ToStep(known.Voters), known.Previous is { } previous ? new(ToStep(previous)) : null);
+
+    private static LeaseVoters<NodeIdentity> ToStep(VotersJson voters) => new(voters.Members, OptionOf(voters.Tiebreaker));
+
+    private static FSharpOption<T>? OptionOf<T>(T? value)
+        where T : struct => value is { } some ? new(some) : null;
+}

@@ -1,0 +1,94 @@
+using Swim.Core.Leases;
+
+namespace Swim.Partitioning;
+
+/// <summary>
+/// The state of one lease, and what its keeper knows about it. Only the keeper's turns change it. Other threads may read the state, the
+/// summary, the status and the candidates, each of which is immutable.
+/// </summary>
+internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity> start)
+{
+    private volatile LeaseState<NodeIdentity> _state = start;
+    private volatile LeaseSummary<NodeIdentity> _summary = new(
+        Verdict<NodeIdentity>.NotJoined,
+        isReported: false,
+        isReleased: true,
+        isOldest: false,
+        isUnused: false
+    );
+    private volatile LeaseStatus _status = LeaseReasons.NotJoined;
+    private volatile NodeIdentity[] _candidates = [];
+    private long _reports;
+
+    public event Action<LeaseStatus>? Changed;
+
+    public event Action<Founding<NodeIdentity>>? Founded;
+
+    public LeaseSettings Settings { get; set; } = settings;
+
+    public LeaseId Id => Settings.Id;
+
+    public LeaseState<NodeIdentity> State
+    {
+        get => _state;
+        set => _state = value;
+    }
+
+    public LeaseSummary<NodeIdentity> Summary => _summary;
+
+    public LeaseStatus Status => _status;
+
+    public NodeIdentity[] Candidates
+    {
+        get => _candidates;
+        set => _candidates = value;
+    }
+
+    /// <summary>The jobs that have a <see cref="Lease"/> for it.</summary>
+    public int Users { get; set; }
+
+    /// <summary>The time of its entry in the keeper's timers.</summary>
+    public long DueAt { get; set; } = long.MaxValue;
+
+    /// <summary>The renewal that this member grants again with each exchange of its holder; null if there is none.</summary>
+    public StandingRenewal? Standing { get; set; }
+
+    /// <summary>The link to the other member that has its promise; null if there is none.</summary>
+    public LeaseLink? Promised { get; set; }
+
+    public long NextReport() => ++_reports;
+
+    public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);
+
+    /// <summary>Takes the outcome of a step, and tells the jobs if it concerns them.</summary>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="members">Has the names of the members.</param>
+    /// <param name="isNews">Whether the jobs are to be told in any case.</param>
+    public void Take(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews)
+    {
+        var before = _state;
+        _state = outcome.State;
+        var isSame = outcome.Summary.Equals(_summary);
+
+        if (isNews || !outcome.Summary.Verdict.Equals(_summary.Verdict))
+        {
+            _status = LeaseReasons.Of(outcome.Summary.Verdict, Settings, members.Snapshot);
+        }
+
+        _summary = isSame ? _summary : outcome.Summary;
+
+        if (
+            isNews
+            || !isSame
+            || !ReferenceEquals(before.Progress, _state.Progress)
+            || (_state.Progress is not null && HasWrittenOffOthers(before))
+        )
+        {
+            Changed?.Invoke(_status);
+        }
+    }
+
+    private bool HasWrittenOffOthers(LeaseState<NodeIdentity> before) =>
+        !ReferenceEquals(before.Electorate, _state.Electorate)
+        || before.Roster.Ended.Length != _state.Roster.Ended.Length;
+}

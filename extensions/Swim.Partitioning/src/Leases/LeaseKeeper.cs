@@ -1,0 +1,374 @@
+using Swim.Core.Leases;
+using Swim.Host;
+using Effect = Swim.Core.Leases.LeaseEffect<Swim.NodeIdentity>;
+using Event = Swim.Core.Leases.LeaseEvent<Swim.NodeIdentity>;
+
+namespace Swim.Partitioning;
+
+/// <summary>What a step has answered to its event.</summary>
+/// <param name="Reply">The reply to a request; null if it has none.</param>
+/// <param name="IsAccepted">Whether a run may begin, or a successor was found.</param>
+internal readonly record struct StepResult(Reply<NodeIdentity>? Reply, bool IsAccepted);
+
+/// <summary>
+/// Takes the steps of all leases of a member, and carries out their effects. It keeps a lease beyond its jobs while it is a voter, because a
+/// member that began anew under the same identity would forget its promise.
+/// </summary>
+internal sealed class LeaseKeeper : Extension, ILeaseSteps
+{
+    public const string TopicName = "swim:leases";
+
+    // Thousands of jobs begin within a moment, and each announcement goes to the whole cluster.
+    private const long AnnouncementPause = 100 * TimeSpan.TicksPerMillisecond;
+
+    private readonly Dictionary<LeaseId, KeptLease> _leases = [];
+    private readonly Dictionary<NodeIdentity, LeaseLink> _links = [];
+    private readonly PriorityQueue<KeptLease, long> _timers = new();
+    private readonly Queue<KeptLease> _pollers = [];
+    private readonly HashSet<KeptLease> _arePollers = [];
+    private readonly LeaseLists _lists;
+    private LeaseMembers _members;
+    private Moment _beatAt;
+    private long _sleptAtBeat;
+    private long _announceAt;
+    private bool _isFlushing;
+
+    /// <exception cref="SwimMessageException">The member's offer has no room.</exception>
+    public LeaseKeeper(IExtensionEffects effects)
+        : base(effects)
+    {
+        _lists = new LeaseLists(effects, () => Follow(isNews: false));
+        _lists.Announce();
+        _lists.Follow(View.Snapshot!);
+        _members = new LeaseMembers(Member, View, _lists);
+        _beatAt = Now;
+    }
+
+    /// <summary>A member that has left has cancelled its runs. If they end in time, a successor need not wait for the settle time.</summary>
+    public override bool HasUnfinishedWork => View.Phase == MemberPhase.Left && Unreleased > 0;
+
+    private int Unreleased { get; set; }
+
+    private bool MayPoll => !_links.Values.Any(link => link.IsCongested);
+
+    /// <summary>Returns the lease for a job. It takes these settings if its earlier jobs have stopped, or had another filter.</summary>
+    public KeptLease Open(LeaseSettings settings)
+    {
+        if (!_leases.TryGetValue(settings.Id, out var lease))
+        {
+            lease = new KeptLease(settings, LeaseState.create(_members.Snapshot.Identity, Now.Ticks));
+            _leases[settings.Id] = lease;
+            _lists.Add(settings.Id);
+        }
+        else if (lease.State.Jobs == 0 || settings.FilterKey != lease.Settings.FilterKey)
+        {
+            lease.Settings = settings;
+        }
+
+        lease.Users++;
+        lease.Candidates = _members.CandidatesOf(lease.Settings);
+        Step(lease, Event.Tick);
+        return lease;
+    }
+
+    public void Close(KeptLease lease)
+    {
+        lease.Users--;
+        Step(lease, Event.Tick);
+    }
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Follow(isNews: false);
+
+    public override void Finish(Ending ending) => Follow(isNews: false);
+
+    public override void Tick()
+    {
+        TakeDueSteps();
+
+        if (Now.Ticks - _beatAt.Ticks >= LeaseState.RenewalPeriod)
+        {
+            Beat();
+        }
+
+        if (_lists.HasNews && Now.Ticks >= _announceAt)
+        {
+            _announceAt = Now.Ticks + AnnouncementPause;
+            _lists.Announce();
+        }
+
+        SetTimer();
+    }
+
+    public override void Received(SwimMessage message)
+    {
+        if (message.Kind != SwimMessageKind.Call)
+        {
+            return;
+        }
+
+        TakeDueSteps();
+
+        if (message.Name != TopicName)
+        {
+            AnswerOne(message);
+        }
+        else if (message.Payload.Span.SequenceEqual(ExchangeCodec.ListRequest.Span))
+        {
+            message.Reply(_lists.Encode());
+        }
+        else if (ExchangeCodec.ReadExchange(message.Payload) is { } exchange)
+        {
+            var reply = LinkTo(message.Sender).Incoming.Answer(message.Sender, exchange, Now.Ticks, _leases, this);
+            message.Reply(ExchangeCodec.Write(reply));
+        }
+        else
+        {
+            message.Fail("This is no exchange about leases.");
+        }
+    }
+
+    public StepResult Step(KeptLease lease, Event happened) => Step(lease, happened, isNews: false);
+
+    /// <summary>A lease that has run out must end before a late reply can renew it.</summary>
+    public void CallEnded(bool hasFailed)
+    {
+        TakeDueSteps();
+
+        if (hasFailed && _members.IsOutdated)
+        {
+            Follow(isNews: false);
+        }
+
+        FlushSoon();
+    }
+
+    public void FlushSoon()
+    {
+        if (!_isFlushing)
+        {
+            _isFlushing = true;
+            Effects.Post(Flush);
+        }
+    }
+
+    private void Flush()
+    {
+        while (_pollers.Count > 0 && MayPoll)
+        {
+            var lease = _pollers.Dequeue();
+            _arePollers.Remove(lease);
+            Step(lease, Event.Tick);
+        }
+
+        _isFlushing = false;
+        _links.Values.ToList().ForEach(link => link.Flush());
+    }
+
+    private StepResult Step(KeptLease lease, Event happened, bool isNews)
+    {
+        CatchUp(lease);
+        var before = lease.State;
+        var input = new LeaseInput<NodeIdentity>(
+            Now.Ticks,
+            Effects.Slept,
+            Now.TimeOfDay.ToUnixTimeMilliseconds(),
+            lease.Settings.Times,
+            lease.Candidates,
+            _members.Surroundings,
+            MayPoll
+        );
+        var outcome = LeaseProtocol.step(before, input, happened);
+        var result = default(StepResult);
+
+        foreach (var effect in outcome.Effects)
+        {
+            result = CarryOut(lease, effect, result);
+        }
+
+        Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
+        lease.Take(outcome, _members, isNews);
+        StandingRenewals.Review(lease, Now.Ticks);
+        FollowContacts(lease, before);
+
+        if (outcome.DueAt < lease.DueAt)
+        {
+            lease.DueAt = outcome.DueAt;
+            _timers.Enqueue(lease, outcome.DueAt);
+        }
+
+        if (lease.Users == 0 && outcome.Summary.IsUnused && _leases.GetValueOrDefault(lease.Id) == lease)
+        {
+            _leases.Remove(lease.Id);
+            _lists.Remove(lease.Id);
+        }
+
+        SetTimer();
+        return result;
+    }
+
+    private StepResult CarryOut(KeptLease lease, Effect effect, StepResult result)
+    {
+        switch (effect)
+        {
+            case Effect.Ask ask:
+                LinkTo(ask.voter).Ask(lease, ask.request, ask.ticket);
+                break;
+            case Effect.Renew renew:
+                LinkTo(renew.voter).Renew(lease, renew.renewal);
+                break;
+            case Effect.StopRenewing stop:
+                LinkTo(stop.voter).StopRenewing(lease);
+                break;
+            case Effect.Founded founded:
+                lease.RaiseFounded(founded.founding);
+                break;
+            case Effect.Answer answer:
+                return result with { Reply = answer.reply };
+            case { IsAccepted: true }:
+                return result with { IsAccepted = true };
+            case { IsWantsToPoll: true } when _arePollers.Add(lease):
+                _pollers.Enqueue(lease);
+                break;
+        }
+
+        return result;
+    }
+
+    /// <summary>R22.11: gives a lease the repetitions since its last step. A holder repeats its own grant with each beat.</summary>
+    private void CatchUp(KeptLease lease)
+    {
+        StandingRenewals.CatchUp(lease);
+
+        if (lease.State.Role is Role<NodeIdentity>.Holding { tenure.Peers: var peers })
+        {
+            var own = new Repetition<NodeIdentity>(lease.State.Self, _beatAt.Ticks + _sleptAtBeat, _beatAt.Ticks);
+            var others = peers.Select(peer => _links.GetValueOrDefault(peer.Member)?.RepetitionOf(lease));
+            lease.State = Holding.repeatGrants(lease.State, lease.Settings.Times, [own, .. others.OfType<Repetition<NodeIdentity>>()]);
+        }
+    }
+
+    /// <summary>Has the links stay in contact with the voters, and watch the member that has the promise.</summary>
+    private void FollowContacts(KeptLease lease, LeaseState<NodeIdentity> before)
+    {
+        var state = lease.State;
+
+        if (!ReferenceEquals(before.Electorate, state.Electorate))
+        {
+            foreach (var voter in Electorate.members(state.Electorate).Where(voter => voter != state.Self))
+            {
+                LinkTo(voter);
+            }
+        }
+
+        var promised = lease.Summary.Verdict is Verdict<NodeIdentity>.HeldBy held ? LinkTo(held.holder) : null;
+        lease.Promised?.Promises -= 1;
+        lease.Promised = promised;
+        lease.Promised?.Promises += 1;
+    }
+
+    private void TakeDueSteps()
+    {
+        while (_timers.TryPeek(out var lease, out var dueAt) && dueAt <= Now.Ticks)
+        {
+            _timers.Dequeue();
+
+            // An earlier entry of that lease has replaced this one.
+            if (dueAt == lease.DueAt)
+            {
+                lease.DueAt = long.MaxValue;
+                Step(lease, Event.Tick);
+            }
+        }
+    }
+
+    private void Beat()
+    {
+        var jump = (Now.TimeOfDay - _beatAt.TimeOfDay).Ticks - (Now.Ticks - _beatAt.Ticks);
+        var isClockSet = Math.Abs(jump) >= TimeSpan.TicksPerSecond;
+
+        // The jobs are told of a new time of day, because they do not look at the clock while they wait.
+        if (isClockSet || _members.IsOutdated)
+        {
+            Follow(isNews: isClockSet);
+        }
+
+        _beatAt = Now;
+        _sleptAtBeat = Effects.Slept;
+        _lists.Fetch();
+
+        foreach (var (peer, link) in _links)
+        {
+            var isActive = _members.Snapshot.StandingOf(peer) == Standing.Active;
+            link.Beat(isActive && _leases.Count > 0);
+
+            if (!isActive && link.IsIdle && Now.Ticks - link.Incoming.HeardAt > LeaseState.PauseTime)
+            {
+                _links.Remove(peer);
+            }
+        }
+
+        Flush();
+    }
+
+    /// <summary>Has all leases take a step with what is known now.</summary>
+    private void Follow(bool isNews)
+    {
+        _lists.Follow(View.Snapshot!);
+        _members = new LeaseMembers(Member, View, _lists);
+
+        foreach (var (peer, link) in _links)
+        {
+            link.Follow(_members.Snapshot.GetMetadata(peer).Offer);
+        }
+
+        foreach (var lease in _leases.Values.ToList())
+        {
+            var candidates = _members.CandidatesOf(lease.Settings);
+            var hasOthers = !candidates.SequenceEqual(lease.Candidates);
+            lease.Candidates = candidates;
+            Step(lease, Event.Tick, isNews || hasOthers);
+        }
+
+        SetTimer();
+    }
+
+    private void SetTimer()
+    {
+        Effects.WakeAt(_timers.TryPeek(out _, out var dueAt) ? dueAt : long.MaxValue);
+        Effects.WakeAt(_lists.HasNews ? _announceAt : long.MaxValue);
+        Effects.WakeAt(_leases.Count + _links.Count > 0 ? _beatAt.Ticks + LeaseState.RenewalPeriod : long.MaxValue);
+    }
+
+    private LeaseLink LinkTo(NodeIdentity peer)
+    {
+        if (!_links.TryGetValue(peer, out var link))
+        {
+            link = new LeaseLink(peer, Effects, this);
+            link.Follow(_members.Snapshot.GetMetadata(peer).Offer);
+            _links[peer] = link;
+        }
+
+        return link;
+    }
+
+    /// <summary>Answers a member that has no exchange.</summary>
+    private void AnswerOne(SwimMessage call)
+    {
+        LinkTo(call.Sender).Incoming.HeardAt = Now.Ticks;
+
+        if (
+            LeaseId.Parse(call.Name) is { } id
+            && _leases.TryGetValue(id, out var lease)
+            && LeaseJson.Read(call.Payload.Span, LeaseJson.Default.LeaseRequest) is { } request
+            && request.News.IsInBounds()
+            && Step(lease, Event.NewRequested(call.Sender, request.ToStep())).Reply is { } reply
+        )
+        {
+            call.Reply(reply.ToJson(), LeaseJson.Default.LeaseReply);
+        }
+        else
+        {
+            call.Fail("This is no request about a lease.");
+        }
+    }
+}

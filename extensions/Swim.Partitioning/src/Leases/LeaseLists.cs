@@ -1,0 +1,142 @@
+using System.Globalization;
+using System.IO.Hashing;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>
+/// R22.12: knows which leases each member has. An offer has room for the names of only some, so it also has a digest of all. The instances of
+/// a service have the same digest, and need not ask each other. The list of any other member is fetched once for each digest.
+/// </summary>
+/// <param name="effects">Those of the keeper.</param>
+/// <param name="changed">Is called when the list of another member has arrived.</param>
+internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
+{
+    private const string DigestPrefix = LeaseKeeper.TopicName + "/";
+
+    private readonly Dictionary<NodeIdentity, OtherList> _others = [];
+    private readonly HashSet<LeaseId> _own = [];
+    private HashSet<LeaseId> _announced = [];
+    private LeaseId[] _shown = [];
+    private ulong _digest;
+
+    /// <summary>Whether the offer has yet to say what this member has, or to show a name that another member needs.</summary>
+    public bool HasNews { get; private set; }
+
+    /// <summary>Whether a member knows this member's leases only by the names in its offer.</summary>
+    public static bool ReadsOnlyNames(MemberOffer offer) =>
+        offer.SpeaksChannels && !offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
+
+    public void Add(LeaseId lease) => HasNews |= _own.Add(lease);
+
+    public void Remove(LeaseId lease) => HasNews |= _own.Remove(lease);
+
+    /// <summary>A member whose list has not arrived may have any lease, so none is founded without it.</summary>
+    public bool MayHave(NodeIdentity member, LeaseId lease) =>
+        _others.TryGetValue(member, out var other) && other.Leases?.Contains(lease) != false;
+
+    /// <summary>The answer to a member that fetches this one's list.</summary>
+    public byte[] Encode() => ExchangeCodec.WriteList(_announced);
+
+    /// <summary>Puts the digest into the offer, and the names for members without an exchange. Those that such a member has come first.</summary>
+    /// <exception cref="SwimMessageException">It is the first call, and the offer has no room.</exception>
+    public void Announce()
+    {
+        HasNews = false;
+        _announced = [.. _own];
+        _digest = DigestOf(_own);
+        var needed = _others.Values.SelectMany(other => other.Needed);
+        _shown = [.. needed.Concat(_shown).Concat(_own).Where(_own.Contains).Distinct().Take(MessagingOptions.MaxNames)];
+        effects.Topic.Show($"{DigestPrefix}{_digest:x16}", Array.ConvertAll(_shown, lease => lease.Name));
+    }
+
+    /// <summary>Reads the offers of the active members.</summary>
+    public void Follow(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        foreach (var gone in _others.Keys.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList())
+        {
+            _others.Remove(gone);
+        }
+
+        foreach (var member in snapshot.Members.Select(record => record.Identity))
+        {
+            var offer = snapshot.GetMetadata(member).Offer;
+            var known = _others.GetValueOrDefault(member);
+
+            if (!ReferenceEquals(known?.Offer, offer))
+            {
+                var next = Read(offer, known);
+                _others[member] = next;
+                HasNews |= !next.Needed.SequenceEqual(known?.Needed ?? []);
+            }
+        }
+
+        Fetch();
+    }
+
+    /// <summary>Asks for the lists that are missing. A call that has failed is repeated by the next call of this method.</summary>
+    public void Fetch()
+    {
+        foreach (var (member, other) in _others.Where(one => one.Value is { Leases: null, IsAsked: false }))
+        {
+            other.IsAsked = true;
+            effects.Call(member, ExchangeCodec.ListRequest, LeaseLink.CallTimeout, end => Take(other, end));
+        }
+    }
+
+    /// <summary>The sum does not depend on the order.</summary>
+    private static ulong DigestOf(IEnumerable<LeaseId> leases)
+    {
+        Span<byte> bytes = stackalloc byte[ExchangeCodec.IdSize];
+        var sum = 0UL;
+
+        foreach (var lease in leases)
+        {
+            ExchangeCodec.Write(bytes, lease);
+            sum += XxHash3.HashToUInt64(bytes);
+        }
+
+        return sum;
+    }
+
+    private static ulong? DigestIn(MemberOffer offer) =>
+        offer.Capabilities.FirstOrDefault(name => name.StartsWith(DigestPrefix, StringComparison.Ordinal)) is { } word
+        && ulong.TryParse(word[DigestPrefix.Length..], NumberStyles.AllowHexSpecifier, null, out var digest)
+            ? digest
+            : null;
+
+    private OtherList Read(MemberOffer offer, OtherList? known)
+    {
+        var named = offer.Subscriptions.Keys.Select(LeaseId.Parse).OfType<LeaseId>().ToHashSet();
+        var digest = DigestIn(offer);
+        var leases =
+            digest is null || digest == DigestOf(named) ? named
+            : digest == _digest ? _announced
+            : digest == known?.Digest ? known.Leases
+            : null;
+        return new OtherList(offer, digest, ReadsOnlyNames(offer) ? [.. named] : []) { Leases = leases };
+    }
+
+    /// <summary>A list with another digest is older or newer than the offer. The offer then changes again, or the next call gets the right one.</summary>
+    private void Take(OtherList other, CallEnd end)
+    {
+        other.IsAsked = false;
+
+        if (end.Reply is { } reply && ExchangeCodec.ReadList(reply) is { } leases && DigestOf(leases) == other.Digest)
+        {
+            other.Leases = other.Digest == _digest ? _announced : leases;
+            changed();
+        }
+    }
+
+    /// <summary>What is known about one offer of another member.</summary>
+    /// <param name="Offer">The offer.</param>
+    /// <param name="Digest">Its digest; null if it has none.</param>
+    /// <param name="Needed">The leases that it can only take part in if this member shows their names.</param>
+    private sealed record OtherList(MemberOffer Offer, ulong? Digest, LeaseId[] Needed)
+    {
+        /// <summary>Null until the list has arrived.</summary>
+        public HashSet<LeaseId>? Leases { get; set; }
+        public bool IsAsked { get; set; }
+    }
+}

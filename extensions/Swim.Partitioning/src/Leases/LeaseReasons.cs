@@ -1,0 +1,64 @@
+using Swim.Core.Leases;
+using Swim.Host;
+using Verdict = Swim.Core.Leases.Verdict<Swim.NodeIdentity>;
+
+namespace Swim.Partitioning;
+
+/// <summary>Says why this member does not hold a lease, for the log and for hints.</summary>
+internal static class LeaseReasons
+{
+    public static readonly LeaseStatus NotJoined = new(null, "this member has not joined yet");
+
+    public static LeaseStatus Of(Verdict verdict, LeaseSettings settings, SwimSnapshot<NodeIdentity> snapshot) =>
+        verdict switch
+        {
+            Verdict.Holds holds => new(holds.number, "this member holds its lease"),
+            Verdict.Lost lost => new(null, TextOf(lost.loss)),
+            Verdict.HeldBy held => new(null, $"it runs at {snapshot.Describe(held.holder)}, which holds its lease"),
+            Verdict.StillRunning running => new(null, $"it is still running at {snapshot.Describe(running.at)}"),
+            Verdict.VotersSilent { silent: var silent } => new(
+                null,
+                $"it may be running at {NamesOf([.. silent], snapshot)}, which this member cannot reach over TCP. {Outlook(settings)}",
+                IsStuck: true
+            ),
+            { IsSeedsSilent: true } => new(
+                null,
+                $"it may be running at the seeds or other members, which do not answer. {Outlook(settings)}",
+                IsStuck: true
+            ),
+            { IsHeldElsewhere: true } => new(null, "another member holds its lease"),
+            { IsAsking: true } => new(null, "this member is asking the others who holds its lease"),
+            { IsNotChosen: true } => new(null, "its Filter does not choose this member"),
+            { IsSettling: true } => new(
+                null,
+                $"the oldest member takes it {SecondsOf(settings.Times.SettleTime)} s after joining (SettleTime)"
+            ),
+            { IsPassing: true } => new(null, "its lease is passing to another member"),
+            _ => NotJoined,
+        };
+
+    private static string TextOf(Loss loss) =>
+        loss switch
+        {
+            Loss.NoQuorum => "too few members have answered this one within LeaseTime",
+            Loss.Rejected => "the machines of the other members reject its packets",
+            Loss.Stopped => "this member no longer runs it",
+            Loss.Failed => "it has failed here repeatedly",
+            Loss.TakenOver => "another member has taken its lease over",
+            Loss.HolderRevived => "its former holder has not ended after all",
+            _ => "this member has taken a new identity",
+        };
+
+    private static string NamesOf(NodeIdentity[] members, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var names = string.Join(", ", members.Take(3).Select(member => snapshot.Describe(member)));
+        return members.Length > 3 ? $"{names} and {members.Length - 3} more" : names;
+    }
+
+    private static string Outlook(LeaseSettings settings) =>
+        settings.Times.MaxPartitionTime is { Value: var ticks }
+            ? $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime). A job with RunOnEachSide would not wait for a majority"
+            : "It waits until they answer, or an operator removes them (swim remove)";
+
+    private static double SecondsOf(long ticks) => TimeSpan.FromTicks(ticks).TotalSeconds;
+}

@@ -1,0 +1,35 @@
+using System.Globalization;
+using Swim.Core.Leases;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Names a lease in the cluster, by two hashes of its job.</summary>
+internal readonly record struct LeaseId(ulong Family, ulong Kind)
+{
+    private const string Prefix = "swim:lease/";
+
+    /// <summary>The name of its calls, for members that have no exchange.</summary>
+    public string Name => $"{Prefix}{Family:x16}/{Kind:x16}";
+
+    /// <summary>Returns null for a name that is not that of a lease.</summary>
+    public static LeaseId? Parse(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal)
+        && name[Prefix.Length..].Split('/') is [var family, var kind]
+        && ulong.TryParse(family, NumberStyles.AllowHexSpecifier, null, out var first)
+        && ulong.TryParse(kind, NumberStyles.AllowHexSpecifier, null, out var second)
+            ? new LeaseId(first, second)
+            : null;
+}
+
+/// <summary>The settings of a lease.</summary>
+/// <param name="Id">Its name.</param>
+/// <param name="Filter">The members that may hold it.</param>
+/// <param name="Tag">A tag by which a member that has the job can opt out, with any value but <c>on</c>; null for none.</param>
+/// <param name="Times">Its durations.</param>
+internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Tag, LeaseTimes Times)
+{
+    public const string TagValue = "on";
+
+    public string FilterKey { get; } = FilterText.Of(Filter);
+}
