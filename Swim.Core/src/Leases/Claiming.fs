@@ -21,7 +21,9 @@ let private PollPatience = LeaseState.Second / 2L
 let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
     let wasGone (voter: 'Id) : bool = goneAt step voter <= goneBy
     let grants (voter: 'Id) : bool = hasGranted round voter && not (isGone step voter)
-    let counts (voter: 'Id) : bool = not (wasGone voter) || step.Now - goneAt step voter < Voting.longestPromise step
+
+    let counts (voter: 'Id) : bool =
+        not (wasGone voter) || step.Now - goneAt step voter < Voting.longestPromise step
 
     let isWon (voters: LeaseVoters<'Id>) : bool =
         voters.Members |> Array.forall (fun voter -> wasGone voter || hasGranted round voter)
@@ -32,7 +34,12 @@ let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int
         Array.contains step.Self electorate.Voters.Members && Electorate.forBoth isWon electorate
     | _ -> false
 
-let private beginRound (step: LeaseContext<'Id>) (kind: RequestKind) (number: int64) (asked: 'Id[]) : Round<'Id> =
+let private beginRound
+    (step: LeaseContext<'Id>)
+    (kind: RequestKind)
+    (number: int64)
+    (asked: 'Id[])
+    : Round<'Id> =
     let request = Voting.request step kind number None
     let id = step.State.Rounds + 1L
     let mutable replies = []
@@ -50,21 +57,36 @@ let private isComplete (round: Round<'Id>) : bool = round.Replies.Length = round
 
 /// Members whose claims have collided try again at different times.
 let private endRound (step: LeaseContext<'Id>) : unit =
-    let rank = step.Candidates |> Array.tryFindIndex (fun other -> other = step.Self) |> Option.defaultValue 0
+    let rank =
+        step.Candidates
+        |> Array.tryFindIndex (fun other -> other = step.Self)
+        |> Option.defaultValue 0
+
     step.Role <- Role.Waiting
-    step.Pace <- { step.Pace with PollAt = step.Now + PollPeriod + int64 (min rank 8) * RankDelay / 4L }
+
+    step.Pace <-
+        { step.Pace with
+            PollAt = step.Now + PollPeriod + int64 (min rank 8) * RankDelay / 4L
+        }
 
 let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
     let round = claim.Round
 
     // New voters are their own quorum, so all that have answered the poll must grant.
     let isGranted =
-        if claim.Founding.IsSome then Array.forall (hasGranted round) round.Asked else hasQuorum step round round.BeganAt
+        if claim.Founding.IsSome then
+            Array.forall (hasGranted round) round.Asked
+        else
+            hasQuorum step round round.BeganAt
 
-    let isWon = isGranted && hasGranted round step.Self && obj.ReferenceEquals(claim.Under, step.State.Electorate)
+    let isWon =
+        isGranted
+        && hasGranted round step.Self
+        && obj.ReferenceEquals(claim.Under, step.State.Electorate)
 
     // A holder may have continued without a voter that granted this claim and then ended, unless that was only a moment ago.
-    let timeLeft = claim.SentAt + (step.Times.PromiseTime - step.Times.LeaseTime) / 2L - step.HolderNow
+    let timeLeft =
+        claim.SentAt + (step.Times.PromiseTime - step.Times.LeaseTime) / 2L - step.HolderNow
 
     if isWon && timeLeft > 0L then
         endRound step
@@ -75,6 +97,14 @@ let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
         Holding.release step claim.Number None
         step.Pace <- { step.Pace with FreeSince = Some step.Now }
         endRound step
+
+        // A holder that stops may go between its successor's poll and claim. The next claim does without it, and no rival is in the way.
+        if
+            round.Asked
+            |> Array.exists (fun voter -> isGone step voter && goneAt step voter > round.BeganAt)
+            && not (isRefused step round)
+        then
+            step.Pace <- { step.Pace with PollAt = step.Now + 1L }
     else
         step.WakeAt(step.Now + timeLeft)
 
@@ -96,8 +126,17 @@ let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option
 
 let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'Id> option =
     let isFirst = needsFirstElectorate step
-    let voters = if isFirst then step.Roster.Seen else step.Voters |> Array.filter (isGone step >> not) |> List.ofArray
-    let silent = voters |> List.filter (fun voter -> (replyOf poll voter).IsNone && not (step.Is(Facts.Removed, voter)))
+
+    let voters =
+        if isFirst then
+            step.Roster.Seen
+        else
+            step.Voters |> Array.filter (isGone step >> not) |> List.ofArray
+
+    let silent =
+        voters
+        |> List.filter (fun voter -> (replyOf poll voter).IsNone && not (step.Is(Facts.Removed, voter)))
+
     let isUnheard = isFirst && mayBeUnheard step
 
     if isRefused step poll then
@@ -108,12 +147,19 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
     else
         // The first polls of a healthy start also go unanswered, because the connections are not open yet. That happens again with
         // each member that joins before the first holder is chosen.
-        step.Pace <- { step.Pace with UnansweredSince = step.Pace.UnansweredSince |> Option.orElse (Some step.Now) }
+        step.Pace <-
+            { step.Pace with
+                UnansweredSince = step.Pace.UnansweredSince |> Option.orElse (Some step.Now)
+            }
+
         let askingSince = if isFirst then step.Pace.UnansweredSince else step.Pace.FreeSince
 
-        if askingSince.IsSome && not (step.HasLasted(askingSince, 3L * PollPeriod)) then Some Verdict.Asking
-        elif isUnheard then Some Verdict.SeedsSilent
-        else Some(Verdict.VotersSilent silent)
+        if askingSince.IsSome && not (step.HasLasted(askingSince, 3L * PollPeriod)) then
+            Some Verdict.Asking
+        elif isUnheard then
+            Some Verdict.SeedsSilent
+        else
+            Some(Verdict.VotersSilent silent)
 
 let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let running = poll.Asked |> Array.tryFind (replyOf poll >> Option.exists _.IsRunning)
@@ -132,7 +178,10 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
             step.State <- { step.State with Refusal = refusal }
 
 let private judgePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
-    if isComplete poll || (step.Now >= poll.BeganAt + PollPatience && hasQuorum step poll step.Now) then
+    if
+        isComplete poll
+        || (step.Now >= poll.BeganAt + PollPatience && hasQuorum step poll step.Now)
+    then
         concludePoll step poll
     else
         step.WakeAt(poll.BeganAt + PollPatience)
@@ -140,8 +189,15 @@ let private judgePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 /// Sets the time of the first poll after the lease has become free.
 let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =
     let pace = step.Pace
-    let isFirst = Option.contains step.Self pace.Successor || step.State.Electorate.IsNone || step.Candidates.Length = 1
-    let delay = int64 (rank + 1) * RankDelay + (if pace.Successor.IsSome then LeaseState.Second else 0L)
+
+    let isFirst =
+        Option.contains step.Self pace.Successor
+        || step.State.Electorate.IsNone
+        || step.Candidates.Length = 1
+
+    let delay =
+        int64 (rank + 1) * RankDelay + (if pace.Successor.IsSome then LeaseState.Second else 0L)
+
     let pollAt = if isFirst then step.Now else step.Now + delay
     step.Pace <- { pace with FreeSince = Some step.Now; PollAt = pollAt; Successor = None }
 
@@ -166,11 +222,21 @@ let private wait (step: LeaseContext<'Id>) : unit =
     match binding step with
     | Some promise when promise.To <> step.Self ->
         if step.Pace.FreeSince.IsSome || step.State.Refusal.IsSome || step.State.Loss.IsSome then
-            step.State <- { step.State with Pace = { step.Pace with FreeSince = None }; Refusal = None; Loss = None }
+            step.State <-
+                { step.State with
+                    Pace = { step.Pace with FreeSince = None }
+                    Refusal = None
+                    Loss = None
+                }
     | _ when step.IsCandidate && step.Role.IsWaiting ->
-        let wasHolder (other: 'Id) : bool = step.Vote.Heard |> Option.exists (fun (struct (heard, _)) -> heard = other)
-        let rivals = step.Candidates |> Array.filter (fun other -> not (isGone step other || wasHolder other))
-        let rank = rivals |> Array.tryFindIndex (fun other -> other = step.Self) |> Option.defaultValue -1
+        let wasHolder (other: 'Id) : bool =
+            step.Vote.Heard |> Option.exists (fun (struct (heard, _)) -> heard = other)
+
+        let rivals =
+            step.Candidates |> Array.filter (fun other -> not (isGone step other || wasHolder other))
+
+        let rank =
+            rivals |> Array.tryFindIndex (fun other -> other = step.Self) |> Option.defaultValue -1
 
         // In a large cluster the job is left to the oldest members, which bounds the calls.
         if rank < Electorate.MaxVoters || Array.contains step.Self step.Voters then
@@ -182,11 +248,13 @@ let private wait (step: LeaseContext<'Id>) : unit =
 
 /// Takes the reply to a poll or a claim, unless that round is over.
 let takeAnswer (step: LeaseContext<'Id>) (voter: 'Id) (id: int64) (reply: Reply<'Id> option) : unit =
-    let answered (round: Round<'Id>) : Round<'Id> = { round with Replies = struct (voter, reply) :: round.Replies }
+    let answered (round: Round<'Id>) : Round<'Id> =
+        { round with Replies = struct (voter, reply) :: round.Replies }
 
     match step.Role with
     | Role.Polling poll when poll.Id = id -> step.Role <- Role.Polling(answered poll)
-    | Role.Claiming claim when claim.Round.Id = id -> step.Role <- Role.Claiming { claim with Round = answered claim.Round }
+    | Role.Claiming claim when claim.Round.Id = id ->
+        step.Role <- Role.Claiming { claim with Round = answered claim.Round }
     | _ -> ()
 
 /// Does what is due for a member that does not hold the lease.

@@ -24,7 +24,9 @@ let isStopping (step: LeaseContext<'Id>) (other: 'Id) : bool = List.contains oth
 
 /// Whether a member is active without being a candidate.
 let isBystander (step: LeaseContext<'Id>) (other: 'Id) : bool =
-    other <> step.Self && not (Array.contains other step.Candidates) && step.Is(Facts.Active, other)
+    other <> step.Self
+    && not (Array.contains other step.Candidates)
+    && step.Is(Facts.Active, other)
 
 let hasNoJob (step: LeaseContext<'Id>) (other: 'Id) : bool = isStopping step other || isBystander step other
 
@@ -71,7 +73,11 @@ let noteLeft (step: LeaseContext<'Id>) (other: 'Id) : unit =
 
 /// Another member's report does not count against a process that this one hears.
 let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
-    if other <> step.Self && not (isIn step.Roster.Ended other) && not (step.Is(Facts.Heard, other)) then
+    if
+        other <> step.Self
+        && not (isIn step.Roster.Ended other)
+        && not (step.Is(Facts.Heard, other))
+    then
         step.Roster <- { step.Roster with Ended = struct (other, step.Now) :: step.Roster.Ended }
 
 /// R22.9: a process that was taken for ended is heard. Its lease may still run, so the promise to it binds again.
@@ -88,7 +94,13 @@ let private forgetOthers (step: LeaseContext<'Id>) (relevant: 'Id list) : unit =
     let isRelevant (struct (marked: 'Id, _: int64)) : bool = List.contains marked relevant
     let isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
 
-    if not (List.forall isRelevant roster.Left && List.forall isRelevant roster.Ended && List.forall isCandidate roster.Stopping) then
+    if
+        not (
+            List.forall isRelevant roster.Left
+            && List.forall isRelevant roster.Ended
+            && List.forall isCandidate roster.Stopping
+        )
+    then
         step.Roster <-
             { roster with
                 Left = List.filter isRelevant roster.Left

@@ -4,22 +4,29 @@ module internal Swim.Core.Leases.Founder
 open Swim.Core.Leases.Departures
 
 let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option =
-    round.Replies |> List.tryPick (fun (struct (sender, reply)) -> if sender = other then reply else None)
+    round.Replies
+    |> List.tryPick (fun (struct (sender, reply)) -> if sender = other then reply else None)
 
 let hasGranted (round: Round<'Id>) (other: 'Id) : bool = replyOf round other |> Option.exists _.IsGranted
 
 /// Whether a member that is not gone has refused, which says that it still hears a holder.
 let isRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     poll.Asked
-    |> Array.exists (fun other -> replyOf poll other |> Option.exists (fun reply -> not (reply.IsGranted || isGone step other)))
+    |> Array.exists (fun other ->
+        replyOf poll other
+        |> Option.exists (fun reply -> not (reply.IsGranted || isGone step other)))
 
 /// Whether a holder may be running that does not hear this member. A holder that receives no packets still sends probes. So it
 /// becomes active here, never sends its metadata, and is then declared Down, which leaves this member alone.
 let mayBeUnheard (step: LeaseContext<'Id>) : bool =
-    step.Surroundings.MayBeUnheard || (not step.Roster.Strangers.IsEmpty && step.Surroundings.IsAlone)
+    step.Surroundings.MayBeUnheard
+    || (not step.Roster.Strangers.IsEmpty && step.Surroundings.IsAlone)
 
 let private updated (known: 'Id list) (present: 'Id[]) (stays: 'Id -> bool) : 'Id list =
-    if present |> Array.forall (fun other -> List.contains other known) && List.forall stays known then
+    if
+        present |> Array.forall (fun other -> List.contains other known)
+        && List.forall stays known
+    then
         known
     else
         known @ List.ofArray present |> List.distinct |> List.filter stays
@@ -28,7 +35,11 @@ let private updated (known: 'Id list) (present: 'Id[]) (stays: 'Id -> bool) : 'I
 let noteMembers (step: LeaseContext<'Id>) : unit =
     let roster = step.Roster
     let isNeeded = needsFirstElectorate step
-    let oldest = step.Candidates |> Array.tryFind (fun other -> other = step.Self || not (isStopping step other))
+
+    let oldest =
+        step.Candidates
+        |> Array.tryFind (fun other -> other = step.Self || not (isStopping step other))
+
     let isOldest = Option.contains step.Self oldest
 
     if isNeeded then
@@ -55,10 +66,16 @@ let hurry (step: LeaseContext<'Id>) : unit =
         step.Pace <- { step.Pace with IsHurried = true; PollAt = min step.Pace.PollAt step.Now }
 
 let private ledBySelf (step: LeaseContext<'Id>) (members: 'Id[]) : LeaseVoters<'Id> =
-    { Members = Array.truncate Electorate.MaxVoters members; Tiebreaker = Some step.Self }
+    {
+        Members = Array.truncate Electorate.MaxVoters members
+        Tiebreaker = Some step.Self
+    }
 
 let private firstVoters (step: LeaseContext<'Id>) : LeaseVoters<'Id> =
-    let others = step.Roster.Seen |> List.filter (fun other -> other <> step.Self && not (isStopping step other))
+    let others =
+        step.Roster.Seen
+        |> List.filter (fun other -> other <> step.Self && not (isStopping step other))
+
     ledBySelf step (List.toArray (step.Self :: others))
 
 /// How long this member must have been the oldest before it makes the first electorate.
@@ -91,7 +108,8 @@ let private mayInherit (step: LeaseContext<'Id>) (poll: Round<'Id>) (old: LeaseV
 
     step.Roster.OldestSince.IsSome
     && old.Members |> Array.forall (fun voter -> isGone step voter || hasNoJob step voter)
-    && Array.append step.FirstCandidates others |> Array.forall (fun other -> isGone step other || hasGranted poll other)
+    && Array.append step.FirstCandidates others
+       |> Array.forall (fun other -> isGone step other || hasGranted poll other)
 
 /// R22.8: the members that have not granted a poll, if all of them were removed and are silent.
 ///
@@ -105,13 +123,23 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
         |> Array.distinct
 
     let isSilent (other: 'Id) : bool = step.Is(Facts.Removed, other) && (replyOf poll other).IsNone
-    let isInDoubt = needsFirstElectorate step && (step.Surroundings.MayBeUnheard || step.Roster.OldestSince.IsNone)
+
+    let isInDoubt =
+        needsFirstElectorate step
+        && (step.Surroundings.MayBeUnheard || step.Roster.OldestSince.IsNone)
 
     // A voter that has just gone may have promised itself to a removed holder, whose lease then still runs.
     let isOutlasted (voter: 'Id) : bool =
-        voter = step.Self || not (isGone step voter) || step.Now - goneAt step voter >= Voting.longestPromise step
+        voter = step.Self
+        || not (isGone step voter)
+        || step.Now - goneAt step voter >= Voting.longestPromise step
 
-    if missing.Length > 0 && Array.forall isSilent missing && not isInDoubt && Array.forall isOutlasted step.Voters then
+    if
+        missing.Length > 0
+        && Array.forall isSilent missing
+        && not isInDoubt
+        && Array.forall isOutlasted step.Voters
+    then
         Some missing
     else
         None
@@ -120,7 +148,9 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let older = step.Candidates |> Array.takeWhile (fun other -> other <> step.Self)
     let tiebreaker = step.State.Electorate |> Option.bind _.Voters.Tiebreaker
-    let lastHolder = step.Candidates |> Array.filter (fun other -> Option.contains other tiebreaker)
+
+    let lastHolder =
+        step.Candidates |> Array.filter (fun other -> Option.contains other tiebreaker)
 
     if Array.append older lastHolder |> Array.exists (fun other -> (replyOf poll other).IsNone) then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
@@ -141,16 +171,24 @@ let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitio
 
     step.HasLasted(step.Pace.WaitingSince, max polling step.Times.SettleTime)
     && step.Now - step.Pace.BlockedAt >= step.Times.SettleTime
-    && poll.Asked |> Array.forall (fun other -> isGone step other || Option.forall hasWaited (replyOf poll other))
+    && poll.Asked
+       |> Array.forall (fun other -> isGone step other || Option.forall hasWaited (replyOf poll other))
 
 /// The electorate that this member may found after a poll without a quorum.
 let after (step: LeaseContext<'Id>) (poll: Round<'Id>) : Founding<'Id> option =
-    let isWilling (other: 'Id) : bool = hasGranted poll other && (other = step.Self || not (hasNoJob step other))
+    let isWilling (other: 'Id) : bool =
+        hasGranted poll other && (other = step.Self || not (hasNoJob step other))
+
     let willing = ledBySelf step (Array.filter isWilling poll.Asked)
     let isFirst = needsFirstElectorate step
 
     let anew (voters: LeaseVoters<'Id>) (grounds: Grounds<'Id>) : Founding<'Id> option =
-        Some { First = voters; Before = { voters with Tiebreaker = None }; Grounds = grounds }
+        Some
+            {
+                First = voters
+                Before = { voters with Tiebreaker = None }
+                Grounds = grounds
+            }
 
     match step.State.Electorate with
     | _ when isFirst && mayBegin step poll -> anew (firstVoters step) Grounds.NoVoters
@@ -162,5 +200,6 @@ let after (step: LeaseContext<'Id>) (poll: Round<'Id>) : Founding<'Id> option =
     | _ ->
         match onlyRemoved step poll with
         | Some removed -> anew willing (Grounds.WithoutRemoved removed)
-        | None when Option.exists (mayGoAlone step poll) step.Times.MaxPartitionTime -> anew willing Grounds.Alone
+        | None when Option.exists (mayGoAlone step poll) step.Times.MaxPartitionTime ->
+            anew willing Grounds.Alone
         | None -> None

@@ -7,8 +7,7 @@ let private grantOf (tenure: Tenure<'Id>) (other: 'Id) : Grant<'Id> option =
     tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other) |> Option.bind _.Grant
 
 let private hasQuorum (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
-    let counts (voter: 'Id) : bool =
-        not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
+    let counts (voter: 'Id) : bool = not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
 
     // A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them.
     let isWon (voters: LeaseVoters<'Id>) : bool =
@@ -24,7 +23,9 @@ let private hasGranted (tenure: Tenure<'Id>) (isWanted: Grant<'Id> -> bool) (vot
 
 /// R22.6: whether a quorum has the holder's last report.
 let isReported (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : bool =
-    hasQuorum state (hasGranted tenure (fun grant -> obj.ReferenceEquals(grant.Renewal.News.Progress, state.Progress)))
+    hasQuorum
+        state
+        (hasGranted tenure (fun grant -> obj.ReferenceEquals(grant.Renewal.News.Progress, state.Progress)))
 
 /// R22.1: takes the latest grants. The lease lasts as long as those of a quorum all do.
 let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Peer<'Id>[]) : LeaseState<'Id> =
@@ -33,13 +34,22 @@ let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Pee
 
     for peer in peers do
         match peer.Grant with
-        | Some own when own.Until > until && hasQuorum state (hasGranted next (fun grant -> grant.Until >= own.Until)) ->
+        | Some own when
+            own.Until > until
+            && hasQuorum state (hasGranted next (fun grant -> grant.Until >= own.Until))
+            ->
             until <- own.Until
         | _ -> ()
 
     { state with Role = Role.Holding { next with Until = until } }
 
-let takeGrant (step: LeaseContext<'Id>) (voter: 'Id) (renewal: Request<'Id>) (sentAt: int64) (reply: Reply<'Id>) : unit =
+let takeGrant
+    (step: LeaseContext<'Id>)
+    (voter: 'Id)
+    (renewal: Request<'Id>)
+    (sentAt: int64)
+    (reply: Reply<'Id>)
+    : unit =
     match step.Role with
     | Role.Holding tenure when reply.IsGranted && renewal.Number = tenure.Number ->
         let grant =
@@ -57,7 +67,11 @@ let takeGrant (step: LeaseContext<'Id>) (voter: 'Id) (renewal: Request<'Id>) (se
     | _ -> ()
 
 /// R22.11: the voters have granted again what they granted last. The holder itself is one of them.
-let repeatGrants (state: LeaseState<'Id>) (times: LeaseTimes) (repetitions: Repetition<'Id>[]) : LeaseState<'Id> =
+let repeatGrants
+    (state: LeaseState<'Id>)
+    (times: LeaseTimes)
+    (repetitions: Repetition<'Id>[])
+    : LeaseState<'Id> =
     match state.Role with
     | Role.Holding tenure ->
         let mutable next = state
@@ -69,12 +83,20 @@ let repeatGrants (state: LeaseState<'Id>) (times: LeaseTimes) (repetitions: Repe
                 match peers[index].Grant with
                 | Some grant when grant.At < repeated.GrantedAt ->
                     let until = max grant.Until (repeated.SentAt + times.LeaseTime)
-                    peers[index] <- { peers[index] with Grant = Some { grant with At = repeated.GrantedAt; Until = until } }
+
+                    peers[index] <-
+                        { peers[index] with
+                            Grant = Some { grant with At = repeated.GrantedAt; Until = until }
+                        }
 
                     if repeated.Voter = state.Self then
                         next <- Voting.repeatPromise next state.Self grant.Renewal repeated.GrantedAt
                     else
-                        next <- { next with Roster = { next.Roster with NewsAt = max repeated.GrantedAt next.Roster.NewsAt } }
+                        next <-
+                            { next with
+                                Roster =
+                                    { next.Roster with NewsAt = max repeated.GrantedAt next.Roster.NewsAt }
+                            }
                 | _ -> ()
             | None -> ()
 
@@ -84,14 +106,19 @@ let repeatGrants (state: LeaseState<'Id>) (times: LeaseTimes) (repetitions: Repe
 /// Sends a renewal to each member that lacks the present one. The transport repeats it from then on.
 let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let addressees = Voting.addressees step
-    let peerOf (other: 'Id) : Peer<'Id> option = tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other)
+
+    let peerOf (other: 'Id) : Peer<'Id> option =
+        tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other)
 
     let isCurrent (peer: Peer<'Id>) : bool =
         Voting.isCurrent step.State peer.Sent.News
         && peer.Sent.Released = step.Vote.Released
         && peer.Sent.PromiseTime = step.Times.PromiseTime
 
-    if addressees.Length <> tenure.Peers.Length || not (addressees |> Array.forall (peerOf >> Option.exists isCurrent)) then
+    if
+        addressees.Length <> tenure.Peers.Length
+        || not (addressees |> Array.forall (peerOf >> Option.exists isCurrent))
+    then
         let renewal = Voting.request step RequestKind.Renew tenure.Number None
 
         for peer in tenure.Peers do
@@ -105,7 +132,11 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
                 if other <> step.Self then
                     step.Emit(LeaseEffect.Renew(other, renewal))
 
-                { Member = other; Sent = renewal; Grant = Option.bind (fun (peer: Peer<'Id>) -> peer.Grant) earlier }
+                {
+                    Member = other
+                    Sent = renewal
+                    Grant = Option.bind (fun (peer: Peer<'Id>) -> peer.Grant) earlier
+                }
 
         step.Role <- Role.Holding { tenure with Peers = Array.map renewed addressees }
         takeGrant step step.Self renewal step.HolderNow (Voting.decide step step.Self renewal)
@@ -123,12 +154,19 @@ let private isFit (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) :
     let isFresh (grant: Grant<'Id>) : bool =
         step.Now - grant.At < 3L * LeaseState.RenewalPeriod && not grant.IsOfStopping
 
-    other <> step.Self && not (isGone step other) && not (isStopping step other) && hasGranted tenure isFresh other
+    other <> step.Self
+    && not (isGone step other)
+    && not (isStopping step other)
+    && hasGranted tenure isFresh other
 
 /// R22.3: the next step of a change, once a quorum has the last one.
 let private nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElectorate<'Id> option =
     let present = step.State.Electorate.Value
-    let knows = hasGranted tenure (fun grant -> obj.ReferenceEquals(grant.Renewal.News.Electorate, step.State.Electorate))
+
+    let knows =
+        hasGranted tenure (fun grant ->
+            obj.ReferenceEquals(grant.Renewal.News.Electorate, step.State.Electorate))
+
     let isWrittenOff (voter: 'Id) : bool = isGone step voter || step.Now >= silentAt step tenure voter
 
     match present.Previous with
@@ -140,7 +178,10 @@ let private nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : Lea
     | Some _ -> None
     | None ->
         let members = ResizeArray [ step.Self ]
-        let staying = present.Voters.Members |> Array.filter (fun voter -> not (isWrittenOff voter || hasNoJob step voter))
+
+        let staying =
+            present.Voters.Members
+            |> Array.filter (fun voter -> not (isWrittenOff voter || hasNoJob step voter))
 
         for other in Array.append staying (Array.filter (isFit step tenure) step.Candidates) do
             if members.Count < Electorate.MaxVoters && not (members.Contains other) then
@@ -151,7 +192,13 @@ let private nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : Lea
         if Electorate.areSame wanted present.Voters then
             None
         else
-            Some { Number = tenure.Number; Change = present.Change + 1; Voters = wanted; Previous = Some present.Voters }
+            Some
+                {
+                    Number = tenure.Number
+                    Change = present.Change + 1
+                    Voters = wanted
+                    Previous = Some present.Voters
+                }
 
 /// This member answers itself at once, so a change that needs no other voter is complete within one step.
 let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) : unit =
@@ -181,7 +228,10 @@ let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let isYielding = tenure.IsYielding || not step.IsCandidate || tenure.Successor.IsSome
 
     // A member without any other voter cannot lose the lease to one, however long it is paused.
-    if step.HolderNow >= tenure.Until && step.Voters |> Array.exists (fun voter -> voter <> step.Self) then
+    if
+        step.HolderNow >= tenure.Until
+        && step.Voters |> Array.exists (fun voter -> voter <> step.Self)
+    then
         step.Lose Loss.NoQuorum
     elif isWalledIn step tenure then
         step.Lose Loss.Rejected
@@ -199,7 +249,13 @@ let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
 let beginTenure (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
     let electorate =
         match claim.Founding with
-        | Some founding -> { Number = claim.Number; Change = 0; Voters = founding.First; Previous = Some founding.Before }
+        | Some founding ->
+            {
+                Number = claim.Number
+                Change = 0
+                Voters = founding.First
+                Previous = Some founding.Before
+            }
         | None -> { step.State.Electorate.Value with Number = claim.Number; Change = 0 }
 
     let tenure =
@@ -212,7 +268,14 @@ let beginTenure (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
             Peers = [||]
         }
 
-    step.State <- { step.State with Role = Role.Holding tenure; Electorate = Some electorate; Refusal = None; Loss = None }
+    step.State <-
+        { step.State with
+            Role = Role.Holding tenure
+            Electorate = Some electorate
+            Refusal = None
+            Loss = None
+        }
+
     hold step tenure
 
 let private canTakeOver (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =
@@ -250,4 +313,11 @@ let releaseEnded (step: LeaseContext<'Id>) (ended: Tenure<'Id>) : unit =
     let youngest = Array.tryFindBack (canTakeOver step ended) step.Candidates
     step.Role <- Role.Waiting
     step.Vote <- { step.Vote with Released = max step.Vote.Released ended.Number }
-    release step ended.Number (if ended.IsYielding then Option.orElse youngest ended.Successor else ended.Successor)
+
+    release
+        step
+        ended.Number
+        (if ended.IsYielding then
+             Option.orElse youngest ended.Successor
+         else
+             ended.Successor)

@@ -57,8 +57,7 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
     member step.IsCandidate: bool = state.Jobs > 0 && Array.contains step.Self input.Candidates
 
-    member _.Is(fact: Facts, other: 'Id) : bool =
-        (input.Surroundings.FactsOf.Invoke other &&& fact) = fact
+    member _.Is(fact: Facts, other: 'Id) : bool = (input.Surroundings.FactsOf.Invoke other &&& fact) = fact
 
     member step.Emit(effect: LeaseEffect<'Id>) : unit = step.Effects <- effect :: step.Effects
 

@@ -95,10 +95,14 @@ module internal Electorate =
         match one, other with
         | None, _ -> false
         | _, None -> true
-        | Some one, Some other -> one.Number > other.Number || (one.Number = other.Number && one.Change > other.Change)
+        | Some one, Some other ->
+            one.Number > other.Number || (one.Number = other.Number && one.Change > other.Change)
 
     /// Whether both lists of a joint electorate pass a test, or the one list of any other.
-    let inline forBoth ([<InlineIfLambda>] isWon: LeaseVoters<'Id> -> bool) (electorate: LeaseElectorate<'Id>) : bool =
+    let inline forBoth
+        ([<InlineIfLambda>] isWon: LeaseVoters<'Id> -> bool)
+        (electorate: LeaseElectorate<'Id>)
+        : bool =
         isWon electorate.Voters && Option.forall isWon electorate.Previous
 
     /// R22.2: whether those that have granted are more than half of the voters that count, or half with the tiebreaker.

@@ -40,10 +40,14 @@ let private summaryOf (step: LeaseContext<'Id>) : LeaseSummary<'Id> =
     let isOther (other: 'Id) : bool = other <> step.Self && not (isGone step other)
     let isIdle = state.OpenReleases = 0 && (step.Role.IsWaiting || step.Role.IsPolling)
     let isReleased = isIdle || not step.Surroundings.HasJoined
-    let oldest = step.Candidates |> Array.tryFind (fun other -> not (isGone step other || isStopping step other))
+
+    let oldest =
+        step.Candidates
+        |> Array.tryFind (fun other -> not (isGone step other || isStopping step other))
 
     let isCountedOn () : bool =
-        Array.contains step.Self step.Voters && Array.exists isOther (Array.append step.Voters step.Candidates)
+        Array.contains step.Self step.Voters
+        && Array.exists isOther (Array.append step.Voters step.Candidates)
 
     {
         Verdict = verdictOf step
@@ -108,4 +112,5 @@ let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'I
 
 /// R22.6: whether a run at that member can no longer succeed, or is not waited for any more.
 let isWrittenOff (state: LeaseState<'Id>) (other: 'Id) : bool =
-    isIn state.Roster.Ended other || not (Array.contains other (Electorate.members state.Electorate))
+    isIn state.Roster.Ended other
+    || not (Array.contains other (Electorate.members state.Electorate))

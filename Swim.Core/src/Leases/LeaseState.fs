@@ -75,12 +75,7 @@ type internal Grounds<'Id> =
 
 /// A new electorate. It begins as a joint change, so that its founder is no quorum before the others know it.
 [<ReferenceEquality>]
-type internal Founding<'Id> =
-    {
-        First: LeaseVoters<'Id>
-        Before: LeaseVoters<'Id>
-        Grounds: Grounds<'Id>
-    }
+type internal Founding<'Id> = { First: LeaseVoters<'Id>; Before: LeaseVoters<'Id>; Grounds: Grounds<'Id> }
 
 [<ReferenceEquality>]
 type internal Claim<'Id> =
@@ -107,12 +102,7 @@ type internal Grant<'Id> =
 
 /// A member to which the holder's renewals go. The holder itself is one.
 [<ReferenceEquality>]
-type internal Peer<'Id> =
-    {
-        Member: 'Id
-        Sent: Request<'Id>
-        Grant: Grant<'Id> option
-    }
+type internal Peer<'Id> = { Member: 'Id; Sent: Request<'Id>; Grant: Grant<'Id> option }
 
 [<ReferenceEquality>]
 type internal Tenure<'Id> =

@@ -43,7 +43,12 @@ let isCurrent (state: LeaseState<'Id>) (told: News<'Id>) : bool =
     && areSame state.Roster.Left told.Left
     && areSame state.Roster.Ended told.Ended
 
-let request (step: LeaseContext<'Id>) (kind: RequestKind) (number: int64) (successor: 'Id option) : Request<'Id> =
+let request
+    (step: LeaseContext<'Id>)
+    (kind: RequestKind)
+    (number: int64)
+    (successor: 'Id option)
+    : Request<'Id> =
     {
         Kind = kind
         Number = number
@@ -67,14 +72,18 @@ let addressees (step: LeaseContext<'Id>) : 'Id[] =
 /// R22.6: the report of the latest holder stands, and of its reports the last.
 let takeProgress (step: LeaseContext<'Id>) (progress: ILeaseProgress) : unit =
     let isNewer (known: ILeaseProgress) : bool =
-        progress.Number > known.Number || (progress.Number = known.Number && progress.Sequence > known.Sequence)
+        progress.Number > known.Number
+        || (progress.Number = known.Number && progress.Sequence > known.Sequence)
 
     if Option.forall isNewer step.State.Progress && isPlausible step progress.Number then
         step.State <- { step.State with Progress = Some progress }
 
 let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) : unit =
     match news.Electorate with
-    | Some electorate when Electorate.isNewer news.Electorate step.State.Electorate && isPlausible step electorate.Number ->
+    | Some electorate when
+        Electorate.isNewer news.Electorate step.State.Electorate
+        && isPlausible step electorate.Number
+        ->
         step.Lose Loss.TakenOver
         step.State <- { step.State with Electorate = news.Electorate }
         noteNumber step electorate.Number
@@ -94,7 +103,11 @@ let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) :
     step.Roster <-
         { step.Roster with
             NewsAt = if sender = step.Self then step.Roster.NewsAt else step.Now
-            Stopping = if news.IsStopping && Array.contains sender step.Candidates then sender :: others else others
+            Stopping =
+                if news.IsStopping && Array.contains sender step.Candidates then
+                    sender :: others
+                else
+                    others
         }
 
 let takeReply (step: LeaseContext<'Id>) (sender: 'Id) (reply: Reply<'Id>) : unit =
@@ -110,7 +123,10 @@ let private takeReleased (step: LeaseContext<'Id>) (released: int64) : unit =
         step.Vote <- { step.Vote with Promise = None }
 
 let private takeRelease (step: LeaseContext<'Id>) (sender: 'Id) (release: Request<'Id>) : unit =
-    if step.Vote.Promise |> Option.exists (fun promise -> promise.To = sender && promise.Number <= release.Number) then
+    if
+        step.Vote.Promise
+        |> Option.exists (fun promise -> promise.To = sender && promise.Number <= release.Number)
+    then
         step.Vote <- { step.Vote with Promise = None }
 
     if release.Successor.IsSome then
@@ -124,7 +140,11 @@ let private promiseTo (step: LeaseContext<'Id>) (sender: 'Id) (granted: Request<
         { vote with
             Promise = Some { To = sender; Number = granted.Number; Until = step.Now + granted.PromiseTime }
             CutShort = if Option.exists isCutShort vote.Promise then vote.Promise else vote.CutShort
-            Heard = if granted.Kind = RequestKind.Renew then Some(struct (sender, step.Now)) else vote.Heard
+            Heard =
+                if granted.Kind = RequestKind.Renew then
+                    Some(struct (sender, step.Now))
+                else
+                    vote.Heard
             HighestGranted = max vote.HighestGranted granted.Number
         }
 
@@ -166,7 +186,13 @@ let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply
     }
 
 /// R22.11: whether a member in this state would grant a renewal again, and tell the holder nothing new.
-let wouldRepeat (state: LeaseState<'Id>) (now: int64) (holder: 'Id) (renewal: Request<'Id>) (reply: Reply<'Id>) : bool =
+let wouldRepeat
+    (state: LeaseState<'Id>)
+    (now: int64)
+    (holder: 'Id)
+    (renewal: Request<'Id>)
+    (reply: Reply<'Id>)
+    : bool =
     let isForRenewal (promise: Promise<'Id>) : bool =
         promise.To = holder && promise.Number = renewal.Number && now < promise.Until
 
@@ -178,7 +204,12 @@ let wouldRepeat (state: LeaseState<'Id>) (now: int64) (holder: 'Id) (renewal: Re
     && isCurrent state reply.News
 
 /// R22.11: the member has granted the renewal again at that time, in this state.
-let repeatPromise (state: LeaseState<'Id>) (holder: 'Id) (renewal: Request<'Id>) (at: int64) : LeaseState<'Id> =
+let repeatPromise
+    (state: LeaseState<'Id>)
+    (holder: 'Id)
+    (renewal: Request<'Id>)
+    (at: int64)
+    : LeaseState<'Id> =
     match state.Vote.Promise with
     | Some promise when promise.To = holder && promise.Until < at + renewal.PromiseTime ->
         { state with
@@ -187,6 +218,10 @@ let repeatPromise (state: LeaseState<'Id>) (holder: 'Id) (renewal: Request<'Id>)
                     Promise = Some { promise with Until = at + renewal.PromiseTime }
                     Heard = Some(struct (holder, at))
                 }
-            Roster = if holder = state.Self then state.Roster else { state.Roster with NewsAt = max at state.Roster.NewsAt }
+            Roster =
+                if holder = state.Self then
+                    state.Roster
+                else
+                    { state.Roster with NewsAt = max at state.Roster.NewsAt }
         }
     | _ -> state

@@ -103,7 +103,10 @@ internal sealed class OwnMetadata(HostedMember member)
     /// </summary>
     private void Say(Dictionary<string, string> tags, KeyClaim keys, string field = "Tags")
     {
-        var offer = _wantedOffer is { WithoutAliases: { } plain } && !Fits(tags, keys, _wantedOffer) ? plain : _wantedOffer;
+        var offer =
+            _wantedOffer is { WithoutAliases: { } plain } && !Fits(tags, keys, _wantedOffer)
+                ? plain
+                : _wantedOffer;
         OfferRefusal? refusal = null;
         ReadOnlyMemory<byte> said;
 

@@ -58,7 +58,11 @@ internal sealed record MemberOffer(
 
         return subscriptions.Count == Subscriptions.Count
             ? this
-            : this with { Subscriptions = subscriptions, WithoutAliases = this };
+            : this with
+            {
+                Subscriptions = subscriptions,
+                WithoutAliases = this,
+            };
     }
 
     public string ToTag()

@@ -98,7 +98,10 @@ public static class PartitioningBuilderExtensions
         {
             var registered = RegisteredJobs.Of(builder);
             registered.Claim(nameof(own.Name), own.Name);
-            registered.Claim(nameof(own.LastRunFile), own.LastRunFile is { } file ? Path.GetFullPath(file) : null);
+            registered.Claim(
+                nameof(own.LastRunFile),
+                own.LastRunFile is { } file ? Path.GetFullPath(file) : null
+            );
 
             // An agent or another service may be the oldest member. Jobs without a schedule share their turn with members of
             // earlier releases, which have no such tag.
@@ -146,7 +149,11 @@ public static class PartitioningBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         Bounds.RequireLength(name, 76, nameof(name));
-        Bounds.Require(RegisteredJobs.Of(builder).TryAddLeader(name), nameof(name), $"is '{name}' for two leaders. Add each once");
+        Bounds.Require(
+            RegisteredJobs.Of(builder).TryAddLeader(name),
+            nameof(name),
+            $"is '{name}' for two leaders. Add each once"
+        );
         var options = new ClusterJobOptions();
         configure?.Invoke(options);
         Bounds.Require(options.Schedule is null, nameof(options.Schedule), "must not be set for a leader");

@@ -159,7 +159,11 @@ public sealed class ClusterJobOptions
     internal MemberFilter FilterWithoutTag() =>
         Tag is null
             ? Filter
-            : new MemberFilter { Names = Filter.Names, Tags = Filter.Tags.Where(tag => tag.Key != Tag).ToDictionary() };
+            : new MemberFilter
+            {
+                Names = Filter.Names,
+                Tags = Filter.Tags.Where(tag => tag.Key != Tag).ToDictionary(),
+            };
 
     /// <summary>
     /// A voter waits a quarter longer than the lease lasts, for the drift of clocks and the end of the run. A settle time above the default

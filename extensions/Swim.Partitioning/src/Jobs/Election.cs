@@ -30,7 +30,10 @@ internal abstract record Election
         {
             var other = snapshot.GetMetadata(member.Identity);
 
-            if (job.NeedsNameAt(other) || (lacksTag && !other.Offer.SpeaksChannels && other.Tags.ContainsKey(tag!)))
+            if (
+                job.NeedsNameAt(other)
+                || (lacksTag && !other.Offer.SpeaksChannels && other.Tags.ContainsKey(tag!))
+            )
             {
                 return new Unseen(member.Identity);
             }

@@ -81,12 +81,16 @@ internal sealed class JobElection(
         }
         else if (election is Election.Unseen { By: var other })
         {
-            var reason = $"it is left to {view.Snapshot.Describe(other)}, which cannot know that this member has it too";
+            var reason =
+                $"it is left to {view.Snapshot.Describe(other)}, which cannot know that this member has it too";
             Explain(reason, isStuck: false, isLogged: true);
         }
 
         // The other member may still be ending a run when it is no longer in the way.
-        if (_election is Election.Unseen { By: var former } && view.Snapshot.StandingOf(former) != Standing.Active)
+        if (
+            _election is Election.Unseen { By: var former }
+            && view.Snapshot.StandingOf(former) != Standing.Active
+        )
         {
             Oldest.WaitForOthers(view);
         }
@@ -101,11 +105,20 @@ internal sealed class JobElection(
         var snapshot = view.Snapshot;
         NodeIdentity[] candidates =
         [
-            .. _choice.From(snapshot).Select(member => member.Identity).Where(member => MayHaveJob(member, snapshot)),
+            .. _choice
+                .From(snapshot)
+                .Select(member => member.Identity)
+                .Where(member => MayHaveJob(member, snapshot)),
         ];
         Candidates = candidates.Length;
         NoteNamesakes(candidates, snapshot);
-        var oldest = Oldest.Choose(candidates, Lease?.Candidates ?? [], view, _election!, isRunning: phase == JobPhase.Running);
+        var oldest = Oldest.Choose(
+            candidates,
+            Lease?.Candidates ?? [],
+            view,
+            _election!,
+            isRunning: phase == JobPhase.Running
+        );
         var lease = Lease?.Status;
 
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;

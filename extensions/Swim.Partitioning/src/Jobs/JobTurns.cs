@@ -167,7 +167,9 @@ internal sealed class JobTurns
     /// more rarely, so that thousands of idle jobs cost little.
     /// </summary>
     private TimeSpan LongestWait(JobView view) =>
-        UsesLease ? TimeSpan.FromTicks(Math.Clamp(view.Calm.Ticks, MaxWait.Ticks, MaxIdleWait.Ticks)) : MaxWait;
+        UsesLease
+            ? TimeSpan.FromTicks(Math.Clamp(view.Calm.Ticks, MaxWait.Ticks, MaxIdleWait.Ticks))
+            : MaxWait;
 
     private bool TryLoseTurn()
     {

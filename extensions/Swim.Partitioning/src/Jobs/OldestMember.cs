@@ -30,7 +30,13 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     }
 
     /// <summary>The oldest member, unless it leaves the job to the holder of the lease. Then this member counts as the oldest.</summary>
-    public NodeIdentity Choose(NodeIdentity[] candidates, NodeIdentity[] withLease, JobView view, Election election, bool isRunning)
+    public NodeIdentity Choose(
+        NodeIdentity[] candidates,
+        NodeIdentity[] withLease,
+        JobView view,
+        Election election,
+        bool isRunning
+    )
     {
         var snapshot = view.Snapshot;
         var self = snapshot.Identity;
@@ -42,7 +48,10 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
         if (
             election is Election.ByLease
             && candidates.Contains(self)
-            && (!job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest)) || YieldsToHidden(oldest, withLease, snapshot))
+            && (
+                !job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
+                || YieldsToHidden(oldest, withLease, snapshot)
+            )
         )
         {
             oldest = self;
@@ -61,9 +70,16 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     public void WaitForOthers(JobView view) => OthersEndAt = view.Elapsed + options.SettleTime;
 
     /// <summary>A member without an offer reads no names, so it also yields to an older one that has no room for the name of this job.</summary>
-    private bool YieldsToHidden(NodeIdentity member, NodeIdentity[] withLease, SwimSnapshot<NodeIdentity> snapshot) =>
+    private bool YieldsToHidden(
+        NodeIdentity member,
+        NodeIdentity[] withLease,
+        SwimSnapshot<NodeIdentity> snapshot
+    ) =>
         !snapshot.GetMetadata(member).Offer.SpeaksChannels
-        && Oldest([member, .. withLease.Where(other => options.Filter.Matches(snapshot.GetMetadata(other)))], snapshot) != member;
+        && Oldest(
+            [member, .. withLease.Where(other => options.Filter.Matches(snapshot.GetMetadata(other)))],
+            snapshot
+        ) != member;
 
     /// <summary>Members without an offer cannot tell each other of a leader, so each of them may have it.</summary>
     private bool MayRunAt(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot, Election election)

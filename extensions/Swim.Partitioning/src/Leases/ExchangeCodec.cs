@@ -10,7 +10,11 @@ namespace Swim.Partitioning;
 /// <param name="Sequence">Is one more than that of the last exchange only if the sender has got its reply.</param>
 /// <param name="Withdrawn">The leases whose renewals no longer stand.</param>
 /// <param name="Requests">The requests.</param>
-internal sealed record Exchange(long Sequence, LeaseId[] Withdrawn, (LeaseId Lease, Request<NodeIdentity> Request)[] Requests);
+internal sealed record Exchange(
+    long Sequence,
+    LeaseId[] Withdrawn,
+    (LeaseId Lease, Request<NodeIdentity> Request)[] Requests
+);
 
 /// <summary>The reply to an <see cref="Exchange"/>.</summary>
 /// <param name="IsRepeated">Whether the receiver has granted all standing renewals again, but for those that have lapsed.</param>
@@ -43,7 +47,8 @@ internal static class ExchangeCodec
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[sizeof(ulong)..], lease.Kind);
     }
 
-    public static byte[] WriteList(IReadOnlyCollection<LeaseId> leases) => Encode(writer => writer.Write(leases));
+    public static byte[] WriteList(IReadOnlyCollection<LeaseId> leases) =>
+        Encode(writer => writer.Write(leases));
 
     public static HashSet<LeaseId>? ReadList(ReadOnlyMemory<byte> bytes) =>
         Decode(bytes, reader => reader.ReadIds().ToHashSet());
@@ -85,7 +90,10 @@ internal static class ExchangeCodec
 
             foreach (var one in reply.Replies)
             {
-                writer.WriteOptional(one is null ? null : FSharpOption<Reply<NodeIdentity>>.Some(one), writer.Write);
+                writer.WriteOptional(
+                    one is null ? null : FSharpOption<Reply<NodeIdentity>>.Some(one),
+                    writer.Write
+                );
             }
         });
 
@@ -225,7 +233,9 @@ internal static class ExchangeCodec
 
         public Request<NodeIdentity> ReadRequest() =>
             new(
-                (RequestKind)ReadByte() is <= RequestKind.Release and var kind ? kind : throw new FormatException(),
+                (RequestKind)ReadByte() is <= RequestKind.Release and var kind
+                    ? kind
+                    : throw new FormatException(),
                 Read7BitEncodedInt64(),
                 Read7BitEncodedInt64(),
                 ReadNews(),
@@ -234,9 +244,16 @@ internal static class ExchangeCodec
             );
 
         public Reply<NodeIdentity> ReadReply() =>
-            new(ReadBoolean(), Read7BitEncodedInt64(), ReadOptional(Read7BitEncodedInt64), ReadBoolean(), ReadNews());
+            new(
+                ReadBoolean(),
+                Read7BitEncodedInt64(),
+                ReadOptional(Read7BitEncodedInt64),
+                ReadBoolean(),
+                ReadNews()
+            );
 
-        public FSharpOption<T>? ReadOptional<T>(Func<T> read) => ReadBoolean() ? FSharpOption<T>.Some(read()) : null;
+        public FSharpOption<T>? ReadOptional<T>(Func<T> read) =>
+            ReadBoolean() ? FSharpOption<T>.Some(read()) : null;
 
         public T[] ReadAll<T>(int most, Func<T> read)
         {
@@ -253,7 +270,8 @@ internal static class ExchangeCodec
 
         /// <summary>Each item has at least a byte, so a count cannot make the reader allocate much more than it has received.</summary>
         private int ReadCount(int most) =>
-            Read7BitEncodedInt() is >= 0 and var count && count <= Math.Min(most, BaseStream.Length - BaseStream.Position)
+            Read7BitEncodedInt() is >= 0 and var count
+            && count <= Math.Min(most, BaseStream.Length - BaseStream.Position)
                 ? count
                 : throw new FormatException();
 
@@ -261,7 +279,8 @@ internal static class ExchangeCodec
             new(ReadOptional(ReadElectorate), ReadMembers(), ReadMembers(), ReadProgress(), ReadBoolean());
 
         private FSharpOption<ILeaseProgress>? ReadProgress() =>
-            LeaseJson.Read(ReadBytes(ReadCount(MaxProgressSize)), LeaseJson.Default.JobProgress) is { } progress
+            LeaseJson.Read(ReadBytes(ReadCount(MaxProgressSize)), LeaseJson.Default.JobProgress)
+                is { } progress
                 ? FSharpOption<ILeaseProgress>.Some(progress)
                 : null;
 
@@ -279,7 +298,9 @@ internal static class ExchangeCodec
             if (index == _identities.Count)
             {
                 var text = System.Text.Encoding.UTF8.GetString(ReadBytes(ReadCount(byte.MaxValue)));
-                _identities.Add(NodeIdentity.TryParse(text, out var identity) ? identity : throw new FormatException());
+                _identities.Add(
+                    NodeIdentity.TryParse(text, out var identity) ? identity : throw new FormatException()
+                );
             }
 
             return (uint)index < _identities.Count ? _identities[index] : throw new FormatException();

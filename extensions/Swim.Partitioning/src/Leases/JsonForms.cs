@@ -36,13 +36,23 @@ internal static class JsonForms
         );
 
     public static Reply<NodeIdentity> ToStep(this LeaseReply reply) =>
-        new(reply.IsGranted, reply.HighestNumber, OptionOf(reply.SinceHolder?.Ticks), reply.IsRunning, ToStep(reply.News));
+        new(
+            reply.IsGranted,
+            reply.HighestNumber,
+            OptionOf(reply.SinceHolder?.Ticks),
+            reply.IsRunning,
+            ToStep(reply.News)
+        );
 
     /// <summary>Whether its lists can be passed on in an exchange.</summary>
     public static bool IsInBounds(this LeaseNews news) =>
-        new[] { news.Left, news.Ended, news.Electorate?.Voters.Members, news.Electorate?.Previous?.Members }.All(members =>
-            members is not { Length: > ExchangeCodec.MaxMembers }
-        );
+        new[]
+        {
+            news.Left,
+            news.Ended,
+            news.Electorate?.Voters.Members,
+            news.Electorate?.Previous?.Members,
+        }.All(members => members is not { Length: > ExchangeCodec.MaxMembers });
 
     private static LeaseNews ToJson(News<NodeIdentity> news) =>
         new(
@@ -60,7 +70,8 @@ internal static class JsonForms
             news.IsStopping
         );
 
-    private static VotersJson ToJson(LeaseVoters<NodeIdentity> voters) => new(voters.Members, voters.Tiebreaker?.Value);
+    private static VotersJson ToJson(LeaseVoters<NodeIdentity> voters) =>
+        new(voters.Members, voters.Tiebreaker?.Value);
 
     private static News<NodeIdentity> ToStep(LeaseNews news) =>
         new(
@@ -72,9 +83,15 @@ internal static class JsonForms
         );
 
     private static LeaseElectorate<NodeIdentity> ToStep(ElectorateJson known) =>
-        new(known.Number, known.Change, ToStep(known.Voters), known.Previous is { } previous ? new(ToStep(previous)) : null);
+        new(
+            known.Number,
+            known.Change,
+            ToStep(known.Voters),
+            known.Previous is { } previous ? new(ToStep(previous)) : null
+        );
 
-    private static LeaseVoters<NodeIdentity> ToStep(VotersJson voters) => new(voters.Members, OptionOf(voters.Tiebreaker));
+    private static LeaseVoters<NodeIdentity> ToStep(VotersJson voters) =>
+        new(voters.Members, OptionOf(voters.Tiebreaker));
 
     private static FSharpOption<T>? OptionOf<T>(T? value)
         where T : struct => value is { } some ? new(some) : null;

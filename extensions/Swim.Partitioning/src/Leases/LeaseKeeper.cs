@@ -118,7 +118,8 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         }
         else if (ExchangeCodec.ReadExchange(message.Payload) is { } exchange)
         {
-            var reply = LinkTo(message.Sender).Incoming.Answer(message.Sender, exchange, Now.Ticks, _leases, this);
+            var reply = LinkTo(message.Sender)
+                .Incoming.Answer(message.Sender, exchange, Now.Ticks, _leases, this);
             message.Reply(ExchangeCodec.Write(reply));
         }
         else
@@ -241,9 +242,17 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
         if (lease.State.Role is Role<NodeIdentity>.Holding { tenure.Peers: var peers })
         {
-            var own = new Repetition<NodeIdentity>(lease.State.Self, _beatAt.Ticks + _sleptAtBeat, _beatAt.Ticks);
+            var own = new Repetition<NodeIdentity>(
+                lease.State.Self,
+                _beatAt.Ticks + _sleptAtBeat,
+                _beatAt.Ticks
+            );
             var others = peers.Select(peer => _links.GetValueOrDefault(peer.Member)?.RepetitionOf(lease));
-            lease.State = Holding.repeatGrants(lease.State, lease.Settings.Times, [own, .. others.OfType<Repetition<NodeIdentity>>()]);
+            lease.State = Holding.repeatGrants(
+                lease.State,
+                lease.Settings.Times,
+                [own, .. others.OfType<Repetition<NodeIdentity>>()]
+            );
         }
     }
 
@@ -260,7 +269,9 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             }
         }
 
-        var promised = lease.Summary.Verdict is Verdict<NodeIdentity>.HeldBy held ? LinkTo(held.holder) : null;
+        var promised = lease.Summary.Verdict is Verdict<NodeIdentity>.HeldBy held
+            ? LinkTo(held.holder)
+            : null;
         lease.Promised?.Promises -= 1;
         lease.Promised = promised;
         lease.Promised?.Promises += 1;
@@ -336,7 +347,9 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     {
         Effects.WakeAt(_timers.TryPeek(out _, out var dueAt) ? dueAt : long.MaxValue);
         Effects.WakeAt(_lists.HasNews ? _announceAt : long.MaxValue);
-        Effects.WakeAt(_leases.Count + _links.Count > 0 ? _beatAt.Ticks + LeaseState.RenewalPeriod : long.MaxValue);
+        Effects.WakeAt(
+            _leases.Count + _links.Count > 0 ? _beatAt.Ticks + LeaseState.RenewalPeriod : long.MaxValue
+        );
     }
 
     private LeaseLink LinkTo(NodeIdentity peer)

@@ -89,7 +89,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     /// <summary>The last time at which the other member has repeated its grant of that lease; null if the renewal has never stood.</summary>
     public Repetition<NodeIdentity>? RepetitionOf(KeptLease lease) =>
-        _renewals.GetValueOrDefault(lease.Id)?.Chain is { } chain ? new(peer, chain.SentAt, chain.GrantedAt) : null;
+        _renewals.GetValueOrDefault(lease.Id)?.Chain is { } chain
+            ? new(peer, chain.SentAt, chain.GrantedAt)
+            : null;
 
     /// <summary>Is called once a second.</summary>
     /// <param name="isActive">Whether membership has the other member as active.</param>
@@ -117,7 +119,8 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         }
     }
 
-    private bool IsWanted(Renewal renewal) => ReferenceEquals(_renewals.GetValueOrDefault(renewal.Lease.Id), renewal);
+    private bool IsWanted(Renewal renewal) =>
+        ReferenceEquals(_renewals.GetValueOrDefault(renewal.Lease.Id), renewal);
 
     private List<Item> TakeItems(int most)
     {
@@ -143,7 +146,11 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private void CallForAll()
     {
         var items = TakeItems(ExchangeCodec.MaxRequests);
-        var exchange = new Exchange(++_sequence, [.. _withdrawn], [.. items.Select(item => (item.Lease.Id, item.Request))]);
+        var exchange = new Exchange(
+            ++_sequence,
+            [.. _withdrawn],
+            [.. items.Select(item => (item.Lease.Id, item.Request))]
+        );
         var sentAt = effects.Now.Ticks + effects.Slept;
         _withdrawn.Clear();
         _calledAt = effects.Now.Ticks;
@@ -191,7 +198,12 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
         foreach (var (item, answer) in items.Zip(reply.Replies))
         {
-            Deliver(item, answer, sentAt, stands: answer is { IsGranted: true } && !lapsed.Contains(item.Lease.Id));
+            Deliver(
+                item,
+                answer,
+                sentAt,
+                stands: answer is { IsGranted: true } && !lapsed.Contains(item.Lease.Id)
+            );
         }
     }
 
@@ -232,7 +244,10 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
         if (reply is not null)
         {
-            keeper.Step(item.Lease, LeaseEvent<NodeIdentity>.NewRenewalAnswered(peer, item.Request, sentAt, reply));
+            keeper.Step(
+                item.Lease,
+                LeaseEvent<NodeIdentity>.NewRenewalAnswered(peer, item.Request, sentAt, reply)
+            );
         }
 
         if (stands)
@@ -254,7 +269,10 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         items.ForEach(CallFor);
 
         // The member refuses an empty request, which is all that it takes to learn whether its process runs.
-        if (isContact && _offer.Subscriptions.Keys.FirstOrDefault(name => LeaseId.Parse(name) is not null) is { } any)
+        if (
+            isContact
+            && _offer.Subscriptions.Keys.FirstOrDefault(name => LeaseId.Parse(name) is not null) is { } any
+        )
         {
             Call(any, [], _ => { });
         }
@@ -267,7 +285,10 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
         if (_offer.Subscriptions.ContainsKey(name))
         {
-            var request = JsonSerializer.SerializeToUtf8Bytes(item.Request.ToJson(), LeaseJson.Default.LeaseRequest);
+            var request = JsonSerializer.SerializeToUtf8Bytes(
+                item.Request.ToJson(),
+                LeaseJson.Default.LeaseRequest
+            );
             Call(name, request, reply => Deliver(item, reply, sentAt, stands: false));
         }
         else
@@ -284,7 +305,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
         void Ended(Exception? failure)
         {
-            var reply = failure is null ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply) : null;
+            var reply = failure is null
+                ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply)
+                : null;
             keeper.CallEnded(hasFailed: failure is not null);
             ended(reply?.News.IsInBounds() == true ? reply.ToStep() : null);
         }
@@ -293,8 +316,12 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private abstract record Item(KeptLease Lease, Request<NodeIdentity> Request);
 
     /// <summary>A poll, a claim or a release.</summary>
-    private sealed record Question(KeptLease Lease, Request<NodeIdentity> Request, Ticket Ticket, long AskedAt)
-        : Item(Lease, Request);
+    private sealed record Question(
+        KeptLease Lease,
+        Request<NodeIdentity> Request,
+        Ticket Ticket,
+        long AskedAt
+    ) : Item(Lease, Request);
 
     private sealed record Renewal(KeptLease Lease, Request<NodeIdentity> Request) : Item(Lease, Request)
     {

@@ -46,7 +46,15 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         _announced = [.. _own];
         _digest = DigestOf(_own);
         var needed = _others.Values.SelectMany(other => other.Needed);
-        _shown = [.. needed.Concat(_shown).Concat(_own).Where(_own.Contains).Distinct().Take(MessagingOptions.MaxNames)];
+        _shown =
+        [
+            .. needed
+                .Concat(_shown)
+                .Concat(_own)
+                .Where(_own.Contains)
+                .Distinct()
+                .Take(MessagingOptions.MaxNames),
+        ];
         effects.Topic.Show($"{DigestPrefix}{_digest:x16}", Array.ConvertAll(_shown, lease => lease.Name));
     }
 
@@ -100,7 +108,8 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     }
 
     private static ulong? DigestIn(MemberOffer offer) =>
-        offer.Capabilities.FirstOrDefault(name => name.StartsWith(DigestPrefix, StringComparison.Ordinal)) is { } word
+        offer.Capabilities.FirstOrDefault(name => name.StartsWith(DigestPrefix, StringComparison.Ordinal))
+            is { } word
         && ulong.TryParse(word[DigestPrefix.Length..], NumberStyles.AllowHexSpecifier, null, out var digest)
             ? digest
             : null;
@@ -122,7 +131,11 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     {
         other.IsAsked = false;
 
-        if (end.Reply is { } reply && ExchangeCodec.ReadList(reply) is { } leases && DigestOf(leases) == other.Digest)
+        if (
+            end.Reply is { } reply
+            && ExchangeCodec.ReadList(reply) is { } leases
+            && DigestOf(leases) == other.Digest
+        )
         {
             other.Leases = other.Digest == _digest ? _announced : leases;
             changed();

@@ -37,7 +37,8 @@ internal sealed record LatestRun(
 /// <param name="Mark">The last run that has succeeded, in the form of the last-run file.</param>
 /// <param name="Run">The latest run.</param>
 /// <param name="Failures">How many runs in a row have failed, at any member.</param>
-internal sealed record JobProgress(long Number, long Sequence, string? Mark, LatestRun Run, int Failures) : ILeaseProgress;
+internal sealed record JobProgress(long Number, long Sequence, string? Mark, LatestRun Run, int Failures)
+    : ILeaseProgress;
 
 /// <summary>The JSON of a <see cref="LeaseVoters{Id}"/>.</summary>
 internal sealed record VotersJson(NodeIdentity[] Members, NodeIdentity? Tiebreaker);

@@ -9,13 +9,23 @@ internal static class LeaseReasons
 {
     public static readonly LeaseStatus NotJoined = new(null, "this member has not joined yet");
 
-    public static LeaseStatus Of(Verdict verdict, LeaseSettings settings, SwimSnapshot<NodeIdentity> snapshot) =>
+    public static LeaseStatus Of(
+        Verdict verdict,
+        LeaseSettings settings,
+        SwimSnapshot<NodeIdentity> snapshot
+    ) =>
         verdict switch
         {
             Verdict.Holds holds => new(holds.number, "this member holds its lease"),
             Verdict.Lost lost => new(null, TextOf(lost.loss)),
-            Verdict.HeldBy held => new(null, $"it runs at {snapshot.Describe(held.holder)}, which holds its lease"),
-            Verdict.StillRunning running => new(null, $"it is still running at {snapshot.Describe(running.at)}"),
+            Verdict.HeldBy held => new(
+                null,
+                $"it runs at {snapshot.Describe(held.holder)}, which holds its lease"
+            ),
+            Verdict.StillRunning running => new(
+                null,
+                $"it is still running at {snapshot.Describe(running.at)}"
+            ),
             Verdict.VotersSilent { silent: var silent } => new(
                 null,
                 $"it may be running at {NamesOf([.. silent], snapshot)}, which this member cannot reach over TCP. {Outlook(settings)}",

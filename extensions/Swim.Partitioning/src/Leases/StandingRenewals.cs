@@ -38,7 +38,12 @@ internal sealed class StandingRenewals
     {
         if (lease.Standing is { } standing)
         {
-            lease.State = Voting.repeatPromise(lease.State, standing.Holder, standing.Request, standing.Chain.RepeatedAt);
+            lease.State = Voting.repeatPromise(
+                lease.State,
+                standing.Holder,
+                standing.Request,
+                standing.Chain.RepeatedAt
+            );
         }
     }
 

@@ -32,7 +32,10 @@ public sealed class ExchangeTests : LeasedCluster
         for (var sequence = 2; sequence < 12; sequence++)
         {
             Cluster.Run(10);
-            Assert.Equal((true, 0), Send(sequence, []) is var reply ? (reply.IsRepeated, reply.Lapsed.Length) : default);
+            Assert.Equal(
+                (true, 0),
+                Send(sequence, []) is var reply ? (reply.IsRepeated, reply.Lapsed.Length) : default
+            );
         }
 
         Cluster.Run(19);
@@ -89,13 +92,24 @@ public sealed class ExchangeTests : LeasedCluster
             foreach (var value in new byte[] { 0, 1, 0x7f, 0xff })
             {
                 byte[] damaged = [.. bytes[..index], value, .. bytes[(index + 1)..]];
-                Assert.Null(Record.Exception(() => (ExchangeCodec.ReadExchange(damaged), ExchangeCodec.ReadReply(damaged))));
+                Assert.Null(
+                    Record.Exception(() =>
+                        (ExchangeCodec.ReadExchange(damaged), ExchangeCodec.ReadReply(damaged))
+                    )
+                );
             }
         }
     }
 
     private static LeaseRequest RequestOf(LeaseRequestKind kind, long number, ElectorateJson? electorate) =>
-        new(kind, number, TimeSpan.FromSeconds(20), new LeaseNews(electorate, [], [], null, IsStopping: false), null, -1);
+        new(
+            kind,
+            number,
+            TimeSpan.FromSeconds(20),
+            new LeaseNews(electorate, [], [], null, IsStopping: false),
+            null,
+            -1
+        );
 
     private (LeaseId, Request<NodeIdentity>) RenewalOf(long number)
     {
@@ -105,10 +119,20 @@ public sealed class ExchangeTests : LeasedCluster
 
     private bool IsFree() => Ask(_rival, _voter, RequestOf(LeaseRequestKind.Poll, 0, null))!.IsGranted;
 
-    private ExchangeReply Send(long sequence, LeaseId[] withdrawn, params (LeaseId, Request<NodeIdentity>)[] requests)
+    private ExchangeReply Send(
+        long sequence,
+        LeaseId[] withdrawn,
+        params (LeaseId, Request<NodeIdentity>)[] requests
+    )
     {
         var bytes = ExchangeCodec.Write(new Exchange(sequence, withdrawn, requests));
-        var call = _holder.Process.Context.CallAsync(_voter.Identity, LeaseKeeper.TopicName, bytes, LeaseLink.CallTimeout, default);
+        var call = _holder.Process.Context.CallAsync(
+            _voter.Identity,
+            LeaseKeeper.TopicName,
+            bytes,
+            LeaseLink.CallTimeout,
+            default
+        );
         Cluster.Within(1, () => call.IsCompleted);
         return ExchangeCodec.ReadReply(call.Result)!;
     }

@@ -140,7 +140,9 @@ public sealed class LeaseLimitTests : LeasedCluster
     {
         var run = new LatestRun(faulty.Identity, Midnight, Midnight, 1, IsCatchUp: false, IsOpen: false);
         var news = new LeaseNews(
-            field == "electorate" ? new ElectorateJson(Huge, 0, new VotersJson([faulty.Identity], null), null) : null,
+            field == "electorate"
+                ? new ElectorateJson(Huge, 0, new VotersJson([faulty.Identity], null), null)
+                : null,
             [],
             [],
             field == "progress" ? new JobProgress(Huge, 1, null, run, 0) : null,

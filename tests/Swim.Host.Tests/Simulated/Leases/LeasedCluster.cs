@@ -21,10 +21,21 @@ public abstract class LeasedCluster
     /// <summary>Calls the lease of a member as one without an exchange does. Returns null if the call fails.</summary>
     private protected LeaseReply? Ask(VirtualMachine from, VirtualMachine to, LeaseRequest request)
     {
-        var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(request, LeaseJson.Default.LeaseRequest);
-        var call = from.Process.Context.CallAsync(to.Identity, Job.Identity.LeaseName, json, LeaseLink.CallTimeout, default);
+        var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
+            request,
+            LeaseJson.Default.LeaseRequest
+        );
+        var call = from.Process.Context.CallAsync(
+            to.Identity,
+            Job.Identity.LeaseName,
+            json,
+            LeaseLink.CallTimeout,
+            default
+        );
         Cluster.Within(3, () => call.IsCompleted);
-        return call.IsCompletedSuccessfully ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply) : null;
+        return call.IsCompletedSuccessfully
+            ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply)
+            : null;
     }
 
     /// <summary>The seconds until the run of this number begins.</summary>

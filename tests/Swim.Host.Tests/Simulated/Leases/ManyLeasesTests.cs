@@ -111,7 +111,10 @@ public sealed class ManyLeasesTests
         _cluster.Run(5);
 
         Assert.Contains(name, OfferOf(member, at: old).Keys);
-        var request = LeaseJson.Read(calls.Read.First(call => !call.IsMark).Payload.Span, LeaseJson.Default.LeaseRequest);
+        var request = LeaseJson.Read(
+            calls.Read.First(call => !call.IsMark).Payload.Span,
+            LeaseJson.Default.LeaseRequest
+        );
         Assert.Contains(member.Identity, request!.News.Electorate!.Voters.Members);
     }
 
@@ -139,7 +142,11 @@ public sealed class ManyLeasesTests
             let name = $"tenant-{number}"
             select new VirtualJob(_cluster, new() { Name = name }) { Identity = JobIdentity.Named(name) }
         );
-        var all = _cluster.Form(size, null, one => one.Attach = process => _jobs.ForEach(job => job.StartAt(one, process)));
+        var all = _cluster.Form(
+            size,
+            null,
+            one => one.Attach = process => _jobs.ForEach(job => job.StartAt(one, process))
+        );
         _cluster.Within(15, () => _jobs.TrueForAll(job => job.History.Count > 0));
         _cluster.Run(5);
         return all;
