@@ -41,6 +41,7 @@ let room: string = $"{root}/artifacts/mutants"
 
 let libraries: string list =
     [
+        "Swim.Core"
         "Swim.Host"
         "Swim.Partitioning"
         "Swim.ServiceDiscovery"
@@ -75,13 +76,19 @@ let isChosen (trial: Trial) : bool =
     options.Words.IsEmpty || options.Words |> List.exists (fun word -> head.Contains word)
 
 let projectFolder (library: string) : string =
-    if library = "Swim.Host" then
+    if library = "Swim.Core" || library = "Swim.Host" then
         $"{root}/{library}"
     else
         $"{root}/extensions/{library}"
 
+/// The files that can have a mistake. Of the core these are the leases, because mutants.txt has the mistakes of membership.
 let sourceFiles (library: string) : string[] =
-    Directory.GetFiles($"{projectFolder library}/src", "*.cs", SearchOption.AllDirectories)
+    if library = "Swim.Core" then
+        Directory.GetFiles($"{projectFolder library}/src/Leases", "*.fs")
+    else
+        Directory.GetFiles($"{projectFolder library}/src", "*.cs", SearchOption.AllDirectories)
+
+let projectName (library: string) : string = if library = "Swim.Core" then $"{library}.fsproj" else $"{library}.csproj"
 
 let trials: Trial list = allTrials |> List.filter isChosen |> List.sortBy _.Suite
 
@@ -108,7 +115,7 @@ let write (path: string) (text: string) : unit =
         File.WriteAllText(path, text)
 
 /// Puts each mistake beside the code that it replaces. It works from the end, so that the earlier positions stay valid.
-let mutateSource (source: string) (trials: Trial list) : string =
+let mutateSource (isFSharp: bool) (source: string) (trials: Trial list) : string =
     let locate (trial: Trial) : int * string * Trial =
         let parts = trial.Mutant.Place.Split('«', '»')
         let place = String.Concat parts
@@ -125,7 +132,9 @@ let mutateSource (source: string) (trials: Trial list) : string =
             failwith $"The place of '{trial.Mutant.Name}' overlaps another in {trial.Mutant.File}.cs"
 
         let both =
-            if original.EndsWith ';' then
+            if isFSharp then
+                $"(if Swim.TestKit.MutantWorker.IsOn {trial.Number} then ({trial.Mutant.By}) else ({original}))"
+            elif original.EndsWith ';' then
                 $"if ({isOn}) {{ {trial.Mutant.By} }} else {{ {original} }}"
             else
                 $"({isOn} ? ({trial.Mutant.By}) : ({original}))"
@@ -134,20 +143,50 @@ let mutateSource (source: string) (trials: Trial list) : string =
 
     List.foldBack replace (trials |> List.map locate |> List.sortBy (fun (start, _, _) -> start)) source
 
+/// Writes the sources of a library with their mistakes, and returns the names of the files.
+let writeSources (library: string) : string list =
+    [
+        for file in sourceFiles library do
+            let here = allTrials |> List.filter (fun trial -> trial.Mutant.File = Path.GetFileNameWithoutExtension file)
+            let source = File.ReadAllText(file).ReplaceLineEndings "\n"
+            write $"{room}/{library}/{Path.GetFileName file}" (mutateSource (file.EndsWith ".fs") source here)
+            Path.GetFileName file
+    ]
+
+/// Writes a project that compiles the core in the order of its own project, with the mutated leases.
+let writeCoreProject (library: string) (suite: string) : unit =
+    let folder = projectFolder library
+    let mutated = writeSources library
+
+    let sources =
+        [
+            for item in Regex.Matches(File.ReadAllText $"{folder}/{projectName library}", "<Compile Include=\"(.+?)\"") do
+                let name = Path.GetFileName item.Groups[1].Value
+                if List.contains name mutated then name else $"{folder}/{item.Groups[1].Value}"
+        ]
+
+    write
+        $"{room}/{library}/{projectName library}"
+        $"""<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup>
+    <TargetFramework>net10.0</TargetFramework>
+    <GenerateAssemblyInfo>false</GenerateAssemblyInfo>
+    <DisableImplicitFSharpCoreReference>true</DisableImplicitFSharpCoreReference>
+    <Optimize>true</Optimize>
+    <Tailcalls>false</Tailcalls>
+  </PropertyGroup>
+  <ItemGroup>
+    <Compile Include="{folder}/obj/Debug/net10.0/{library}.AssemblyInfo.fs" />
+    <Compile Include="{String.Join(';', sources)}" />
+    <Reference Include="{builtFolder suite}/FSharp.Core.dll;{builtFolder suite}/Swim.TestKit.dll" Private="false" />
+  </ItemGroup>
+</Project>"""
+
 /// Writes a project that compiles the mutated sources of a library against the assemblies of a suite.
 let writeProject (library: string) (suite: string) : unit =
     let built = builtFolder suite
     let folder = projectFolder library
-
-    let sources =
-        [
-            for file in sourceFiles library do
-                let name = Path.GetFileNameWithoutExtension file
-                let here = allTrials |> List.filter (fun trial -> trial.Mutant.File = name)
-                let source = File.ReadAllText(file).ReplaceLineEndings "\n"
-                write $"{room}/{library}/{name}.cs" (mutateSource source here)
-                $"{name}.cs"
-        ]
+    let sources = writeSources library
 
     write
         $"{room}/{library}/{library}.csproj"
@@ -176,11 +215,12 @@ let build () : unit =
     for name in [ "Build.props"; "Build.targets"; "Packages.props" ] do
         write $"{room}/Directory.{name}" "<Project />"
 
-    Map.iter writeProject mutatedLibraries
+    for KeyValue(library, suite) in mutatedLibraries do
+        if library = "Swim.Core" then writeCoreProject library suite else writeProject library suite
 
     let projects =
         List.ofSeq mutatedLibraries.Keys
-        |> List.map (fun library -> $"""<Project Path="{library}/{library}.csproj" />""")
+        |> List.map (fun library -> $"""<Project Path="{library}/{projectName library}" />""")
 
     write $"{room}/Mutants.slnx" $"<Solution>{String.Concat projects}</Solution>"
 

@@ -47,6 +47,7 @@ public sealed class MistakeListTests
     private static readonly Dictionary<string, string> Sources = Libraries
         .Select(library => Project.Production.Single(project => project.Name == library))
         .SelectMany(project => RepositoryFiles.Files($"{project.Folder}/src", ".cs"))
+        .Concat(RepositoryFiles.Files("Swim.Core/src/Leases", ".fs"))
         .ToDictionary(path => Path.GetFileNameWithoutExtension(path), Read);
 
     private static readonly List<Mistake> Mistakes = ReadMistakes();
@@ -55,7 +56,7 @@ public sealed class MistakeListTests
     public void Each_file_with_a_branch_or_a_loop_has_a_mistake() =>
         Offenders.AssertNone(
             from name in Sources.Keys.Except(Mistakes.Select(mistake => mistake.File)).Except(Exempt.Keys)
-            where HasLogic(Sources[name])
+            where !IsOfCore(name) && HasLogic(Sources[name])
             select $"{name}.cs has logic. Add a mistake that a test catches to {ListPath}."
         );
 
@@ -105,6 +106,10 @@ public sealed class MistakeListTests
     [InlineData("class C { void M(int[] a) { foreach (var b in a) { } } }", true)]
     public void Logic_is_found_in_code_only(string source, bool hasLogic) =>
         Assert.Equal(hasLogic, HasLogic(source));
+
+    /// <summary>The parser of C# cannot find the branches of F#.</summary>
+    private static bool IsOfCore(string name) =>
+        RepositoryFiles.Files("Swim.Core/src/Leases", ".fs").Any(path => path.EndsWith($"/{name}.fs"));
 
     private static bool HasLogic(string source) =>
         CSharpSyntaxTree.ParseText(source).GetRoot().DescendantNodes().Any(node => Branches.Any(node.IsKind));

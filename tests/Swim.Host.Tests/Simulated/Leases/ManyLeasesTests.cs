@@ -84,6 +84,19 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    public void A_voter_that_stops_a_job_is_not_named_as_its_successor()
+    {
+        var job = new VirtualJob(_cluster, new() { Name = "report" });
+        var all = _cluster.Form(3, null, one => one.Job = job);
+        _cluster.Run(30);
+        all[2].Process.Job!.End();
+        _cluster.Run(3);
+        all[0].Process.Stop();
+
+        _cluster.Within(0.3, () => job.Runners is [{ Number: 2 }]);
+    }
+
+    [Fact]
     public void A_member_with_other_jobs_shares_the_leases_that_it_has_too()
     {
         var first = Form(1, Many)[0];
