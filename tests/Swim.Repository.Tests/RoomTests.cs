@@ -12,6 +12,7 @@ public sealed class RoomTests
         ["Explaining"] = ["Model", "Rules"],
         ["Driving"] = ["Collections", "Explaining", "Model", "Rules"],
         ["Checks"] = ["Collections", "Model"],
+        ["Leases"] = [],
     };
 
     private static readonly Dictionary<string, string[]> CSharp = new()
@@ -184,7 +185,7 @@ public sealed class RoomTests
         ["Swim.Cli"] = ["Checks", "Collections", "Driving", "Explaining", "Model"],
         ["Swim.Foca"] = ["Model"],
         ["Swim.Host"] = ["Driving", "Explaining", "Model"],
-        ["Swim.Partitioning"] = ["Model"],
+        ["Swim.Partitioning"] = ["Leases", "Model"],
         ["Swim.ServiceDiscovery"] = ["Model"],
         ["Swim.Simulation"] = ["Checks", "Collections", "Driving", "Model", "Rules"],
     };
