@@ -106,7 +106,7 @@ internal static partial class JobLog
     [LoggerMessage(
         32,
         LogLevel.Information,
-        "The job {Job} has moved to this member, which is not the oldest. RunOnEachSide would keep it at the oldest, but gives up its lease"
+        "The job {Job} has moved to this member, as usual after a handover. A job stays with the holder of its lease, which need not be the oldest member"
     )]
     public static partial void NotAtOldest(ILogger logger, string job);
 
@@ -123,7 +123,7 @@ internal static partial class JobLog
     [LoggerMessage(
         20,
         LogLevel.Warning,
-        "The job {Job} does not repeat its run for {Time:yyyy-MM-dd HH:mm:ss zzz} yet, because that may have succeeded at {Member}, which does not answer"
+        "The job {Job} does not repeat its run for {Time:yyyy-MM-dd HH:mm:ss zzz} now, because that may have succeeded at {Member}, which does not answer. The schedule continues, and its next run replaces that one"
     )]
     public static partial void RunInDoubt(ILogger logger, string job, DateTimeOffset time, string member);
 

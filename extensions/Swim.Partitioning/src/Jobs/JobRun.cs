@@ -47,8 +47,8 @@ public sealed record JobRun
     public long HolderNumber { get; init; }
 
     /// <summary>
-    /// Whether the run makes up for scheduled times that passed without a successful run. That includes its own
-    /// time, if its first attempt begins more than five seconds late.
+    /// Whether the run makes up for scheduled times that passed without any attempt. That includes its own
+    /// time, if its first attempt begins more than five seconds late. A retry has the value of the first attempt.
     /// </summary>
     public bool IsCatchUp { get; init; }
 

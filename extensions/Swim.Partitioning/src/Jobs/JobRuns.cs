@@ -145,7 +145,9 @@ internal sealed class JobRuns
         if (record.Outcome == JobOutcome.Cancelled)
         {
             _log.Cancelled(
-                run.Planned is null ? _election.Reason! : "the member that takes it over runs it again"
+                run.Planned is null
+                    ? _election.Reason!
+                    : "the member that takes it over runs it again, for a later time if one is due by then"
             );
         }
         else if (failure is null)

@@ -241,6 +241,7 @@ internal sealed class JobsPage(ISwimCluster cluster, MemberJobs jobs) : IDashboa
             ["trigger"] = run.Run switch
             {
                 { IsRequested: true } => "request",
+                { Attempt: > 1 } => "retry",
                 { IsCatchUp: true } => "catch-up",
                 { ScheduledAt: null } => "turn",
                 _ => "schedule",

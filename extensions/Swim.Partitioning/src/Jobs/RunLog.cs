@@ -22,7 +22,7 @@ internal sealed class RunLog(JobIdentity job, ILogger logger)
         {
             JobLog.Begins(logger, job.Name, candidates);
         }
-        else if (run.IsCatchUp)
+        else if (run is { IsCatchUp: true, Attempt: 1 })
         {
             JobLog.CatchUpBegins(logger, job.Name, run.Attempt, time);
         }

@@ -90,7 +90,7 @@ internal sealed class ScheduledRuns(
 
         var scheduledAt = options.Schedule!.LatestFrom(next, now, options.TimeZone);
         var earlier = latest?.ScheduledAt == scheduledAt ? latest : null;
-        var isCatchUp = earlier?.IsCatchUp ?? (next < scheduledAt || now - scheduledAt > UsualDelay);
+        var isCatchUp = IsCatchUp(scheduledAt, next, latest);
         return (
             new LatestRun(self, scheduledAt, now, (earlier?.Attempt ?? 0) + 1, isCatchUp, IsOpen: true),
             default
@@ -119,6 +119,21 @@ internal sealed class ScheduledRuns(
     }
 
     public void ForgetFailures() => (_retryAt, _loggedDue) = (default, default);
+
+    /// <summary>A time whose run has failed is not done, but it was not missed either. All attempts for one time agree.</summary>
+    private bool IsCatchUp(DateTimeOffset scheduledAt, DateTimeOffset firstUndone, LatestRun? latest)
+    {
+        var isLate = _time.Now - scheduledAt > UsualDelay;
+
+        // A run that was announced and then withdrawn has no attempt.
+        if (latest?.ScheduledAt == scheduledAt)
+        {
+            return latest.IsCatchUp || (latest.Attempt == 0 && isLate);
+        }
+
+        var wasTried = latest is { Attempt: > 0 } && latest.ScheduledAt >= firstUndone;
+        return isLate || (wasTried ? NextAfter(latest!.ScheduledAt) : firstUndone) < scheduledAt;
+    }
 
     /// <summary>If the schedule has replaced another, it applies from the start of this process.</summary>
     private DateTimeOffset? ScheduleSince(DateTimeOffset now)

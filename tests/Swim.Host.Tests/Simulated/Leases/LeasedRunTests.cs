@@ -83,6 +83,31 @@ public sealed class LeasedRunTests
     }
 
     [Fact]
+    public void Punctual_runs_and_retries_of_a_failing_job_make_up_for_nothing()
+    {
+        (_job.FailingAt, _job.RunSeconds) = ([1], 1);
+        Form(1);
+        Until(185);
+
+        Assert.Equal("1:60#1 1:60#2 1:60#3 1:120#1 1:180#1", Story);
+        Assert.Empty(_job.Log.Entries(CatchUpBegins));
+    }
+
+    [Fact]
+    public void A_time_that_passes_during_a_failing_run_is_missed_and_only_the_first_attempt_is_late()
+    {
+        (_job.Failing, _job.RunSeconds) = ([1, 2], 121);
+        _options.SettleTime = TimeSpan.FromSeconds(2);
+        Form(1);
+        Until(100);
+        _job.RunSeconds = 1;
+        Until(245);
+
+        Assert.Equal("1:60#1 1:180#1+ 1:180#2+ 1:240#1", Story);
+        Assert.Single(_job.Log.Entries(CatchUpBegins));
+    }
+
+    [Fact]
     public void After_three_failures_the_next_member_takes_over_and_all_know_the_runs()
     {
         (_job.FailingAt, _job.RunSeconds) = ([1], 1);
