@@ -148,8 +148,23 @@ internal sealed class MemberPages
             );
         }
 
+        return await ActAtAsync(member, name, action, argument, TimeSpan.FromDays(1), stop)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Carries out an action at a certain other member. A page asks in this way for what does not belong into a report.</summary>
+    /// <inheritdoc cref="ActAsync" path="/exception"/>
+    public async Task<JsonObject> ActAtAsync(
+        NodeIdentity member,
+        string name,
+        string action,
+        string argument,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
         var call = new PageCall(PageCall.Act, argument, action);
-        var reply = await RelayAsync(member, name, call, TimeSpan.FromDays(1), stop).ConfigureAwait(false);
+        var reply = await RelayAsync(member, name, call, timeout, stop).ConfigureAwait(false);
 
         return reply["invalid"] is { } invalid ? throw new ArgumentException(invalid.ToString())
             : reply["refused"] is { } refused ? throw new InvalidOperationException(refused.ToString())

@@ -44,6 +44,9 @@ public sealed record PageTable(
     /// A sentence that is shown instead of the table if it has no rows. Null hides an empty table.
     /// </summary>
     public string? EmptyText { get; init; }
+
+    /// <summary>The number of further rows, which the page has not built.</summary>
+    internal int Omitted { get; init; }
 }
 
 /// <summary>A column of a <see cref="PageTable"/>.</summary>

@@ -10,7 +10,7 @@ namespace Swim.Host;
 internal static class PageDocument
 {
     public const int MaxRows = 1000;
-    private const int MaxTroubles = 50;
+    public const int MaxTroubles = 50;
 
     /// <summary>The page of a feature that no member uses.</summary>
     public static JsonObject Unused(string name) =>
@@ -91,7 +91,7 @@ internal static class PageDocument
             ["emptyText"] = table.EmptyText,
             ["columns"] = ArrayOf(table.Columns.Select(Of)),
             ["rows"] = ArrayOf(table.Rows.Take(MaxRows).Select(row => row.DeepClone())),
-            ["omitted"] = Math.Max(0, table.Rows.Count - MaxRows),
+            ["omitted"] = table.Omitted + Math.Max(0, table.Rows.Count - MaxRows),
         };
 
     private static JsonObject Of(PageColumn column)

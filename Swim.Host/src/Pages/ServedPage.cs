@@ -9,7 +9,8 @@ internal sealed class ServedPage : IMessageHandler
     /// <summary>The most other members that are asked for their reports, because each costs a connection.</summary>
     public const int MaxAsked = 128;
 
-    private const int MaxReportBytes = 256 << 10;
+    public const int MaxReportBytes = 256 << 10;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private readonly ISwimCluster _cluster;

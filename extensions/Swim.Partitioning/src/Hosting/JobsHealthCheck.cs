@@ -3,6 +3,9 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
+/// <summary>What the health check needs to know of a job.</summary>
+internal sealed record CheckedJob(string Name, string KeyName, JobSchedule? Schedule, TimeZoneInfo TimeZone);
+
 /// <summary>The health of the jobs that this service has, wherever they run. All instances therefore report the same.</summary>
 internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock) : IHealthCheck
 {
@@ -14,56 +17,73 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
         CancellationToken cancellationToken = default
     )
     {
-        var runners = MemberJobs.Of(member).Runners;
-        var data = new Dictionary<string, object>();
-        var troubles = new List<string>();
-
-        foreach (var runner in runners)
-        {
-            var runs = ClusterJob.RunsIn(member.View.Snapshot!, runner.KeyName);
-            data[runner.Job.Name] = runs is [.., var last]
-                ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}"
-                : "no run yet";
-            troubles.AddRange(TroublesOf(runner, runs));
-        }
-
-        if (runners.Length > 0)
-        {
-            troubles.AddRange(
-                member
+        var jobs = Array.ConvertAll(
+            MemberJobs.Of(member).Runners,
+            runner => new CheckedJob(runner.Job.Name, runner.KeyName, runner.Schedule, runner.TimeZone)
+        );
+        var waits =
+            jobs.Length == 0
+                ? []
+                : member
                     .FindCluster()!
                     .Hints.Where(hint => hint.Kind == SwimHintKind.JobWaits)
-                    .Select(hint => hint.Text)
-            );
+                    .Select(hint => hint.Text);
+        return Task.FromResult(Check(jobs, waits, context.Registration.FailureStatus));
+    }
+
+    /// <summary>Of many jobs, the data has only the first ones with a trouble.</summary>
+    public HealthCheckResult Check(CheckedJob[] jobs, IEnumerable<string> waits, HealthStatus failureStatus)
+    {
+        var data = new Dictionary<string, object>();
+        var troubles = new List<string>();
+        var snapshot = member.View.Snapshot;
+        var decisive = DecisiveRuns.Of(member);
+
+        foreach (var job in jobs)
+        {
+            var runs = decisive.In(snapshot!, job.KeyName);
+            var before = troubles.Count;
+            troubles.AddRange(TroublesOf(job, runs));
+
+            if (
+                jobs.Length <= JobListing.MaxComplete
+                || (troubles.Count > before && data.Count < JobListing.MaxComplete)
+            )
+            {
+                data[job.Name] = runs is [.., var last]
+                    ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}"
+                    : "no run yet";
+            }
         }
 
-        return Task.FromResult(
-            troubles.Count > 0
-                ? new HealthCheckResult(
-                    context.Registration.FailureStatus,
-                    PrintableText.Of(string.Join(' ', troubles)),
-                    data: data
-                )
-                : HealthCheckResult.Healthy(
-                    $"{runners.Length} {(runners.Length == 1 ? "job" : "jobs")}",
-                    data
-                )
-        );
+        if (snapshot is not null)
+        {
+            decisive.Prune(snapshot);
+        }
+
+        troubles.AddRange(waits);
+
+        return troubles.Count > 0
+            ? new HealthCheckResult(failureStatus, PrintableText.Of(Describe(troubles)), data: data)
+            : HealthCheckResult.Healthy(PageDocument.Counted(jobs.Length, "job"), data);
     }
+
+    private static string Describe(List<string> troubles) =>
+        troubles.Count <= 2 * JobListing.MaxNamed
+            ? string.Join(' ', troubles)
+            : $"{string.Join(' ', troubles[..JobListing.MaxNamed])} There are {troubles.Count - JobListing.MaxNamed} more troubles. See the dashboard or swim jobs.";
 
     private static string NameOf(JobRunRecord run) => run.MemberName ?? $"{run.Member.EndPoint}";
 
-    private IEnumerable<string> TroublesOf(JobRunner runner, IReadOnlyList<JobRunRecord> runs)
+    private IEnumerable<string> TroublesOf(CheckedJob job, IReadOnlyList<JobRunRecord> runs)
     {
-        var name = runner.Job.Name;
+        var name = job.Name;
         var running = runs is [.., { Outcome: JobOutcome.Running } last] ? last : null;
         var now = clock.GetUtcNow();
 
         // A job without a schedule may run without end, so it has recovered when it has run for a while.
-        var hasRecovered = runner.Schedule is null && now - running?.StartedAt > StateDelay;
-        var ended = runs.LastOrDefault(run =>
-            run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed or JobOutcome.TimedOut
-        );
+        var hasRecovered = job.Schedule is null && now - running?.StartedAt > StateDelay;
+        var ended = JobStanding.LastEndedOf(runs);
 
         if (ended is { Error: { } error } && !hasRecovered)
         {
@@ -72,7 +92,7 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
 
         if (
             running is not null
-            && runner.Schedule?.NextAfter(running.StartedAt, runner.TimeZone) + StateDelay < now
+            && job.Schedule?.NextAfter(running.StartedAt, job.TimeZone) + StateDelay < now
         )
         {
             yield return $"The job {name} has been running at {NameOf(running)} since {running.StartedAt:u}, beyond its next time.";

@@ -78,13 +78,14 @@ public static class ClusterJob
         return RunsIn(cluster.Snapshot, KeyNameOf(cluster, name));
     }
 
-    /// <summary>The recent runs in the state of a job. A run at a member that is gone has an unknown outcome.</summary>
-    internal static JobRunRecord[] RunsIn(SwimSnapshot<NodeIdentity> snapshot, string keyName)
-    {
-        var state = JobState.BytesIn(snapshot, keyName);
+    /// <summary>The recent runs in the state of a job.</summary>
+    internal static JobRunRecord[] RunsIn(SwimSnapshot<NodeIdentity> snapshot, string keyName) =>
+        AsSeenIn(snapshot, JobState.Read(JobState.BytesIn(snapshot, keyName).Span)?.Runs ?? []);
 
-        return Array.ConvertAll(
-            JobState.Read(state.Span)?.Runs ?? [],
+    /// <summary>Gives a run at a member that is gone an unknown outcome.</summary>
+    internal static JobRunRecord[] AsSeenIn(SwimSnapshot<NodeIdentity> snapshot, JobRunRecord[] runs) =>
+        Array.ConvertAll(
+            runs,
             run =>
                 run.Outcome == JobOutcome.Running
                 && snapshot.StandingOf(run.Member) != Standing.Active
@@ -95,7 +96,6 @@ public static class ClusterJob
                     }
                     : run
         );
-    }
 
     /// <summary>
     /// Triggers one extra run of a job, on the member that is currently responsible for it, and waits for

@@ -26,12 +26,14 @@ internal sealed record JobReport(
 
 /// <summary>How a job is doing in the whole cluster, judged from its shared runs and the reports of the members that have it.</summary>
 /// <param name="name">The name of the job.</param>
+/// <param name="keyName">Its name in the keys of its states.</param>
 /// <param name="reports">The reports. There are none if only its runs are left.</param>
-/// <param name="runs">Its recent runs, the latest last.</param>
+/// <param name="runs">Its <see cref="DecisiveRuns"/>.</param>
 /// <param name="now">The time.</param>
 internal sealed class JobStanding(
     string name,
-    IReadOnlyList<(PageMember Member, JobReport Job)> reports,
+    string keyName,
+    ReportedJob reports,
     IReadOnlyList<JobRunRecord> runs,
     DateTimeOffset now
 )
@@ -60,23 +62,20 @@ internal sealed class JobStanding(
 
     public string Name => name;
 
-    public IReadOnlyList<JobRunRecord> Runs => runs;
+    public string KeyName => keyName;
 
-    public int Members => reports.Count;
+    public int Members => reports.Members;
 
-    /// <summary>The report of the holder, whose schedule is the one that counts during a deployment, or else that of any member.</summary>
-    public JobReport? Report => reports.OrderByDescending(one => one.Job.HasTurn).FirstOrDefault().Job;
+    /// <inheritdoc cref="ReportedJob.Report"/>
+    public JobReport? Report => reports.Report;
 
     /// <summary>The member that says it holds the job. One that has not answered still counts while its run is under way.</summary>
-    public PageMember? Holder =>
-        reports.FirstOrDefault(one => one.Job.HasTurn).Member ?? (Running is { } run ? MemberOf(run) : null);
+    public PageMember? Holder => reports.Holder ?? (Running is { } run ? MemberOf(run) : null);
 
     public JobRunRecord? Running => runs is [.., { Outcome: JobOutcome.Running } last] ? last : null;
 
-    /// <summary>The latest of the recent runs that has failed, even if a success has followed.</summary>
-    public JobRunRecord? LastFailure => runs.LastOrDefault(run => run.Error is not null);
-
-    private JobRunRecord? LastEnded =>
+    /// <summary>The latest run that has shown whether the job works.</summary>
+    public static JobRunRecord? LastEndedOf(IEnumerable<JobRunRecord> runs) =>
         runs.LastOrDefault(run =>
             run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed or JobOutcome.TimedOut
         );
@@ -91,9 +90,9 @@ internal sealed class JobStanding(
             return (Running is null ? "absent" : "running", null);
         }
 
-        if (Holder is null && reports.FirstOrDefault(one => one.Job.Waits is not null).Job is { } waiting)
+        if (Holder is null && reports.Waits is { } waits)
         {
-            return ("blocked", report.IsLeader ? AsLeader(waiting.Waits!) : waiting.Waits);
+            return ("blocked", report.IsLeader ? AsLeader(waits) : waits);
         }
 
         if (report.IsLeader)
@@ -101,14 +100,14 @@ internal sealed class JobStanding(
             return (Holder is null ? "vacant" : "leading", null);
         }
 
-        if (reports.FirstOrDefault(one => one.Job.Overdue is not null) is ({ } member, { } overdue))
+        if (reports.Overdue is var (member, overdue))
         {
-            return ("overdue", $"{overdue.Overdue} It runs at {member}.");
+            return ("overdue", $"{overdue} It runs at {member}.");
         }
 
         var hasRecovered = report.Schedule is null && now - Running?.StartedAt > RecoveryTime;
 
-        if (LastEnded is { Error: { } error } failed && !hasRecovered)
+        if (LastEndedOf(runs) is { Error: { } error } failed && !hasRecovered)
         {
             return ("failing", $"The job {name} has failed at {MemberOf(failed)}. {error}");
         }

@@ -180,6 +180,7 @@ internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run);
 )]
 [JsonSerializable(typeof(JobState))]
 [JsonSerializable(typeof(JobReport[]))]
+[JsonSerializable(typeof(PackedJobs))]
 [JsonSerializable(typeof(RunNowRequest))]
 [JsonSerializable(typeof(RunNowReply))]
 internal sealed partial class JobJson : JsonSerializerContext;

@@ -47,6 +47,16 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
         }
     }
 
+    /// <summary>What to tell a caller that has named an unknown job at a member with these jobs.</summary>
+    public static string AdviceFor(string[] own) =>
+        own.Length switch
+        {
+            0 => "Start a member that has it",
+            <= 2 * JobListing.MaxNamed => $"The jobs of this member are {string.Join(", ", own)}",
+            _ =>
+                $"This member has {own.Length} jobs, such as {string.Join(", ", own[..JobListing.MaxNamed])}. The dashboard and swim jobs find a job by a part of its name",
+        };
+
     private void ThrowIfLeader()
     {
         if (jobs.Runners.Any(runner => runner.Job.IsLeader && runner.Job.Name == name))
@@ -122,8 +132,7 @@ internal sealed class RunNow(ISwimCluster cluster, MemberJobs jobs, string name)
 
     private ArgumentException NoSuchJob()
     {
-        var own = string.Join(", ", from one in jobs.Runners where !one.Job.IsLeader select one.Job.Name);
-        var advice = own is "" ? "Start a member that has it" : $"The jobs of this member are {own}";
+        var advice = AdviceFor([.. from one in jobs.Runners where !one.Job.IsLeader select one.Job.Name]);
 
         return new ArgumentException(
             !jobs.HasPort

@@ -151,7 +151,7 @@ module PageCommands =
         | None, name ->
             let jobs =
                 { query "jobs" name isJson with
-                    Tables = [ "jobs"; "leaders"; "runs" ]
+                    Tables = [ "jobs"; "leaders"; "runs"; "statuses"; "holders" ]
                     Unused = Some "no member reports a job; members of earlier releases report none"
                 }
 

@@ -124,7 +124,11 @@ module PageText =
         | [] -> sentence (PageField.text "emptyText" table)
         | rows ->
             let shown = if isFirst || showsAll then rows else List.truncate laterRows rows
-            let missing = rows.Length - shown.Length + PageField.count "omitted" table
+            let omitted = PageField.count "omitted" table
+            let missing = rows.Length - shown.Length + omitted
+
+            // The JSON lacks the omitted rows too.
+            let advice = if omitted = 0 then ", or type --json" else ""
 
             [
                 if not isFirst then
@@ -133,9 +137,7 @@ module PageText =
                 yield! grid table shown
 
                 if missing > 0 then
-                    yield!
-                        sentence
-                            $"{missing} more are not listed. Narrow the list with a name, or type --json."
+                    yield! sentence $"{missing} more are not listed. Narrow the list with a name{advice}."
             ]
 
     /// The troubles of a page, or of its entry in the list of pages.

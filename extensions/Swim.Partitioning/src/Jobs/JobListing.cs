@@ -1,0 +1,155 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Judges all jobs, and chooses what the jobs page shows of them: all of a few, and of many their counts and the first ones.</summary>
+internal static class JobListing
+{
+    /// <summary>Up to this many jobs are all listed.</summary>
+    public const int MaxComplete = 300;
+
+    /// <summary>Of many troubles or names, so many are spelled out, which fit on a screen beside the rest.</summary>
+    public const int MaxNamed = 10;
+
+    private const int RowsOfMany = 50;
+
+    // A reader can count fewer jobs at a glance.
+    private const int MinCounted = 20;
+
+    /// <summary>Returns null if there is no job.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="reported">The jobs that members report.</param>
+    /// <param name="unread">The members whose jobs are missing there.</param>
+    /// <param name="runs">The runs of the jobs.</param>
+    public static PageContent? Of(
+        PageRequest request,
+        Dictionary<string, ReportedJob> reported,
+        List<PageMember> unread,
+        DecisiveRuns runs
+    )
+    {
+        var all = StandingsOf(request, reported, runs)
+            .Select(Judged)
+            .OrderByDescending(one => one.Tone)
+            .ThenBy(one => one.Job.Members == 0)
+            .ThenBy(one => one.Job.Name, StringComparer.Ordinal)
+            .ToList();
+
+        if (all.Count == 0 && unread.Count == 0)
+        {
+            return null;
+        }
+
+        var chosen = all.FindAll(one =>
+            one.Job.Name.Contains(request.LookUp ?? "", StringComparison.OrdinalIgnoreCase)
+        );
+
+        return new PageContent("Jobs", TablesOf(chosen, request))
+        {
+            Summary =
+                chosen.Count > MaxComplete
+                    ? $"There are {chosen.Count} jobs. To find one that is not listed, type a part of its name."
+                    : null,
+            LookUpLabel = "Part of a name",
+            Troubles = [.. GapOf(unread), .. TroublesOf(all)],
+        };
+    }
+
+    private static JudgedJob Judged(JobStanding job)
+    {
+        var (status, trouble) = job.Judge();
+        return new(job, status, trouble);
+    }
+
+    /// <summary>The jobs that members report, and those of which only runs are left, because their service may be down.</summary>
+    private static IEnumerable<JobStanding> StandingsOf(
+        PageRequest request,
+        Dictionary<string, ReportedJob> reported,
+        DecisiveRuns decisive
+    )
+    {
+        var prefix = JobState.KeyOf("");
+        var recorded =
+            from state in request.Snapshot.States
+            where state.Key.StartsWith(prefix, StringComparison.Ordinal)
+            select state.Key[prefix.Length..];
+        decisive.Prune(request.Snapshot);
+
+        // A leadership is recorded as a run too. Only a schedule or a finished run shows that a state without reports is that of a job.
+        return from key in reported.Keys.Concat(recorded.Where(key => !reported.ContainsKey(key)))
+            let own = reported.GetValueOrDefault(key) ?? new()
+            let runs = decisive.In(request.Snapshot, key)
+            where own.Members > 0 || runs.Any(IsOfJob)
+            select new JobStanding(own.Report?.Name ?? runs[^1].Run.Name, key, own, runs, request.Now);
+
+        static bool IsOfJob(JobRunRecord run) =>
+            run.Run.ScheduledAt is not null || run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed;
+    }
+
+    private static PageTable[] TablesOf(List<JudgedJob> chosen, PageRequest request)
+    {
+        var leaders = chosen.FindAll(one => one.Job.Report?.IsLeader == true);
+        var plain = chosen.FindAll(one => one.Job.Report?.IsLeader != true);
+        var (jobs, runs) = JobTables.Of(Listed(plain), request);
+        var leading = JobTables.OfLeaders(Listed(leaders));
+        var counts = chosen.Count < MinCounted ? [] : JobTables.CountsOf(chosen);
+        PageTable[] lists =
+        [
+            jobs with
+            {
+                EmptyText =
+                    leaders.Count == 0 && request.LookUp is not null
+                        ? "No job has this text in its name."
+                        : null,
+                Omitted = plain.Count - jobs.Rows.Count,
+            },
+            leading with
+            {
+                Omitted = leaders.Count - leading.Rows.Count,
+            },
+            runs,
+        ];
+
+        return chosen.Count > MaxComplete ? [.. counts, .. lists] : [.. lists, .. counts];
+
+        // The name tenant-1 is a part of thousands of others, and no longer text could find it.
+        List<JudgedJob> Listed(List<JudgedJob> all) =>
+            all.Count <= MaxComplete
+                ? all
+                :
+                [
+                    .. all.OrderBy(one =>
+                            !one.Job.Name.Equals(request.LookUp, StringComparison.OrdinalIgnoreCase)
+                        )
+                        .Take(RowsOfMany),
+                ];
+    }
+
+    private static List<PageTrouble> TroublesOf(List<JudgedJob> all)
+    {
+        var troubled = all.FindAll(one => one.Trouble is not null);
+        var named = troubled.Count < PageDocument.MaxTroubles ? troubled.Count : MaxNamed;
+        var troubles = troubled[..named].ConvertAll(one => new PageTrouble(one.Tone, one.Trouble!));
+
+        if (troubled[named..] is [var worst, ..] rest)
+        {
+            var counts = rest.CountBy(one => one.Status).Select(same => $"{same.Value} {same.Key}");
+            troubles.Add(
+                new(worst.Tone, $"{rest.Count} more jobs have a trouble: {string.Join(", ", counts)}.")
+            );
+        }
+
+        return troubles;
+    }
+
+    private static PageTrouble[] GapOf(List<PageMember> unread) =>
+        unread is [var first, ..]
+            ?
+            [
+                new(
+                    PageTone.Warning,
+                    $"This is incomplete. The list of jobs has not arrived yet from {PageDocument.Counted(unread.Count, "member")}, such as {first}."
+                ),
+            ]
+            : [];
+}

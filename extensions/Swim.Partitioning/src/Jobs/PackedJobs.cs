@@ -1,0 +1,177 @@
+using System.IO.Compression;
+using System.IO.Hashing;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>
+/// The report of a member whose jobs do not fit into a plain one. Their names and schedules seldom change and are the same at all instances of
+/// a service, so it has only a fingerprint of that list, and a reader that lacks the list asks for it.
+/// </summary>
+/// <param name="Fingerprint">The hash of the list.</param>
+/// <param name="Marks">Three bytes for each job of the list, compressed: whether the member holds it, and the numbers of its two hints, from 1.</param>
+/// <param name="Hints">The different hints, without the name of the job at their start.</param>
+/// <param name="List">The list, compressed; null unless it was asked for.</param>
+internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hints, byte[]? List)
+{
+    private const int MarksOfJob = 3;
+    private const int MaxHints = 50;
+    private const int MaxUnpackedBytes = 32 << 20;
+
+    // The plain report of one job has more bytes than this.
+    private const int MinPlainBytes = 128;
+
+    /// <summary>Returns the plain report if that fits, because members of earlier releases read no other.</summary>
+    public static JsonNode? ReportOf(JobReport[] jobs)
+    {
+        var plain =
+            jobs.Length < ServedPage.MaxReportBytes / MinPlainBytes
+                ? JsonSerializer.SerializeToNode(jobs, JobJson.Default.JobReportArray)
+                : null;
+
+        return plain?.ToJsonString().Length <= ServedPage.MaxReportBytes
+            ? plain
+            : JsonSerializer.SerializeToNode(Of(jobs, hasList: false), JobJson.Default.PackedJobs);
+    }
+
+    public static PackedJobs Of(JobReport[] jobs, bool hasList)
+    {
+        List<string> hints = [];
+        using var marks = new MemoryStream();
+        using var list = new MemoryStream();
+        using var writer = new BinaryWriter(list);
+
+        foreach (var job in jobs.OrderBy(job => job.KeyName, StringComparer.Ordinal))
+        {
+            writer.Write(job.Name);
+            writer.Write(job.KeyName == job.Name ? "" : job.KeyName);
+            writer.Write(job.IsLeader);
+            writer.Write(job.Schedule ?? "");
+            writer.Write(job.TimeZone ?? "");
+            marks.WriteByte(job.HasTurn ? (byte)1 : (byte)0);
+            marks.WriteByte(NumberOf(job, job.Waits, "waits: the hints of its members say why.", hints));
+            marks.WriteByte(NumberOf(job, job.Overdue, "is overdue.", hints));
+        }
+
+        var fingerprint = XxHash3.HashToUInt64(list.GetBuffer().AsSpan(0, (int)list.Length));
+        return new($"{fingerprint:x16}", Compress(marks), [.. hints], hasList ? Compress(list) : null);
+    }
+
+    /// <summary>Returns the jobs without their marks, or null if the list is missing or damaged.</summary>
+    public JobReport[]? ReadList()
+    {
+        if (List is null || Decompress(List) is not { } bytes)
+        {
+            return null;
+        }
+
+        using var reader = new BinaryReader(new MemoryStream(bytes));
+        List<JobReport> jobs = [];
+
+        try
+        {
+            while (reader.BaseStream.Position < bytes.Length)
+            {
+                var name = reader.ReadString();
+                jobs.Add(
+                    new(
+                        name,
+                        Text() ?? name,
+                        reader.ReadBoolean(),
+                        HasTurn: false,
+                        Text(),
+                        Text(),
+                        NextRunAt: null,
+                        Waits: null,
+                        Overdue: null
+                    )
+                );
+            }
+
+            return [.. jobs];
+        }
+        catch (Exception exception) when (exception is IOException or FormatException)
+        {
+            return null;
+        }
+
+        string? Text() => reader.ReadString() is { Length: > 0 } text ? text : null;
+    }
+
+    /// <summary>Returns the jobs of the list as the member has them, or null if the marks do not fit the list.</summary>
+    public IEnumerable<JobReport>? Mark(JobReport[] list)
+    {
+        return Decompress(Marks) is { } marks && marks.Length == list.Length * MarksOfJob
+            ? list.Select((job, index) => Marked(job, marks.AsSpan(index * MarksOfJob, MarksOfJob)))
+            : null;
+
+        JobReport Marked(JobReport job, ReadOnlySpan<byte> own) =>
+            own is [0, 0, 0]
+                ? job
+                : job with
+                {
+                    HasTurn = own[0] != 0,
+                    Waits = HintOf(job, own[1]),
+                    Overdue = HintOf(job, own[2]),
+                };
+    }
+
+    private static string SubjectOf(JobReport job) => $"The job {job.Name} ";
+
+    private static byte NumberOf(JobReport job, string? hint, string general, List<string> hints)
+    {
+        if (hint is null)
+        {
+            return 0;
+        }
+
+        var subject = SubjectOf(job);
+        var text = hint.StartsWith(subject, StringComparison.Ordinal) ? hint[subject.Length..] : general;
+        text = hints.Count < MaxHints || hints.Contains(text) ? text : general;
+
+        if (!hints.Contains(text))
+        {
+            hints.Add(text);
+        }
+
+        return (byte)(hints.IndexOf(text) + 1);
+    }
+
+    private static byte[] Compress(MemoryStream plain)
+    {
+        using var packed = new MemoryStream();
+
+        using (var deflate = new DeflateStream(packed, CompressionLevel.Optimal))
+        {
+            plain.WriteTo(deflate);
+        }
+
+        return packed.ToArray();
+    }
+
+    private static byte[]? Decompress(byte[] packed)
+    {
+        using var deflate = new DeflateStream(new MemoryStream(packed), CompressionMode.Decompress);
+        using var plain = new MemoryStream();
+        var buffer = new byte[16 << 10];
+
+        try
+        {
+            while (plain.Length <= MaxUnpackedBytes && deflate.Read(buffer) is > 0 and var count)
+            {
+                plain.Write(buffer, 0, count);
+            }
+
+            return plain.Length <= MaxUnpackedBytes ? plain.ToArray() : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    private string? HintOf(JobReport job, int number) =>
+        number >= 1 && number <= Hints.Length ? SubjectOf(job) + Hints[number - 1] : null;
+}

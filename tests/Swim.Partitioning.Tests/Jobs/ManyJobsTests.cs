@@ -1,0 +1,222 @@
+using System.Diagnostics;
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Swim.Partitioning.Tests.Jobs;
+
+/// <summary>The jobs page, the health check and errors stay short with many jobs, whose reports and states the tests construct.</summary>
+public sealed class ManyJobsTests
+{
+    private static readonly PageMember Web = new(new IPEndPoint(IPAddress.Loopback, 1), "web");
+
+    [Theory]
+    [InlineData(2_000)]
+    [InlineData(50_000)]
+    [Trait("Tier", "Long")]
+    public async Task Many_jobs_are_counted_and_the_first_are_listed_at_a_member_with_other_jobs(int count)
+    {
+        await using var worker = await JobService.StartAsync(_ => { });
+        await using var web = await JobService.WithReportAsync(seed: worker);
+        var jobs = Tenants(count, number => number % 4 != 0);
+        worker.Cluster.GetPages().Add(new JobsPage(worker.Cluster, () => jobs));
+        await RecordAsync(web, "tenant-777", "IOException: Full.");
+
+        var page = await ReadAsync(web, null, one => RowsOf(one, "statuses").Count > 0);
+
+        Assert.Equal(
+            ["failing 1", $"new {count}"],
+            RowsOf(page, "statuses").Select(row => $"{row!["status"]} {row["count"]}")
+        );
+        Assert.Equal(count / 4 * 3, (int)RowsOf(page, "holders")[0]!["count"]!);
+        Assert.Equal(50, RowsOf(page, "jobs").Count);
+        Assert.Equal(count + 1 - 50, (int)TableOf(page, "jobs")!["omitted"]!);
+        var first = RowsOf(page, "jobs")[0]!;
+        Assert.Equal(("tenant-777", "IOException: Full."), ($"{first["name"]}", $"{first["lastError"]}"));
+        Assert.Equal(TimeSpan.FromHours(3), ((DateTimeOffset)first["nextRunAt"]!).TimeOfDay);
+
+        page = await ReadAsync(web, "tenant-1", one => RowsOf(one, "jobs").Count > 0);
+        Assert.Equal("tenant-1", $"{RowsOf(page, "jobs")[0]!["name"]}");
+    }
+
+    [Fact]
+    public async Task Many_troubles_are_counted_and_a_whole_name_is_found_before_them()
+    {
+        await using var service = await JobService.StartAsync(_ => { });
+        var jobs = Array.ConvertAll(
+            Tenants(2_000, _ => false),
+            job =>
+                job with
+                {
+                    Waits = job.Name == "tenant-1" ? null : $"The job {job.Name} waits: no majority.",
+                }
+        );
+        service.Cluster.GetPages().Add(new JobsPage(service.Cluster, () => jobs));
+
+        var page = await ReadAsync(service, "tenant-1", one => RowsOf(one, "jobs").Count > 0);
+
+        var troubles = page["troubles"]!.AsArray().Select(trouble => $"{trouble!["text"]}").ToList();
+        Assert.Equal("The job tenant-0 waits: no majority.", troubles[0]);
+        Assert.Equal(["1989 more jobs have a trouble: 1989 blocked."], troubles[10..]);
+        Assert.Equal("tenant-1", $"{RowsOf(page, "jobs")[0]!["name"]}");
+    }
+
+    [Fact]
+    public void A_report_that_fits_has_the_form_that_earlier_releases_read()
+    {
+        var jobs = Tenants(1_000, _ => true);
+
+        Assert.Equal(jobs, ReportOf(Web, jobs).Read(JobJson.Default.JobReportArray));
+    }
+
+    [Fact]
+    public void A_packed_report_fits_and_keeps_the_holder_and_the_first_hints()
+    {
+        var random = new Random(1);
+        var jobs = Array.ConvertAll(
+            Tenants(50_000, _ => random.Next(2) == 0),
+            job =>
+                job with
+                {
+                    Overdue = random.Next(2) == 0 ? $"The job {job.Name} is overdue: {job.Name}." : null,
+                }
+        );
+
+        var report = ReportOf(Web, jobs);
+
+        Assert.InRange(report.Content.GetRawText().Length, 1, ServedPage.MaxReportBytes / 4);
+        var list = PackedJobs.Of(jobs, hasList: true).ReadList()!;
+        var read = report.Read(JobJson.Default.PackedJobs)!.Mark(list)!.ToList();
+        var sorted = jobs.OrderBy(job => job.Name, StringComparer.Ordinal).ToList();
+        Assert.Equal(sorted[..20], read[..20]);
+        Assert.True(sorted.Select(MarksOf).SequenceEqual(read.Select(MarksOf)));
+
+        static (bool, bool) MarksOf(JobReport job) => (job.HasTurn, job.Overdue is null);
+    }
+
+    [Fact]
+    public void A_damaged_packed_report_is_not_read()
+    {
+        var packed = PackedJobs.Of(Tenants(100, _ => true), hasList: true);
+
+        Assert.Null((packed with { List = [0xff, 0xff] }).ReadList());
+        Assert.Null(packed.Mark(Tenants(99, _ => true)));
+    }
+
+    [Fact]
+    public async Task A_list_is_fetched_once_for_all_members_and_again_after_a_failure()
+    {
+        var jobs = Tenants(3_000, _ => false);
+        var other = new PageMember(new IPEndPoint(IPAddress.Loopback, 2), "other");
+        PageReport[] reports = [ReportOf(Web, jobs), ReportOf(other, Tenants(3_000, _ => true))];
+        var fetches = 0;
+        var reported = new ReportedJobs(_ =>
+            Task.FromResult(++fetches == 1 ? null : PackedJobs.Of(jobs, hasList: true))
+        );
+
+        Assert.Equal([Web, other], (await reported.ReadAsync(reports, Deadline.Token)).Unread);
+        await reported.ReadAsync(reports, Deadline.Token);
+        var (all, unread) = await reported.ReadAsync(reports, Deadline.Token);
+
+        Assert.Equal((2, 3_000, 0), (fetches, all.Count, unread.Count));
+        Assert.Equal((2, other), (all["tenant-7"].Members, all["tenant-7"].Holder));
+    }
+
+    [Fact]
+    public async Task The_health_check_names_the_first_troubles_and_follows_the_states()
+    {
+        await using var service = await JobService.StartAsync(_ => { });
+        var check = new JobsHealthCheck(service.Cluster.GetContext(), TimeProvider.System);
+        var jobs = Array.ConvertAll(
+            Tenants(10_000, _ => true),
+            job => new CheckedJob(job.Name, job.Name, null, TimeZoneInfo.Utc)
+        );
+        await Task.WhenAll(jobs[..30].Select(job => RecordAsync(service, job.Name, "IOException: Full.")));
+
+        var health = check.Check(jobs, [], HealthStatus.Degraded);
+
+        Assert.EndsWith(
+            "Full. There are 20 more troubles. See the dashboard or swim jobs.",
+            health.Description
+        );
+        Assert.Equal(30, health.Data.Count);
+        await Task.WhenAll(jobs[..30].Select(job => RecordAsync(service, job.Name, error: null)));
+        Assert.Equal("10000 jobs", check.Check(jobs, [], HealthStatus.Degraded).Description);
+    }
+
+    [Fact]
+    public void The_error_for_an_unknown_name_gives_a_few_of_many_names()
+    {
+        var advice = RunNow.AdviceFor(Array.ConvertAll(Tenants(10_000, _ => true), job => job.Name));
+
+        Assert.StartsWith("This member has 10000 jobs, such as tenant-0, ", advice);
+        Assert.InRange(advice.Length, 1, 300);
+    }
+
+    private static JobReport[] Tenants(int count, Func<int, bool> isHeld) =>
+        [
+            .. from number in Enumerable.Range(0, count)
+            let name = $"tenant-{number}"
+            select new JobReport(name, name, false, isHeld(number), "0 3 * * *", "UTC", null, null, null),
+        ];
+
+    private static PageReport ReportOf(PageMember member, JobReport[] jobs) =>
+        new(member, JsonElement.Parse(PackedJobs.ReportOf(jobs)!.ToJsonString()));
+
+    /// <summary>Writes the state of a job with ten runs, and waits until the member has it.</summary>
+    private static async Task RecordAsync(JobService service, string name, string? error)
+    {
+        var outcome = error is null ? JobOutcome.Succeeded : JobOutcome.Failed;
+        var runs =
+            from day in Enumerable.Range(0, 10)
+            select new JobRunRecord(
+                new() { Name = name },
+                service.Cluster.Identity,
+                "web",
+                DateTimeOffset.UnixEpoch.AddDays(day),
+                TimeSpan.FromSeconds(1),
+                outcome,
+                error
+            );
+        var state = JsonSerializer.SerializeToUtf8Bytes(
+            new JobState(null, [.. runs]),
+            JobJson.Default.JobState
+        );
+        await service.Cluster.SetStateAsync(JobState.KeyOf(name), state, Deadline.Token);
+        await Deadline.UntilAsync(
+            () =>
+                JobState.BytesIn(service.Cluster.GetContext().View.Snapshot!, name).Span.SequenceEqual(state),
+            () => "the member has the state"
+        );
+    }
+
+    private static async Task<JsonObject> ReadAsync(
+        JobService service,
+        string? lookUp,
+        Func<JsonObject, bool> isComplete
+    )
+    {
+        for (var stop = Deadline.Token; ; await Task.Delay(50, stop))
+        {
+            var watch = Stopwatch.StartNew();
+            var page = await service
+                .Cluster.GetPages()
+                .ReadAsync(JobsPage.PageName, lookUp, mayControl: false, stop);
+
+            if (isComplete(page))
+            {
+                TestContext.Current.TestOutputHelper?.WriteLine(
+                    $"The page took {watch.Elapsed}, and has {page.ToJsonString().Length} bytes."
+                );
+                return page;
+            }
+        }
+    }
+
+    private static JsonNode? TableOf(JsonObject page, string name) =>
+        page["tables"]!.AsArray().FirstOrDefault(table => $"{table!["name"]}" == name);
+
+    private static JsonArray RowsOf(JsonObject page, string name) =>
+        TableOf(page, name)?["rows"]!.AsArray() ?? [];
+}
