@@ -40,6 +40,39 @@ public sealed class FeatureToolTests
     }
 
     [Fact]
+    public async Task The_tool_cancels_a_run_at_a_member_that_has_no_job_and_only_with_control()
+    {
+        await using var shop = await Shop.StartAsync(
+            instances: 1,
+            swim => Shop.AddJob(swim, "report", "0 3 1 1 *")
+        );
+        var agent = shop.Dashboards[^1];
+        shop.Work["report"] = stop => Task.Delay(Timeout.Infinite, stop);
+        var running = ClusterJob.RunNowAsync(shop.Get<ISwimCluster>(0), "report", Deadline.Token);
+        var page = await agent.UntilAsync("pages/jobs", one => one.HasRow("jobs", "report", "running"));
+        Assert.Equal("report", page.Rows("jobs")[0].Text("cancel"));
+        await using var readOnly = await DashboardServer.StartAsync(shop.Bare);
+        (await readOnly.PostAsync("pages/jobs/cancel?argument=report")).AssertError(
+            HttpStatusCode.Forbidden,
+            "AllowControl"
+        );
+
+        Assert.StartsWith(
+            "The job report was cancelled at web-1.",
+            await TextAsync(agent, "jobs", "--cancel", "report")
+        );
+
+        Assert.Equal(JobOutcome.Cancelled, (await running).Outcome);
+        var (code, output) = await agent.SwimAsync("jobs", "--cancel", "report");
+        Assert.Equal(1, code);
+        Assert.Matches(@"no\s+run\s+in\s+progress", output);
+        Assert.Contains(
+            "exclude each other",
+            (await agent.SwimAsync("jobs", "--cancel", "a", "--run", "a")).Output
+        );
+    }
+
+    [Fact]
     public async Task The_tool_shows_caches_services_and_owners_at_a_member_that_has_none()
     {
         await using var shop = await Shop.StartAsync();

@@ -148,7 +148,7 @@ public sealed class ManyJobsTests
     [Fact]
     public void The_error_for_an_unknown_name_gives_a_few_of_many_names()
     {
-        var advice = RunNow.AdviceFor(Array.ConvertAll(Tenants(10_000, _ => true), job => job.Name));
+        var advice = JobCalls.AdviceFor(Array.ConvertAll(Tenants(10_000, _ => true), job => job.Name));
 
         Assert.StartsWith("This member has 10000 jobs, such as tenant-0, ", advice);
         Assert.InRange(advice.Length, 1, 300);

@@ -17,8 +17,16 @@ internal sealed class ActiveRun(
     ILogger logger
 )
 {
+    /// <summary>How long a run may take to end after a request to cancel it, before it counts as ignoring its token.</summary>
+    public static readonly TimeSpan CancelTime = TimeSpan.FromSeconds(5);
+
     private const int MaxErrorLength = 200;
 
+    // Further callers are answered at once.
+    private const int MaxCancellers = 1024;
+
+    private readonly List<Action<JobRunRecord>> _cancellers = [];
+    private TimeSpan? _cancelRequestedAt;
     private bool _isTimedOut;
 
     public JobRunRecord Record => begun;
@@ -37,6 +45,48 @@ internal sealed class ActiveRun(
 
     public bool IsOverdue { get; private set; }
 
+    /// <summary>Whether a caller has cancelled it. Unlike with <see cref="JobPhase.Cancelled"/>, the member keeps its turn.</summary>
+    public bool IsCancelRequested => _cancelRequestedAt is not null;
+
+    /// <summary>Cancels it for a caller, which gets its record when it ends or when <see cref="CancelTime"/> is over.</summary>
+    public void CancelOnRequest(TimeSpan elapsed, Action<JobRunRecord> answered)
+    {
+        _cancelRequestedAt ??= elapsed;
+        effects.Cancel();
+
+        if (_cancellers.Count < MaxCancellers)
+        {
+            _cancellers.Add(answered);
+        }
+        else
+        {
+            answered(Record);
+        }
+    }
+
+    /// <summary>Tells the callers of a run that ignores their cancellation. Returns how long until that is the case.</summary>
+    public TimeSpan? WatchCancellation(TimeSpan elapsed)
+    {
+        var wait = _cancellers.Count == 0 ? null : _cancelRequestedAt + CancelTime - elapsed;
+
+        if (wait <= TimeSpan.Zero)
+        {
+            Warn(
+                "its run was cancelled on request, but ignores its CancellationToken. Only a restart of its process can force it to end"
+            );
+            AnswerCancellers(Record);
+            return null;
+        }
+
+        return wait;
+    }
+
+    public void AnswerCancellers(JobRunRecord record)
+    {
+        _cancellers.ForEach(answered => answered(record));
+        _cancellers.Clear();
+    }
+
     /// <summary>Returns the record of the run that has returned or thrown, and the exception if that counts as a failure.</summary>
     public (JobRunRecord Record, Exception? Failure) End(
         Exception? fault,
@@ -44,13 +94,14 @@ internal sealed class ActiveRun(
         TimeSpan elapsed
     )
     {
+        var isCancelled = wasCancelled || IsCancelRequested;
         var outcome = fault switch
         {
             null when _isTimedOut && options.Schedule is null => JobOutcome.TimedOut,
-            null when wasCancelled && options.Schedule is null => JobOutcome.Cancelled,
+            null when isCancelled && options.Schedule is null => JobOutcome.Cancelled,
             null => JobOutcome.Succeeded,
             OperationCanceledException when _isTimedOut => JobOutcome.TimedOut,
-            OperationCanceledException when wasCancelled => JobOutcome.Cancelled,
+            OperationCanceledException when isCancelled => JobOutcome.Cancelled,
             _ => JobOutcome.Failed,
         };
         var failure = outcome switch

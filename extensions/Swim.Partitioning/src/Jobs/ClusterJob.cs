@@ -123,6 +123,34 @@ public static class ClusterJob
         return RunNow.RunAsync(cluster, name, cancellationToken);
     }
 
+    /// <summary>
+    /// Cancels the run of a job that is in progress on any member, and waits up to five seconds for that run to end.
+    /// </summary>
+    /// <remarks>
+    /// A cancelled scheduled run is not repeated, and the job continues at its next scheduled time. A job without a
+    /// schedule begins again after <see cref="ClusterJobOptions.SettleTime"/>.
+    /// </remarks>
+    /// <param name="cluster">The local member, which need not have the job.</param>
+    /// <param name="name">The <see cref="ClusterJobOptions.Name"/> of the job.</param>
+    /// <param name="cancellationToken">Cancels the wait, but does not undo the cancellation of the run.</param>
+    /// <returns>
+    /// The record of the run, or null if no run is in progress. Its outcome is <see cref="JobOutcome.Running"/> if the
+    /// run has ignored its token so far.
+    /// </returns>
+    /// <exception cref="ArgumentException">No member has a job of that name.</exception>
+    /// <exception cref="InvalidOperationException">The job may be running on a member of a release that cannot cancel runs.</exception>
+    /// <exception cref="SwimMessageException">A member that may be running the job did not answer.</exception>
+    public static Task<JobRunRecord?> CancelRunAsync(
+        ISwimCluster cluster,
+        string name,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return CancelRun.RunAsync(cluster, name, cancellationToken);
+    }
+
     /// <summary>The member behind a cluster of the application is known only once that has started, which its first event shows.</summary>
     private static async Task RunAtWrapperAsync(ISwimCluster cluster, JobSetup setup, CancellationToken stop)
     {

@@ -72,7 +72,7 @@ public enum JobOutcome
     /// <summary>The run was cancelled because it reached <see cref="ClusterJobOptions.TimeLimit"/>.</summary>
     TimedOut,
 
-    /// <summary>The run was cancelled because its member stopped or lost the lease.</summary>
+    /// <summary>The run was cancelled because its member stopped or lost the lease, or by <see cref="ClusterJob.CancelRunAsync"/>.</summary>
     Cancelled,
 
     /// <summary>

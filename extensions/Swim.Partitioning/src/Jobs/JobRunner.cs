@@ -145,6 +145,14 @@ internal sealed class JobRunner : Extension, IJobEffects
         void Reply(RunNowReply reply) => Effects.Defer(() => answered(reply));
     }
 
+    /// <summary>Cancels the run at this member, if there is one. Any thread may call it, and gets the answer outside of any turn.</summary>
+    public void CancelRun(Action<RunNowReply> answered) =>
+        Effects.Post(() =>
+        {
+            Turns!.CancelRun(JobView, reply => Effects.Defer(() => answered(reply)));
+            Step();
+        });
+
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
         if (_stage == Stage.WaitingForMember)

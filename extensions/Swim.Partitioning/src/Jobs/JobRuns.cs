@@ -110,6 +110,21 @@ internal sealed class JobRuns
         _effects.Hint(SwimHintKind.JobFails, null);
     }
 
+    /// <summary>Cancels the run for a caller, which gets null if there is none.</summary>
+    public void CancelOnRequest(JobView view, Action<JobRunRecord?> answered)
+    {
+        if (Active is not { } run)
+        {
+            answered(null);
+            return;
+        }
+
+        run.CancelOnRequest(view.Elapsed, answered);
+
+        // The process may be restarted before the run ends, and the successor must not repeat it either.
+        SkipIfCancelRequested(run, view.Elapsed, view.Now);
+    }
+
     /// <summary>The run returned, or threw this.</summary>
     public void Ended(Exception? fault, TimeSpan elapsed, DateTimeOffset now)
     {
@@ -121,9 +136,25 @@ internal sealed class JobRuns
         _history.Add(record);
         _effects.Count(record);
         _effects.Hint(SwimHintKind.JobOverdue, null);
+        SkipIfCancelRequested(run, elapsed, now);
         Conclude(run, record, failure, wasCancelled, elapsed, now);
+
+        if (run.IsCancelRequested && _schedule is null && !wasCancelled)
+        {
+            (Phase, SettledAt) = (JobPhase.Waiting, elapsed + _options.SettleTime);
+        }
+
+        run.AnswerCancellers(record);
         run.Requests?.ForEach(ended => ended(new RunNowReply(null, record)));
         Lease?.EndRun();
+    }
+
+    private void SkipIfCancelRequested(ActiveRun run, TimeSpan elapsed, DateTimeOffset now)
+    {
+        if (run is { IsCancelRequested: true, Planned: not null })
+        {
+            _schedule!.Skip(elapsed, now);
+        }
     }
 
     /// <summary>Logs the end of a run, and decides what follows it.</summary>
@@ -144,11 +175,7 @@ internal sealed class JobRuns
 
         if (record.Outcome == JobOutcome.Cancelled)
         {
-            _log.Cancelled(
-                run.Planned is null
-                    ? _election.Reason!
-                    : "the member that takes it over runs it again, for a later time if one is due by then"
-            );
+            _log.Cancelled(run, _election.Reason);
         }
         else if (failure is null)
         {

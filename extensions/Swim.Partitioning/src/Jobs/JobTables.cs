@@ -37,6 +37,7 @@ internal static class JobTables
         new("scheduleText", "Schedule"),
         new("recentRuns", "Recent runs", PageColumnKind.Timeline) { Tones = OutcomeTones },
         new(JobsPage.RunAction, "Run now", PageColumnKind.Action),
+        new(JobsPage.CancelAction, "Cancel run", PageColumnKind.Action),
         new("lastError", "Last error", PageColumnKind.Detail),
     ];
 
@@ -152,6 +153,7 @@ internal static class JobTables
             ["lastErrorAt"] = failure?.StartedAt,
             ["recentRuns"] = ArrayOf(runs.Select(RunRow)),
             [JobsPage.RunAction] = report is null ? null : job.Name,
+            [JobsPage.CancelAction] = job.Running is not null || judged.Status == "overdue" ? job.Name : null,
         };
     }
 

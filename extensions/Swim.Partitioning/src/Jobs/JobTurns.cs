@@ -112,7 +112,8 @@ internal sealed class JobTurns
         wait = _options.Schedule is null || wait < longest ? wait : longest;
         _expectedBy = view.Now + wait + MaxWait;
         var untilOverdue = _runs.Phase == JobPhase.Running ? _runs.Active!.Watch(view) : null;
-        return new[] { wait, untilOverdue, _runs.Write(view.Elapsed, _isStopping) }.Min();
+        var untilIgnored = _runs.Active?.WatchCancellation(view.Elapsed);
+        return new[] { wait, untilOverdue, untilIgnored, _runs.Write(view.Elapsed, _isStopping) }.Min();
     }
 
     /// <summary>No run begins any more. One more step, after the last run has ended, tells the others of it.</summary>
@@ -170,6 +171,13 @@ internal sealed class JobTurns
         UsesLease
             ? TimeSpan.FromTicks(Math.Clamp(view.Calm.Ticks, MaxWait.Ticks, MaxIdleWait.Ticks))
             : MaxWait;
+
+    /// <summary>Cancels the run, if there is one, and answers when it has ended or has ignored that for a while.</summary>
+    public void CancelRun(JobView view, Action<RunNowReply> answered)
+    {
+        var refusal = HasTurn ? null : _election.Reason ?? "this member has not started";
+        _runs.CancelOnRequest(view, run => answered(new RunNowReply(refusal, run, AcknowledgesCancel: true)));
+    }
 
     private bool TryLoseTurn()
     {

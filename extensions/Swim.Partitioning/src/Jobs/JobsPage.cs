@@ -9,6 +9,7 @@ internal sealed class JobsPage : IDashboardPage
 {
     public const string PageName = "jobs";
     public const string RunAction = "run";
+    public const string CancelAction = "cancel";
 
     // The pages of other members ask for this, and no button does.
     private const string ListAction = "own-list";
@@ -49,9 +50,10 @@ internal sealed class JobsPage : IDashboardPage
         (action, argument) switch
         {
             (RunAction, not "") => RunAsync(argument, cancellationToken),
+            (CancelAction, not "") => CancelAsync(argument, cancellationToken),
             (ListAction, _) => Task.FromResult(OwnList()),
             _ => throw new ArgumentException(
-                "The only action of the page jobs is run, with the name of a job."
+                "The actions of the page jobs are run and cancel, with the name of a job."
             ),
         };
 
@@ -75,6 +77,28 @@ internal sealed class JobsPage : IDashboardPage
         }
     }
 
+    private async Task<PageActionResult> CancelAsync(string name, CancellationToken stop)
+    {
+        try
+        {
+            var run =
+                await ClusterJob.CancelRunAsync(_cluster, name, stop).ConfigureAwait(false)
+                ?? throw new InvalidOperationException($"The job {name} has no run in progress.");
+            return new PageActionResult(
+                run.Outcome != JobOutcome.Running,
+                Describe(name, run),
+                JobTables.RunRow(run)
+            );
+        }
+        catch (SwimMessageException exception)
+        {
+            throw new InvalidOperationException(
+                $"It is not known whether the job {name} was cancelled. {exception.Message}",
+                exception
+            );
+        }
+    }
+
     private static string Describe(string name, JobRunRecord run)
     {
         var member = JobStanding.MemberOf(run);
@@ -83,6 +107,8 @@ internal sealed class JobsPage : IDashboardPage
         {
             JobOutcome.Succeeded => $"The job {name} has succeeded at {member}.",
             JobOutcome.Cancelled => $"The job {name} was cancelled at {member}.",
+            JobOutcome.Running =>
+                $"The job {name} still runs at {member}, because it ignores its CancellationToken. Only a restart of that member can force it to end.",
             _ => $"The job {name} has failed at {member}. {run.Error}",
         };
     }

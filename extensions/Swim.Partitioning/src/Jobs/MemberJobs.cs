@@ -97,6 +97,10 @@ internal sealed class MemberJobs(IMemberContext member)
         {
             answered(null);
         }
+        else if (request.Cancels)
+        {
+            runner.CancelRun(answered);
+        }
         else
         {
             runner.Ask(request.Runs, answered);

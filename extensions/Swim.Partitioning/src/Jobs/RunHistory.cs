@@ -5,7 +5,7 @@ namespace Swim.Partitioning;
 
 /// <summary>A schedule, and since when it applies. Times before that were not missed.</summary>
 /// <param name="Text">The schedule with its time zone.</param>
-/// <param name="Since">When it replaced another; null if none is known.</param>
+/// <param name="Since">When it replaced another, or when a run was last cancelled on request; null if neither is known.</param>
 internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
 {
     /// <summary>Reads the line of a last-run file: <c>schedule TIME TEXT</c>, with a dash for no time.</summary>
@@ -164,12 +164,14 @@ internal sealed class RunHistory(IJobEffects effects)
 /// <param name="Name">The name of the job.</param>
 /// <param name="Kind">If the caller has the job too, its <see cref="JobIdentity.Kind"/>.</param>
 /// <param name="Runs">Whether the member is to run it, and not only to say whether it could.</param>
-internal sealed record RunNowRequest(string Name, string? Kind, bool Runs);
+/// <param name="Cancels">Whether the member is to cancel its run. Members of earlier releases ignore that, and say whether they could run it.</param>
+internal sealed record RunNowRequest(string Name, string? Kind, bool Runs, bool Cancels = false);
 
 /// <summary>The answer to a <see cref="RunNowRequest"/>, from a member that has the job.</summary>
 /// <param name="Refusal">Why it cannot run the job; null if it can.</param>
-/// <param name="Run">The run, if it was asked for one.</param>
-internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run);
+/// <param name="Run">The run, if it was asked for one or has cancelled one.</param>
+/// <param name="AcknowledgesCancel">Whether it has understood <see cref="RunNowRequest.Cancels"/>.</param>
+internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run, bool AcknowledgesCancel = false);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

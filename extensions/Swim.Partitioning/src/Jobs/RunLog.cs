@@ -32,8 +32,15 @@ internal sealed class RunLog(JobIdentity job, ILogger logger)
         }
     }
 
-    public void Cancelled(string reason)
+    /// <param name="run">The run.</param>
+    /// <param name="lossOfTurn">Why this member has no turn, if it has none.</param>
+    public void Cancelled(ActiveRun run, string? lossOfTurn)
     {
+        var reason =
+            run.IsCancelRequested ? "that was asked for"
+            : run.Planned is null ? lossOfTurn!
+            : "the member that takes it over runs it again, for a later time if one is due by then";
+
         if (job.IsLeader)
         {
             JobLog.NoLongerLeads(logger, job.Name, reason);

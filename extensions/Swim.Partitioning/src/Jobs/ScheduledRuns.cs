@@ -35,6 +35,7 @@ internal sealed class ScheduledRuns(
     private DateTimeOffset? _startedAt;
     private DateTimeOffset _loggedDue;
     private DateTimeOffset _retryAt;
+    private DateTimeOffset? _skippedUntil;
     private string _keyName = "";
 
     /// <summary>The last run that is known to have succeeded.</summary>
@@ -114,8 +115,19 @@ internal sealed class ScheduledRuns(
         var now = _time.Now;
         var doubled = options.SettleTime * Math.Pow(2, Math.Min(failures - 1, 20));
         var wait = failures == 1 ? options.SettleTime : Min(doubled, MaxRetryWait);
-        _loggedDue = _retryAt = Min(now + wait, NextAfter(now));
+        _loggedDue = _retryAt = _skippedUntil >= now ? NextAfter(now) : Min(now + wait, NextAfter(now));
         JobLog.RunFailed(logger, fault, name, _retryAt);
+    }
+
+    /// <summary>
+    /// Gives up all times until now, by letting the schedule begin anew. That reaches the other members and the last-run file, also those of
+    /// earlier releases, and does not count as a success.
+    /// </summary>
+    public void Skip(TimeSpan elapsed, DateTimeOffset clock)
+    {
+        _time.Advance(clock, elapsed);
+        _skippedUntil = _time.Now;
+        ScheduleSince(_time.Now);
     }
 
     public void ForgetFailures() => (_retryAt, _loggedDue) = (default, default);
@@ -144,6 +156,9 @@ internal sealed class ScheduledRuns(
             known?.Text == text
                 ? known
                 : new ScheduleMark(text, known is null ? null : Min(_startedAt ?? now, now));
+
+        // The write of another member may have replaced the one with the skipped times.
+        own = _skippedUntil is null || own.Since >= _skippedUntil ? own : own with { Since = _skippedUntil };
         history.Set(own);
         return own.Since;
     }

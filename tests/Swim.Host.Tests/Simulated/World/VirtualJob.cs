@@ -25,6 +25,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     public double RunSeconds { get; set; } = 1e6;
     public double CancelSeconds { get; set; }
 
+    /// <summary>What a run throws when it is cancelled.</summary>
+    public Exception CancelFault { get; set; } = new OperationCanceledException();
+
     /// <summary>The numbers of the runs that throw, from 1.</summary>
     public int[] Failing { get; set; } = [];
 
@@ -105,6 +108,15 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             return answer!;
         }
 
+        /// <summary>Cancels the run on request, and waits for the answer.</summary>
+        public RunNowReply CancelRun()
+        {
+            RunNowReply? answer = null;
+            Runner.CancelRun(reply => answer = reply);
+            _cluster.Within(6, () => answer is not null);
+            return answer!;
+        }
+
         SavedRun ILastRunFile.Load() => new(_machine.LastRunFile, _machine.ScheduleInFile);
 
         bool ILastRunFile.TrySave(RunMark mark, ScheduleMark? schedule)
@@ -136,7 +148,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             void Cancelled()
             {
                 run.CancelledAt = run.EndedAt is null ? _cluster.Seconds : null;
-                EndAfter(Job.CancelSeconds, new OperationCanceledException());
+                EndAfter(Job.CancelSeconds, Job.CancelFault);
             }
 
             void EndAfter(double seconds, Exception? fault) =>

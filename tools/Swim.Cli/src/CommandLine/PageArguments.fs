@@ -7,6 +7,7 @@ open Argu
 type JobsArgument =
     | [<MainCommand; Unique>] Name of NAME: string
     | [<Unique>] Run of JOB: string
+    | [<Unique>] Cancel of JOB: string
     | [<Unique>] Agent of URL: string
     | [<Unique>] Json
 
@@ -15,6 +16,7 @@ type JobsArgument =
             match this with
             | Name _ -> "only the jobs with this text in their name"
             | Run _ -> "run this job now, and wait for its end"
+            | Cancel _ -> "cancel the run of this job that is in progress"
             | Agent _ -> SharedUsage.Agent
             | Json -> "print JSON instead of text"
 

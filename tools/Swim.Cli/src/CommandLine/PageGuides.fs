@@ -11,9 +11,16 @@ module PageGuides =
             About =
                 "Shows the jobs and leaders of a cluster: who holds each, its schedule, its recent\n\
                  runs and its last error. With --run it runs a job at its holder, and exits with 1\n\
-                 if that run fails. Ctrl+C ends the wait, but not the run."
+                 if that run fails. Ctrl+C ends the wait, but not the run. With --cancel it\n\
+                 cancels a run, and exits with 1 if none has ended within five seconds."
             Examples = [ "swim jobs"; "swim jobs report --json"; "swim jobs --run nightly-report" ]
-            Usages = [ "NAME", "swim jobs report"; "--run", "--run nightly-report" ] @ usages
+            Usages =
+                [
+                    "NAME", "swim jobs report"
+                    "--run", "--run nightly-report"
+                    "--cancel", "--cancel nightly-report"
+                ]
+                @ usages
         }
 
     let private caches =

@@ -104,12 +104,18 @@ module PageCommands =
             return print query page
         }
 
-    let private runJobAsync (agent: string option) (job: string) (isJson: bool) stop : Task<int> =
+    let private actAsync
+        (agent: string option)
+        (action: string)
+        (job: string)
+        (isJson: bool)
+        stop
+        : Task<int> =
         task {
             use client = AgentClient.Parse agent
 
             let! result =
-                client.PostAsync("pages/jobs/run", [ "argument", job ], "", TimeSpan.FromDays 1.0, stop)
+                client.PostAsync($"pages/jobs/{action}", [ "argument", job ], "", TimeSpan.FromDays 1.0, stop)
 
             if isJson then
                 Console.Out.WriteLine(PageField.text "data" result)
@@ -139,16 +145,26 @@ module PageCommands =
             return ExitCode.success
         }
 
-    /// Prints the jobs or runs one, and returns the exit code.
+    /// Prints the jobs or acts on one, and returns the exit code.
     let jobsAsync (arguments: ParseResults<JobsArgument>) (stop: CancellationToken) : Task<int> =
         let agent = arguments.TryGetResult JobsArgument.Agent
         let isJson = arguments.Contains JobsArgument.Json
 
-        match arguments.TryGetResult JobsArgument.Run, arguments.TryGetResult JobsArgument.Name with
-        | Some job, None -> runJobAsync agent job isJson stop
-        | Some _, Some _ ->
-            Fail.usage "--run takes the name of the job itself; type swim jobs --run nightly-report"
-        | None, name ->
+        let actions =
+            arguments.GetAllResults()
+            |> List.choose (function
+                | JobsArgument.Run job -> Some("run", job)
+                | JobsArgument.Cancel job -> Some("cancel", job)
+                | _ -> None)
+
+        match actions, arguments.TryGetResult JobsArgument.Name with
+        | [ action, job ], None -> actAsync agent action job isJson stop
+        | [ action, _ ], Some _ ->
+            Fail.usage
+                $"--{action} takes the name of the job itself; type swim jobs --{action} nightly-report"
+        | (first, _) :: (second, _) :: _, _ ->
+            Fail.usage $"--{first} and --{second} exclude each other; type one of them"
+        | [], name ->
             let jobs =
                 { query "jobs" name isJson with
                     Tables = [ "jobs"; "leaders"; "runs"; "statuses"; "holders" ]
