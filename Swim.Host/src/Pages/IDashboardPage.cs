@@ -120,4 +120,8 @@ public sealed record PageMember(IPEndPoint EndPoint, string? Name)
 /// <param name="Succeeded">Whether the action has achieved its purpose. If not, the tool exits with 1.</param>
 /// <param name="Text">A sentence for the reader.</param>
 /// <param name="Data">Further fields for scripts; null for none.</param>
-public sealed record PageActionResult(bool Succeeded, string Text, JsonObject? Data = null);
+public sealed record PageActionResult(bool Succeeded, string Text, JsonObject? Data = null)
+{
+    /// <summary>Lines that the browser and the tool show below the sentence, as they are.</summary>
+    internal IReadOnlyList<string> Lines { get; init; } = [];
+}

@@ -57,6 +57,9 @@ public sealed record PageColumn(string Field, string Title, PageColumnKind Kind 
 {
     /// <summary>The tone of each word, for the kinds <see cref="PageColumnKind.Status"/> and <see cref="PageColumnKind.Timeline"/>.</summary>
     public IReadOnlyDictionary<string, PageTone>? Tones { get; init; }
+
+    /// <summary>Whether its action changes nothing, so that the browser asks for no confirmation.</summary>
+    internal bool OnlyReads { get; init; }
 }
 
 /// <summary>The type of the values in a column, which decides how they are shown.</summary>

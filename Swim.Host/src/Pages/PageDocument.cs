@@ -52,6 +52,7 @@ internal static class PageDocument
             ["succeeded"] = result.Succeeded,
             ["text"] = result.Text,
             ["data"] = result.Data?.DeepClone(),
+            ["lines"] = ArrayOf(result.Lines.Select(line => JsonValue.Create(line))),
         };
 
     /// <summary>The entry of a page in the list of all pages.</summary>
@@ -109,6 +110,7 @@ internal static class PageDocument
             ["title"] = column.Title,
             ["kind"] = WordOf(column.Kind),
             ["tones"] = tones,
+            ["onlyReads"] = column.OnlyReads,
         };
     }
 }

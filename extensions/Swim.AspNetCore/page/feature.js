@@ -44,7 +44,7 @@ export class FeaturePage {
   /** @type {Content | null} */
   #content = null;
 
-  /** @type {{ tone: string, text: string } | null} */
+  /** @type {{ tone: string, text: string, lines?: string[] } | null} */
   #outcome = null;
 
   /** @type {Set<string>} The tables that show all their rows. */
@@ -112,7 +112,7 @@ export class FeaturePage {
 
     const problems = this.#problem ? [{ tone: "bad", text: this.#problem }] : [];
     fill(part("notes"), [...problems, ...(content?.troubles ?? [])], note);
-    fill(part("outcome"), this.#outcome ? [this.#outcome] : [], note);
+    fill(part("outcome"), this.#outcome ? [this.#outcome] : [], outcome);
     fill(part("gaps"), content?.unanswered.length || content?.notAsked ? [gapsOf(content)] : [], gaps);
     this.#drawTables(content, allowsControl);
 
@@ -183,8 +183,9 @@ export class FeaturePage {
    * @param {string | null} name
    */
   async #act(action, argument, name) {
-    const label = this.#content?.tables.flatMap((table) => table.columns).find(({ field }) => field === action)?.title;
-    if (!confirm(printable(`${label}: ${argument}?`))) return;
+    const column = this.#content?.tables.flatMap((table) => table.columns).find(({ field }) => field === action);
+    const label = column?.title;
+    if (!column?.onlyReads && !confirm(printable(`${label}: ${argument}?`))) return;
 
     this.#pending.add(keyOfAction(action, argument));
     this.#outcome = { tone: "neutral", text: `${label}: waiting for ${argument}…` };
@@ -195,8 +196,12 @@ export class FeaturePage {
 
     this.#pending.delete(keyOfAction(action, argument));
     if (name !== this.name) return;
-    this.#outcome = { tone: result.succeeded ? "good" : "bad", text: result.text };
+    const success = column?.onlyReads ? "neutral" : "good";
+    this.#outcome = { tone: result.succeeded ? success : "bad", text: result.text, lines: result.lines };
     this.#changed();
+
+    // The button may be far below the place of its answer.
+    if (column?.onlyReads) part("outcome").scrollIntoView({ block: "nearest" });
     this.#polling.again();
   }
 }
@@ -206,6 +211,16 @@ function note({ tone, text }) {
   const element = make("p", "banner marked", text);
   element.dataset.tone = styleOf(tone);
   return element;
+}
+
+/** @param {{ tone: string, text: string, lines?: string[] }} item */
+function outcome(item) {
+  if (!item.lines?.length) return note(item);
+
+  // Each line is made printable by itself, because that would also escape the line ends.
+  const lines = make("pre", "card lines");
+  lines.textContent = item.lines.map(printable).join("\n");
+  return fragmentOf([note(item), lines]);
 }
 
 /** @param {Content} content */

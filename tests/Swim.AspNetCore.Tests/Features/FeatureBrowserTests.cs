@@ -89,6 +89,8 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
             @"<b>job</b>\u202E has failed at web-1",
             Shop.HostileShown
         );
+        await page.ClickAsync("button[data-action=trace]");
+        await ShowsAsTextAsync("#feature-outcome pre", Shop.HostileShown, "NamedJob.RunAsync");
         await page.GotoAsync($"{url}#page/messages");
         await ShowsAsTextAsync("[data-table=topics]", @"<b>topic</b>\u202E");
         await page.GotoAsync($"{url}#page/ownership");

@@ -13,6 +13,9 @@ internal interface IJobEffects
     /// <summary>A run has ended.</summary>
     void Count(JobRunRecord run);
 
+    /// <summary>Keeps the stack trace of a run that has failed.</summary>
+    void KeepTrace(JobRunRecord run, Exception failure);
+
     /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
     void Hint(SwimHintKind kind, string? text);
 

@@ -201,6 +201,9 @@ internal sealed class JobRunner : Extension, IJobEffects
 
     void IJobEffects.Count(JobRunRecord run) => _metrics!.Ended(run);
 
+    void IJobEffects.KeepTrace(JobRunRecord run, Exception failure) =>
+        Effects.Defer(() => FailureTraces.Of(Member).Add(Job.Name, run.Error!, failure));
+
     void IJobEffects.Hint(SwimHintKind kind, string? text)
     {
         _hints[kind] = text;

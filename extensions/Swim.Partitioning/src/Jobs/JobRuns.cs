@@ -135,6 +135,12 @@ internal sealed class JobRuns
         _wasOverdue = run.IsOverdue;
         _history.Add(record);
         _effects.Count(record);
+
+        if (failure is not null)
+        {
+            _effects.KeepTrace(record, failure);
+        }
+
         _effects.Hint(SwimHintKind.JobOverdue, null);
         SkipIfCancelRequested(run, elapsed, now);
         Conclude(run, record, failure, wasCancelled, elapsed, now);

@@ -38,6 +38,7 @@ internal static class JobTables
         new("recentRuns", "Recent runs", PageColumnKind.Timeline) { Tones = OutcomeTones },
         new(JobsPage.RunAction, "Run now", PageColumnKind.Action),
         new(JobsPage.CancelAction, "Cancel run", PageColumnKind.Action),
+        new(JobsPage.TraceAction, "Stack trace", PageColumnKind.Action) { OnlyReads = true },
         new("lastError", "Last error", PageColumnKind.Detail),
     ];
 
@@ -59,7 +60,7 @@ internal static class JobTables
         new("seconds", "Took", PageColumnKind.Seconds),
         new("trigger", "Trigger"),
         new("attempt", "Attempt", PageColumnKind.Number),
-        new("error", "Error", PageColumnKind.Detail),
+        new("otherError", "Error", PageColumnKind.Detail),
     ];
 
     private static readonly PageColumn Count = new("count", "Jobs", PageColumnKind.Number);
@@ -68,11 +69,11 @@ internal static class JobTables
     public static (PageTable Jobs, PageTable Runs) Of(List<JudgedJob> jobs, PageRequest request)
     {
         var runs = jobs.ConvertAll(one => ClusterJob.RunsIn(request.Snapshot, one.Job.KeyName));
-        var latest = runs.SelectMany(own => own).OrderByDescending(run => run.StartedAt);
+        var latest = runs.SelectMany(RunRows).OrderByDescending(one => one.StartedAt);
 
         return (
             new("jobs", "Jobs", JobColumns, [.. jobs.Zip(runs, (one, own) => JobRow(one, own, request.Now))]),
-            new("runs", "Recent runs", RunColumns, [.. latest.Select(RunRow)])
+            new("runs", "Recent runs", RunColumns, [.. latest.Select(one => one.Row)])
             {
                 EmptyText = jobs.Count > 0 ? "No job has run yet." : null,
             }
@@ -126,6 +127,19 @@ internal static class JobTables
             ["error"] = run.Error,
         };
 
+    /// <summary>The row of the job shows its last error. Each other error is shown at the latest run that had it.</summary>
+    private static IEnumerable<(DateTimeOffset StartedAt, JsonObject Row)> RunRows(JobRunRecord[] runs)
+    {
+        HashSet<string?> shown = [null, runs.LastOrDefault(run => run.Error is not null)?.Error];
+
+        for (var index = runs.Length - 1; index >= 0; index--)
+        {
+            var row = RunRow(runs[index]);
+            row["otherError"] = shown.Add(runs[index].Error) ? runs[index].Error : null;
+            yield return (runs[index].StartedAt, row);
+        }
+    }
+
     private static JsonObject JobRow(JudgedJob judged, JobRunRecord[] runs, DateTimeOffset now)
     {
         var job = judged.Job;
@@ -153,6 +167,7 @@ internal static class JobTables
             ["lastErrorAt"] = failure?.StartedAt,
             ["recentRuns"] = ArrayOf(runs.Select(RunRow)),
             [JobsPage.RunAction] = report is null ? null : job.Name,
+            [JobsPage.TraceAction] = failure is null ? null : job.Name,
             [JobsPage.CancelAction] = job.Running is not null || judged.Status == "overdue" ? job.Name : null,
         };
     }

@@ -10,11 +10,12 @@ internal sealed class JobsPage : IDashboardPage
     public const string PageName = "jobs";
     public const string RunAction = "run";
     public const string CancelAction = "cancel";
+    public const string TraceAction = "trace";
 
     // The pages of other members ask for this, and no button does.
     private const string ListAction = "own-list";
 
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ISwimCluster _cluster;
     private readonly Func<JobReport[]> _ownJobs;
@@ -51,9 +52,11 @@ internal sealed class JobsPage : IDashboardPage
         {
             (RunAction, not "") => RunAsync(argument, cancellationToken),
             (CancelAction, not "") => CancelAsync(argument, cancellationToken),
+            (TraceAction, not "") => new JobErrors(_cluster, argument).GatherAsync(cancellationToken),
+            (JobErrors.OwnAction, _) => Task.FromResult(new JobErrors(_cluster, argument).Own()),
             (ListAction, _) => Task.FromResult(OwnList()),
             _ => throw new ArgumentException(
-                "The actions of the page jobs are run and cancel, with the name of a job."
+                "The actions of the page jobs are run, cancel and trace, with the name of a job."
             ),
         };
 

@@ -45,7 +45,7 @@ internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)
 /// <summary>The recent runs of a job. Each member adds its own to those of the state, so a write that replaces another loses nothing for long.</summary>
 internal sealed class RunHistory(IJobEffects effects)
 {
-    private const int MaxRuns = 10;
+    public const int MaxRuns = 10;
 
     // The state reaches all members of the cluster, so a job that runs every second does not write it for each run.
     private static readonly TimeSpan WritePause = TimeSpan.FromSeconds(2);
@@ -183,6 +183,7 @@ internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run, bool Ackn
 [JsonSerializable(typeof(JobState))]
 [JsonSerializable(typeof(JobReport[]))]
 [JsonSerializable(typeof(PackedJobs))]
+[JsonSerializable(typeof(FailureTrace[]))]
 [JsonSerializable(typeof(RunNowRequest))]
 [JsonSerializable(typeof(RunNowReply))]
 internal sealed partial class JobJson : JsonSerializerContext;

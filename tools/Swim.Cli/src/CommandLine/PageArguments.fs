@@ -8,6 +8,7 @@ type JobsArgument =
     | [<MainCommand; Unique>] Name of NAME: string
     | [<Unique>] Run of JOB: string
     | [<Unique>] Cancel of JOB: string
+    | [<Unique>] Trace of JOB: string
     | [<Unique>] Agent of URL: string
     | [<Unique>] Json
 
@@ -17,6 +18,7 @@ type JobsArgument =
             | Name _ -> "only the jobs with this text in their name"
             | Run _ -> "run this job now, and wait for its end"
             | Cancel _ -> "cancel the run of this job that is in progress"
+            | Trace _ -> "print each recent error of this job with its stack trace"
             | Agent _ -> SharedUsage.Agent
             | Json -> "print JSON instead of text"
 

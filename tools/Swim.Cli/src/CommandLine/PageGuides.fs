@@ -19,6 +19,7 @@ module PageGuides =
                     "NAME", "swim jobs report"
                     "--run", "--run nightly-report"
                     "--cancel", "--cancel nightly-report"
+                    "--trace", "--trace nightly-report"
                 ]
                 @ usages
         }

@@ -122,6 +122,9 @@ module PageCommands =
             else
                 Prose.print (Printable.text (PageField.text "text" result))
 
+                for line in PageField.items "lines" result do
+                    Console.Out.WriteLine(Printable.text (line.ToString()))
+
             return
                 if PageField.isTrue "succeeded" result then
                     ExitCode.success
@@ -155,6 +158,7 @@ module PageCommands =
             |> List.choose (function
                 | JobsArgument.Run job -> Some("run", job)
                 | JobsArgument.Cancel job -> Some("cancel", job)
+                | JobsArgument.Trace job -> Some("trace", job)
                 | _ -> None)
 
         match actions, arguments.TryGetResult JobsArgument.Name with
