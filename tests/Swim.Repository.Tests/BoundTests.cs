@@ -41,6 +41,7 @@ public sealed class BoundTests
         "StateWrites.cs: written.Task",
         // What is waited for has a token or a timeout of its own.
         "RemovalSender.cs: publishing",
+        "ReportedJobs.cs: fetch(member)",
         "ClosedPorts.cs: socket.ReceiveAsync(newbyte[1],timeout)",
         "SwimService.Stopping.cs: finishing",
         "ClosedPorts.cs: Task.WhenAll(checks)",

@@ -35,6 +35,27 @@ internal sealed class DecisiveRuns
         return ClusterJob.AsSeenIn(snapshot, known.Runs);
     }
 
+    /// <summary>The names in the keys of all states that may hold runs.</summary>
+    public static IEnumerable<string> KeyNamesIn(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var prefix = JobState.KeyOf("");
+
+        return from state in snapshot.States
+            where state.Key.StartsWith(prefix, StringComparison.Ordinal)
+            select state.Key[prefix.Length..];
+    }
+
+    /// <summary>Parses all states that have changed.</summary>
+    public void Refresh(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        Prune(snapshot);
+
+        foreach (var keyName in KeyNamesIn(snapshot))
+        {
+            In(snapshot, keyName);
+        }
+    }
+
     /// <summary>Forgets the jobs whose states have been removed.</summary>
     public void Prune(SwimSnapshot<NodeIdentity> snapshot)
     {

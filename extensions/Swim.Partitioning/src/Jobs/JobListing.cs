@@ -68,12 +68,7 @@ internal static class JobListing
         DecisiveRuns decisive
     )
     {
-        var prefix = JobState.KeyOf("");
-        var recorded =
-            from state in request.Snapshot.States
-            where state.Key.StartsWith(prefix, StringComparison.Ordinal)
-            select state.Key[prefix.Length..];
-        decisive.Prune(request.Snapshot);
+        var recorded = DecisiveRuns.KeyNamesIn(request.Snapshot);
 
         // A leadership is recorded as a run too. Only a schedule or a finished run shows that a state without reports is that of a job.
         return from key in reported.Keys.Concat(recorded.Where(key => !reported.ContainsKey(key)))

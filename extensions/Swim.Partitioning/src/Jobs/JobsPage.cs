@@ -37,10 +37,13 @@ internal sealed class JobsPage : IDashboardPage
 
     public async ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)
     {
-        var (jobs, unread) = await _reported
-            .ReadAsync(request.Reports, cancellationToken)
-            .ConfigureAwait(false);
-        return JobListing.Of(request, jobs, unread, DecisiveRuns.Of(_cluster.GetContext()));
+        var reading = _reported.ReadAsync(request.Reports, cancellationToken);
+
+        // The first reading of thousands of states takes long, so it is done while the lists are on their way.
+        var runs = DecisiveRuns.Of(_cluster.GetContext());
+        runs.Refresh(request.Snapshot);
+        var (jobs, unread) = await reading.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return JobListing.Of(request, jobs, unread, runs);
     }
 
     public Task<PageActionResult> ActAsync(
