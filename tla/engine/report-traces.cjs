@@ -5,7 +5,7 @@
 const { CannotRun } = require("./cannot-run.cjs");
 const { corruptions } = require("./corrupt.cjs");
 const { hasTlc, prepare } = require("./find-engines.cjs");
-const { follow, followEach, told } = require("./follow.cjs");
+const { follow, followEach, told } = require("./member-refusal.cjs");
 const { isOfDefaults, readTraces } = require("./trace-lines.cjs");
 
 /// TLC if it is available, or else tla-checker. tla-checker follows many short traces in one process.
