@@ -310,7 +310,7 @@ UnknownGapsHaveACause ==
         \/ IsTopic /\ "receiver" \notin Informed
 
 (* R20.5.  Gaps, Started, Echo and Farewell need no room. *)
-TheBufferIsBounded == Len(SelectSeq(sender.box, LAMBDA record : record.kind = "message")) <= Room
+TheBufferIsBounded == MessagesIn(sender.box) * Weight < Room + Weight
 
 (* R20.6 *)
 EndsAreMarked == receiver.source = "none" \/ receiver.presence # "present" => ~receiver.seen.awaitsMark

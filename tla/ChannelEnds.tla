@@ -7,7 +7,8 @@ EXTENDS Naturals, Sequences
 
 CONSTANTS
     IsTopic,    \* whether the messages are published, or else sent directly
-    Room,       \* the records at which the buffer is full
+    Room,       \* the load at which the buffer is full
+    Weight,     \* what a message adds to that load; any other record adds 1
     Fix         \* the parts of the rules that hold: "keepStarted", "endFeed", "holdEcho"
 
 VARIABLES
@@ -62,7 +63,12 @@ NewSender(epoch, last, isStopping) ==
 
 NeedsConnection(s) == s.box # <<>> \/ s.isFed \/ s.waiters # <<>> \/ s.missed > 0
 
-AppendRecord(s, record) == [s EXCEPT !.box = Append(@, record), !.isFull = @ \/ Len(s.box) + 1 >= Room]
+MessagesIn(box) == Len(SelectSeq(box, LAMBDA record : record.kind = "message"))
+
+Load(box) == Len(box) + (Weight - 1) * MessagesIn(box)
+
+AppendRecord(s, record) ==
+    [s EXCEPT !.box = Append(@, record), !.isFull = @ \/ Load(Append(s.box, record)) >= Room]
 
 (* R20.5 *)
 ReportMissed(s) == IF s.missed = 0 THEN s ELSE AppendRecord([s EXCEPT !.missed = 0], Gap(s.missed))
@@ -92,7 +98,7 @@ AdmitWhileRoom(s) ==
     ELSE IF s.waiters = <<>> THEN ReportMissed(s)
     ELSE AdmitWhileRoom(RemoveWaiter(Admit(s, s.waiters[1].id), 1, 0))
 
-AdmitWaiters(s) == AdmitWhileRoom([s EXCEPT !.isFull = @ /\ 2 * Len(s.box) > Room])
+AdmitWaiters(s) == AdmitWhileRoom([s EXCEPT !.isFull = @ /\ 2 * Load(s.box) > Room])
 
 (* R20.4.  A Started names the last publish that the receiver missed, where the code gives its age. *)
 StartFeed(s) ==
@@ -139,7 +145,9 @@ Acknowledge(s, count) ==
 
 Unsent(s) == SubSeq(s.box, s.next - s.first + 1, Len(s.box))
 
-TakeUnsent(s) == [s EXCEPT !.next = s.first + Len(s.box), !.transmitted = s.first + Len(s.box)]
+TakeSome(s, count) == [s EXCEPT !.next = @ + count, !.transmitted = Max(@, s.next + count)]
+
+TakeUnsent(s) == TakeSome(s, Len(Unsent(s)))
 
 ResumeOf(end, count) == [kind |-> "resume", epoch |-> end.epoch, known |-> end.peerEpoch, count |-> count]
 

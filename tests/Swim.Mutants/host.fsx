@@ -1,8 +1,9 @@
 // Compiles the libraries with each mistake of host.txt behind a switch, and expects the named tests to fail with it.
 // After a build of the solution:
 //
-//     dotnet fsi tests/Swim.Mutants/host.fsx [--list FILE] [--workers N] [WORD...]
+//     dotnet fsi tests/Swim.Mutants/host.fsx [--list FILE] [--traces] [--workers N] [WORD...]
 //
+// With --traces it tries those of traces.txt, and expects a model to refuse the traces that the named test writes.
 // With words, only the mistakes whose first line contains one of them are tried, for example those of one file.
 #load "Mutants.fs"
 
@@ -14,21 +15,27 @@ open System.Text.RegularExpressions
 open System.Threading.Tasks
 open Swim.Mutants.Mutants
 
-type Options = { List: string; Workers: int; Words: string list }
+type Options = { List: string; Traces: bool; Workers: int; Words: string list }
 
 let rec parseOptions (arguments: string list) : Options =
     match arguments with
     | [] ->
         {
             List = $"{__SOURCE_DIRECTORY__}/host.txt"
+            Traces = false
             // Many tests wait for a timer or a deadline, so there are more workers than cores.
             Workers = Environment.ProcessorCount + 1
             Words = []
         }
     | "--list" :: file :: rest -> { parseOptions rest with List = file }
+    | "--traces" :: rest ->
+        { parseOptions rest with
+            List = $"{__SOURCE_DIRECTORY__}/traces.txt"
+            Traces = true
+        }
     | "--workers" :: count :: rest -> { parseOptions rest with Workers = int count }
     | word :: _ when word.StartsWith "--" ->
-        failwith $"{word} is no option. Write [--list FILE] [--workers N] [WORD...]"
+        failwith $"{word} is no option. Write [--list FILE] [--traces] [--workers N] [WORD...]"
     | word :: rest ->
         let options = parseOptions rest
         { options with Words = word :: options.Words }
@@ -224,17 +231,8 @@ let build () : unit =
 
     write $"{room}/Mutants.slnx" $"<Solution>{String.Concat projects}</Solution>"
 
-    let arguments =
-        [
-            "build"
-            $"{room}/Mutants.slnx"
-            "--nodeReuse:false"
-            "-m:1"
-            "-v:q"
-            "-clp:ErrorsOnly"
-        ]
-
-    use child = Process.Start("dotnet", arguments)
+    let flags = [ "--nodeReuse:false"; "-m:1"; "-v:q"; "-clp:ErrorsOnly" ]
+    use child = Process.Start("dotnet", [ "build"; $"{room}/Mutants.slnx" ] @ flags)
     child.WaitForExit()
 
     if child.ExitCode <> 0 then
@@ -270,7 +268,12 @@ type Outcome =
 type Worker(suite: string, deadlineSeconds: int) =
     let start = ProcessStartInfo("dotnet", [ $"{copyFolder suite}/{suite}.Tests.dll" ])
 
+    let traces = $"{room}/traces/{Guid.NewGuid():N}"
+
     do
+        if options.Traces then
+            start.Environment["SWIM_TRACES"] <- traces
+
         start.RedirectStandardInput <- true
         start.RedirectStandardOutput <- true
         start.Environment["DOTNET_STARTUP_HOOKS"] <- "Swim.TestKit"
@@ -283,6 +286,9 @@ type Worker(suite: string, deadlineSeconds: int) =
         | null -> String.Join('\n', List.rev lines)
         | line when line.StartsWith "[END]" -> String.Join('\n', List.rev (line :: lines))
         | line -> readAnswer (line :: lines)
+
+    /// The folder into which the tests write their traces.
+    member _.Traces: string = traces
 
     /// Runs tests with a mistake, or with none for 0. Of a class, only the quick tests run.
     member _.Run(mistake: int, tests: string list) : Outcome =
@@ -342,6 +348,34 @@ let judge (worker: Worker) (trial: Trial) : Verdict =
         | Passed -> Survived
         | Broken output -> Unclear $"The tests did not run to their end:\n{output}"
 
+/// A mistake is caught if the model refuses a trace that was written with it. Whether the test passes plays no part.
+/// `.ci/run` has shown before that the traces without a mistake are followed.
+let judgeByModel (worker: Worker) (trial: Trial) : Verdict =
+    worker.Run(trial.Number, trial.Tests) |> ignore
+    let arguments = [ $"{root}/tla/check"; "--traces"; worker.Traces; "--engine"; "tla-checker" ]
+    use check = Process.Start(ProcessStartInfo("node", arguments, RedirectStandardOutput = true))
+
+    let rec firstRefusal () : Verdict =
+        match check.StandardOutput.ReadLine() with
+        | null ->
+            check.WaitForExit()
+
+            if check.ExitCode = 0 then
+                Survived
+            else
+                Unclear "The traces could not be followed."
+        | line when line.StartsWith "refused: " -> Caught line
+        | _ -> firstRefusal ()
+
+    let verdict = firstRefusal ()
+    check.Kill true
+    check.WaitForExit()
+
+    if Directory.Exists worker.Traces then
+        Directory.Delete(worker.Traces, true)
+
+    verdict
+
 let report (trial: Trial) (verdict: Verdict) (time: TimeSpan) : unit =
     let word, detail =
         match verdict with
@@ -355,6 +389,7 @@ let report (trial: Trial) (verdict: Verdict) (time: TimeSpan) : unit =
 /// Takes trials from the queue until it is empty, and returns the number of mistakes that were not caught.
 let work (queue: ConcurrentQueue<Trial>) : int =
     let workers = Collections.Generic.Dictionary<string, Worker>()
+    let judge = if options.Traces then judgeByModel else judge
     let mutable missed = 0
     let mutable trial = Unchecked.defaultof<Trial>
 

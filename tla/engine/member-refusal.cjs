@@ -1,17 +1,11 @@
-// Follows traces with SwimTrace, and reports in one line where they are no steps of the spec.
+// Says in the words of the trace where SwimTrace has refused the lines of members, and why.
 
 "use strict";
 
-const fs = require("node:fs");
-const path = require("node:path");
 const { CannotRun } = require("./cannot-run.cjs");
-const { readModels, writeConfiguration } = require("./configurations.cjs");
-const { runTlaChecker, runTlc, withModules } = require("./run-engines.cjs");
 const { lastValue } = require("./tla-value.cjs");
-const { traceData } = require("./trace-data.cjs");
-const { Refused, isOfDefaults, packetPart, PACKET_FIELDS } = require("./trace-lines.cjs");
+const { packetPart, PACKET_FIELDS } = require("./trace-lines.cjs");
 
-const modelCalled = (name) => readModels().find(({ model }) => model === name);
 const NOT_SENT = "no such packet was sent"; // as SwimTrace has it
 
 // ---- the numbers of the model, back in the words of the trace
@@ -73,59 +67,4 @@ function refusal(data, got) {
   };
 }
 
-// ---- following
-
-function dataOf(files, engine) {
-  try {
-    return traceData(files, engine);
-  } catch (error) {
-    if (!(error instanceof Refused)) throw error;
-    return { refused: { place: error.place, part: error.part, why: error.why } };
-  }
-}
-
-function judge(data, got, engine) {
-  if (got.result === "fail") return refusal(data, got);
-
-  // Each line is one state. With any other number of states some line was skipped.
-  if (got.states !== data.lines + 1) throw new CannotRun(`${engine} gave ${got.states} states for ${data.lines} lines`);
-  return null;
-}
-
-/// Follows each of the traces in `copies`, and gives the first line of each that is refused, or null.
-async function followEach(copies, { engine, jar }, name) {
-  const model = modelCalled(isOfDefaults(copies[0]) ? "SwimTrace" : "SwimTraceFoca");
-  const datas = copies.map((files) => dataOf(files, engine));
-  const refused = datas.map((data) => data.refused ?? null);
-  const open = datas.filter((data) => !data.refused);
-  await withModules(model, async (folder) => {
-    const cfgs = open.map(({ constants, written }, index) => {
-      const sized = { ...model, constants: { ...model.constants, ...constants } };
-      return writeConfiguration(path.join(folder, `trace${index}`), sized, written);
-    });
-    const note = (data, got) => (refused[datas.indexOf(data)] = judge(data, got, engine));
-    const writeData = (data) => fs.writeFileSync(path.join(folder, "TraceData.tla"), data.module);
-    if (engine === "tlc") {
-      for (const [index, data] of open.entries()) {
-        writeData(data);
-        note(data, await runTlc(jar, folder, model, cfgs[index], name));
-      }
-    } else if (open.length > 0) {
-      writeData(open[0]); // the data is in the configurations
-      const all = await runTlaChecker(folder, model, cfgs, name);
-      open.forEach((data, index) => note(data, all[index]));
-    }
-  });
-  return refused;
-}
-
-/// Follows the traces in `files`: how many lines there are, and the first that is refused, if any.
-async function follow(files, able, name) {
-  const begin = Date.now();
-  const [refused] = await followEach([files], able, name);
-  return { lines: files.flat().length, refused, seconds: (Date.now() - begin) / 1000 };
-}
-
-const told = ({ place, part, why }) => `${place.file}:${place.line}: ${place.at} ${place.op}: ${part}: ${why}`;
-
-module.exports = { follow, followEach, told };
+module.exports = { refusal };

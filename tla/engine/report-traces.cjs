@@ -3,10 +3,10 @@
 "use strict";
 
 const { CannotRun } = require("./cannot-run.cjs");
-const { corruptions } = require("./corrupt.cjs");
 const { hasTlc, prepare } = require("./find-engines.cjs");
-const { follow, followEach, told } = require("./member-refusal.cjs");
-const { isOfDefaults, readTraces } = require("./trace-lines.cjs");
+const { follow, followEach, told } = require("./follow.cjs");
+const { kindOf, runsIn } = require("./trace-kinds.cjs");
+const { readTraces } = require("./trace-lines.cjs");
 
 /// TLC if it is available, or else tla-checker. tla-checker follows many short traces in one process.
 async function chooseEngine(wanted, corrupt) {
@@ -42,7 +42,7 @@ async function reportFollowed(clusters, able, asJson) {
 function shortestCorruptions(clusters) {
   const copies = new Map();
   for (const files of clusters.toSorted((one, other) => one.flat().length - other.flat().length)) {
-    for (const each of corruptions(files)) {
+    for (const each of kindOf(files).corruptions(files)) {
       if (!copies.get(each.field)?.copy) copies.set(each.field, each);
     }
   }
@@ -51,8 +51,8 @@ function shortestCorruptions(clusters) {
 
 /// Every copy that is wrong in one place must be refused. Fields that the traces do not have cannot be tried.
 async function reportCorrupted(clusters, able, asJson) {
-  if (new Set(clusters.map(isOfDefaults)).size > 1) {
-    throw new CannotRun("--corrupt takes traces of default members or of foca's order; name a folder with one kind");
+  if (new Set(clusters.map((files) => kindOf(files).model.model)).size > 1) {
+    throw new CannotRun("--corrupt takes traces that one model follows; name a folder with one kind");
   }
   const straight = (await followEach(clusters, able, "traces")).find(Boolean);
   if (straight) throw new CannotRun(`the traces themselves are refused: ${told(straight)}`);
@@ -79,7 +79,7 @@ async function reportCorrupted(clusters, able, asJson) {
 
 /// Whether all traces are followed; or, of corrupted copies, whether all are refused.
 async function reportTraces({ traces, corrupt, engine, json: asJson }) {
-  const clusters = readTraces(traces);
+  const clusters = readTraces(traces).flatMap(runsIn);
   const able = await chooseEngine(engine, corrupt);
   return corrupt ? reportCorrupted(clusters, able, asJson) : reportFollowed(clusters, able, asJson);
 }

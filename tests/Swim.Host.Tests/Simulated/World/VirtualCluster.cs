@@ -31,6 +31,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     /// <summary>Sees each datagram that arrives, with its sender and its receiver.</summary>
     public Action<VirtualMachine, VirtualMachine, byte[]>? Tap { get; set; }
 
+    /// <summary>Is called after each thing that happens while the cluster runs.</summary>
+    public Action? Happened { get; set; }
+
     public long Ticks { get; private set; }
 
     public double Seconds => TimeSpan.FromTicks(Ticks).TotalSeconds;
@@ -111,6 +114,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
             (atOnce, Ticks) = (next.At == Ticks ? atOnce + 1 : 0, next.At);
             Assert.True(atOnce < 100_000, "A member is due again and again, and no time passes.");
             _agenda.Dequeue()();
+            Happened?.Invoke();
         }
 
         SynchronizationContext.SetSynchronizationContext(context);

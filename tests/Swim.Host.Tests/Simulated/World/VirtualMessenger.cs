@@ -16,6 +16,9 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
     /// <summary>Sees each frame that it sends.</summary>
     public Action<byte[]>? Tap { get; set; }
 
+    /// <summary>Stands between the messenger and its sockets.</summary>
+    public ISocketObserver? Observer { get; set; }
+
     /// <summary>The messenger, for reading.</summary>
     public Messenger Logic
     {

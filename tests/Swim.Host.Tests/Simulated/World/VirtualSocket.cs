@@ -1,5 +1,15 @@
 namespace Swim.Host.Tests.Simulated;
 
+/// <summary>Sees the frames of a messenger, and what it is like before and after each.</summary>
+internal interface ISocketObserver
+{
+    /// <summary>Returns the frame that <paramref name="take"/> gets from the messenger, which is empty if there is none.</summary>
+    byte[] Write(VirtualSocket socket, Func<byte[]> take);
+
+    /// <summary>A frame has arrived, which <paramref name="give"/> hands to the messenger.</summary>
+    void Read(VirtualSocket socket, byte[] frame, Action<byte[]> give);
+}
+
 /// <summary>
 /// One end of a TCP connection on the simulated network. Bytes arrive in order and in pieces of any size, wait while the network is split,
 /// and fill a buffer while the other process is paused.
@@ -111,7 +121,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     {
         while (_bytesUnderWay < BufferBytes)
         {
-            var bytes = messenger.TakeOutput(Connection!).ToArray();
+            var bytes = owner.Observer?.Write(this, Take) ?? Take();
 
             if (bytes.Length == 0)
             {
@@ -124,6 +134,8 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
 
         _isBlocked = true;
+
+        byte[] Take() => messenger.TakeOutput(Connection!).ToArray();
     }
 
     private void Carry(byte[] bytes)
@@ -203,17 +215,26 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         {
             Connection = messenger.Accept(this, bytes.AsSpan(StreamConnection.PrefixSize));
         }
+        else if (owner.Observer is { } observer)
+        {
+            observer.Read(this, bytes, frame => ReadInPieces(messenger, frame));
+        }
         else
         {
-            for (var at = 0; at < bytes.Length && !IsClosed; )
-            {
-                var room = Connection.Frames.Room.Span;
-                var most = Math.Min(room.Length, bytes.Length - at);
-                var count = owner.Random.Next(4) == 0 ? owner.Random.Next(1, most + 1) : most;
-                bytes.AsSpan(at, count).CopyTo(room);
-                at += count;
-                messenger.Received(Connection, count);
-            }
+            ReadInPieces(messenger, bytes);
+        }
+    }
+
+    private void ReadInPieces(Messenger messenger, byte[] bytes)
+    {
+        for (var at = 0; at < bytes.Length && !IsClosed; )
+        {
+            var room = Connection!.Frames.Room.Span;
+            var most = Math.Min(room.Length, bytes.Length - at);
+            var count = owner.Random.Next(4) == 0 ? owner.Random.Next(1, most + 1) : most;
+            bytes.AsSpan(at, count).CopyTo(room);
+            at += count;
+            messenger.Received(Connection, count);
         }
     }
 
