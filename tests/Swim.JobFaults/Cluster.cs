@@ -1,3 +1,5 @@
+using Swim.LeaseModel;
+
 namespace Swim.JobFaults;
 
 /// <summary>The cluster has not done what a trial waited for.</summary>
@@ -117,6 +119,7 @@ internal sealed class Cluster(string name, int size, string logs) : ProcessClust
     {
         await Task.WhenAll(Members.Select(member => member.EndAsync(Signal.Kill)));
         await base.DisposeAsync();
+        LeaseTraces.save($"processes-{name}", Started.SelectMany(member => member.Traces));
         Network.Dispose();
         History.Dispose();
     }

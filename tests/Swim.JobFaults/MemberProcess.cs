@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
 
@@ -16,6 +17,7 @@ internal enum Signal
 internal sealed class MemberProcess : ChildProcess
 {
     private readonly History _history;
+    private readonly ConcurrentDictionary<string, ConcurrentQueue<string>> _traces = [];
     private volatile int _sees;
     private volatile bool _knowsHolder;
 
@@ -34,6 +36,9 @@ internal sealed class MemberProcess : ChildProcess
 
     /// <summary>Whether its job has heard from the holder. It would otherwise take the cluster for a new one if all others stopped.</summary>
     public bool KnowsHolder => _knowsHolder;
+
+    /// <summary>The lines of the trace of each lease, if SWIM_TRACES is set.</summary>
+    public IEnumerable<IEnumerable<string>> Traces => _traces.Values;
 
     public void Send(Signal signal)
     {
@@ -75,6 +80,14 @@ internal sealed class MemberProcess : ChildProcess
         {
             _sees = int.Parse(line[MemberService.SeesPrefix.Length..], CultureInfo.InvariantCulture);
             _history.Note($"{Name} {line}");
+        }
+        else if (line.StartsWith(MemberService.StepPrefix, StringComparison.Ordinal))
+        {
+            // A process that is killed may leave half a line.
+            if (line.Split(' ', 3) is [_, var job, var step] && step.Count('{') == step.Count('}') && step != "")
+            {
+                _traces.GetOrAdd(job, _ => []).Enqueue(step);
+            }
         }
         else
         {

@@ -1,19 +1,22 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Swim.Core.Leases;
 using Swim.Host;
+using Swim.LeaseModel;
 using Swim.Partitioning;
 
 namespace Swim.JobFaults;
 
 /// <summary>
-/// A service with default options and two jobs. It writes its history and the number of members that it sees to
-/// standard output, and logs to standard error.
+/// A service with default options and two jobs. It writes its history, the number of members that it sees and the
+/// steps of its leases to standard output, and logs to standard error.
 /// </summary>
 internal static class MemberService
 {
     public const string Command = "member";
     public const string SeesPrefix = "sees ";
+    public const string StepPrefix = "step ";
     public const string Endless = "endless";
     public const string Scheduled = "scheduled";
     public const int PeriodSeconds = 2;
@@ -28,10 +31,15 @@ internal static class MemberService
         builder
             .Services.AddSingleton(new Recorder(builder.Configuration["Process"]!))
             .AddSwim()
-            .AddClusterJob<EndlessJob>(job => job.Name = Endless)
+            .AddClusterJob<EndlessJob>(job =>
+            {
+                job.Name = Endless;
+                job.LeaseObserver = Traced(Endless);
+            })
             .AddClusterJob<ScheduledJob>(job =>
             {
                 job.Name = Scheduled;
+                job.LeaseObserver = Traced(Scheduled);
                 job.Schedule = $"{PeriodSeconds}s";
             });
 
@@ -40,6 +48,11 @@ internal static class MemberService
         _ = ReportMembersAsync(host.Services.GetRequiredService<ISwimCluster>());
         await host.WaitForShutdownAsync();
     }
+
+    private static LeaseObserver<NodeIdentity>? Traced(string job) =>
+        Environment.GetEnvironmentVariable("SWIM_TRACES") is { Length: > 0 }
+            ? new LeaseRecorder<NodeIdentity>(line => Console.WriteLine($"{StepPrefix}{job} {line}")).Observer
+            : null;
 
     private static async Task ReportMembersAsync(ISwimCluster cluster)
     {

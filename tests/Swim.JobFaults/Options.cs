@@ -16,6 +16,7 @@ internal sealed record Options
             Takes clusters of real processes through faults, and checks the leases of their jobs (R22).
             It needs Linux, root, iproute2 and nftables. No packet leaves its own network namespace.
             The exit code is 1 for a violation, and 2 if it cannot run.
+            If SWIM_TRACES names a folder, it writes the steps of the leases there, for tla/check --traces.
 
               --sizes      members of a cluster, from 2 to 30 (2,3,5,12)
               --faults     some of the faults below (all)

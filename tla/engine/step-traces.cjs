@@ -18,7 +18,7 @@ const MAX_NUMBER = 2 ** 31 - 1; // TLC knows integers of 32 bits.
 const isObject = (value) => value !== null && typeof value === "object" && !Array.isArray(value);
 
 /**
- * A list becomes a sequence, and an object a record.
+ * A list becomes a sequence, an object with only the list `set` a set, and any other object a record.
  * @param {any} value
  * @param {import("./trace-kinds.cjs").Place} place
  * @param {string} part
@@ -30,6 +30,7 @@ function tla(value, place, part) {
   if (Number.isInteger(value) && value >= 0 && value <= MAX_NUMBER) return String(value);
   if (Array.isArray(value)) return `<<${value.map((each) => tla(each, place, part)).join(", ")}>>`;
   const names = isObject(value) ? Object.keys(value) : [];
+  if (names.length === 1 && Array.isArray(value.set)) return `{${tla(value.set, place, part).slice(2, -2)}}`;
   if (names.length === 0 || !names.every((name) => /^\w+$/.test(name))) {
     throw new Refused(place, part, `${JSON.stringify(value)} is no value of the model`);
   }

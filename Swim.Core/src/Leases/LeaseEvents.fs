@@ -45,6 +45,20 @@ type internal Surroundings<'Id> =
         FactsOf: Func<'Id, Facts>
     }
 
+/// R22.11: a member has granted the renewal that it granted last once more.
+[<Struct; NoEquality; NoComparison>]
+type internal Repetition<'Id> =
+    {
+        Voter: 'Id
+        /// When the repetition was sent, by the time that includes sleep.
+        SentAt: int64
+        GrantedAt: int64
+    }
+
+/// R22.11: this member has granted a renewal once more at that time, without a step.
+[<Struct; NoEquality; NoComparison>]
+type internal OwnRepetition<'Id> = { Holder: 'Id; Renewal: Request<'Id>; At: int64 }
+
 /// All that a step reads besides its state and its event.
 [<Struct; NoEquality; NoComparison>]
 type internal LeaseInput<'Id> =
@@ -61,6 +75,10 @@ type internal LeaseInput<'Id> =
         Surroundings: Surroundings<'Id>
         /// R22.11: false while the transport has too many requests of other leases.
         MayPoll: bool
+        /// The latest repetition of the renewal that stands at this member.
+        Standing: OwnRepetition<'Id> voption
+        /// For a holder, the latest repetition of each voter.
+        Repetitions: Repetition<'Id>[]
     }
 
 /// Says what the answer to a request belongs to.
@@ -68,16 +86,6 @@ type internal LeaseInput<'Id> =
 type internal Ticket =
     | OfRound of id: int64
     | OfRelease of isAwaited: bool
-
-/// R22.11: a member has granted the renewal that it granted last once more.
-[<Struct; NoEquality; NoComparison>]
-type internal Repetition<'Id> =
-    {
-        Voter: 'Id
-        /// When the repetition was sent, by the time that includes sleep.
-        SentAt: int64
-        GrantedAt: int64
-    }
 
 [<RequireQualifiedAccess; NoEquality; NoComparison>]
 type internal LeaseEvent<'Id> =
@@ -136,3 +144,7 @@ type internal LeaseOutcome<'Id> =
         /// When it needs a `Tick`, unless another event comes first.
         DueAt: int64
     }
+
+/// Is told of each step: the state before it, its input, its event and its outcome.
+type internal LeaseObserver<'Id> =
+    delegate of LeaseState<'Id> * LeaseInput<'Id> * LeaseEvent<'Id> * LeaseOutcome<'Id> -> unit

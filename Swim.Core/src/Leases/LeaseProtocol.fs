@@ -89,9 +89,18 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
     | LeaseEvent.HandOver -> Holding.handOver step
     | LeaseEvent.Reported progress -> Voting.takeProgress step progress
 
+/// R22.11: takes the repetitions since the last step.
+let private catchUp (state: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseState<'Id> =
+    let promised =
+        match input.Standing with
+        | ValueSome own -> Voting.repeatPromise state own.Holder own.Renewal own.At
+        | ValueNone -> state
+
+    Holding.repeatGrants promised input.Times input.Repetitions
+
 /// Brings the lease up to the present, handles an event, and does what follows from it.
 let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'Id>) : LeaseOutcome<'Id> =
-    let context = LeaseContext(input, state)
+    let context = LeaseContext(input, catchUp state input)
 
     if state.Self <> context.Self then
         context.Lose Loss.NewIdentity

@@ -156,6 +156,9 @@ public sealed class ClusterJobOptions
     /// </summary>
     internal string? Tag { get; set; }
 
+    /// <summary>Records the steps of the lease, so that the model can follow them.</summary>
+    internal LeaseObserver<NodeIdentity>? LeaseObserver { get; set; }
+
     internal MemberFilter FilterWithoutTag() =>
         Tag is null
             ? Filter
@@ -179,7 +182,7 @@ public sealed class ClusterJobOptions
             SettleTime.Ticks,
             MaxPartitionTime == Timeout.InfiniteTimeSpan ? null : new(MaxPartitionTime.Ticks)
         );
-        return new(job.LeaseId, FilterWithoutTag(), Tag, times);
+        return new(job.LeaseId, FilterWithoutTag(), Tag, times) { Observer = LeaseObserver };
     }
 
     /// <summary>Makes a copy for an isolated test host, which begins its jobs soon and leaves the files of production alone.</summary>

@@ -28,11 +28,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
     public LeaseId Id => Settings.Id;
 
-    public LeaseState<NodeIdentity> State
-    {
-        get => _state;
-        set => _state = value;
-    }
+    public LeaseState<NodeIdentity> State => _state;
 
     public LeaseSummary<NodeIdentity> Summary => _summary;
 

@@ -167,7 +167,6 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
     private StepResult Step(KeptLease lease, Event happened, bool isNews)
     {
-        CatchUp(lease);
         var before = lease.State;
         var input = new LeaseInput<NodeIdentity>(
             Now.Ticks,
@@ -176,9 +175,12 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             lease.Settings.Times,
             lease.Candidates,
             _members.Surroundings,
-            MayPoll
+            MayPoll,
+            lease.Standing?.Latest ?? default,
+            RepetitionsOf(lease)
         );
         var outcome = LeaseProtocol.step(before, input, happened);
+        lease.Settings.Observer?.Invoke(before, input, happened, outcome);
         var result = default(StepResult);
 
         foreach (var effect in outcome.Effects)
@@ -235,25 +237,17 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         return result;
     }
 
-    /// <summary>R22.11: gives a lease the repetitions since its last step. A holder repeats its own grant with each beat.</summary>
-    private void CatchUp(KeptLease lease)
+    /// <summary>R22.11: what the voters of a holder have granted without a step. The holder repeats its own grant with each beat.</summary>
+    private Repetition<NodeIdentity>[] RepetitionsOf(KeptLease lease)
     {
-        StandingRenewals.CatchUp(lease);
-
-        if (lease.State.Role is Role<NodeIdentity>.Holding { tenure.Peers: var peers })
+        if (lease.State.Role is not Role<NodeIdentity>.Holding { tenure.Peers: var peers })
         {
-            var own = new Repetition<NodeIdentity>(
-                lease.State.Self,
-                _beatAt.Ticks + _sleptAtBeat,
-                _beatAt.Ticks
-            );
-            var others = peers.Select(peer => _links.GetValueOrDefault(peer.Member)?.RepetitionOf(lease));
-            lease.State = Holding.repeatGrants(
-                lease.State,
-                lease.Settings.Times,
-                [own, .. others.OfType<Repetition<NodeIdentity>>()]
-            );
+            return [];
         }
+
+        var own = new Repetition<NodeIdentity>(lease.State.Self, _beatAt.Ticks + _sleptAtBeat, _beatAt.Ticks);
+        var others = peers.Select(peer => _links.GetValueOrDefault(peer.Member)?.RepetitionOf(lease));
+        return [own, .. others.OfType<Repetition<NodeIdentity>>()];
     }
 
     /// <summary>Has the links stay in contact with the voters, and watch the member that has the promise.</summary>

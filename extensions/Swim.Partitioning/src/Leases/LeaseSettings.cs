@@ -32,4 +32,6 @@ internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Ta
     public const string TagValue = "on";
 
     public string FilterKey { get; } = FilterText.Of(Filter);
+
+    public LeaseObserver<NodeIdentity>? Observer { get; init; }
 }

@@ -1,3 +1,4 @@
+using Microsoft.FSharp.Core;
 using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
@@ -12,7 +13,11 @@ internal sealed record StandingRenewal(
     Request<NodeIdentity> Request,
     Reply<NodeIdentity> Reply,
     IncomingChain Chain
-);
+)
+{
+    public FSharpValueOption<OwnRepetition<NodeIdentity>> Latest =>
+        new OwnRepetition<NodeIdentity>(Holder, Request, Chain.RepeatedAt);
+}
 
 /// <summary>Exchanges of one member that have followed each other without a loss.</summary>
 internal sealed class IncomingChain
@@ -32,20 +37,6 @@ internal sealed class StandingRenewals
 
     /// <summary>When the other member last sent a request.</summary>
     public long HeardAt { get; set; } = long.MinValue / 2;
-
-    /// <summary>Brings the promise of a lease up to the last repetition. It must come before each step, and before a renewal stops standing.</summary>
-    public static void CatchUp(KeptLease lease)
-    {
-        if (lease.Standing is { } standing)
-        {
-            lease.State = Voting.repeatPromise(
-                lease.State,
-                standing.Holder,
-                standing.Request,
-                standing.Chain.RepeatedAt
-            );
-        }
-    }
 
     /// <summary>Ends a standing renewal that would now get another reply. It must come after each step.</summary>
     public static void Review(KeptLease lease, long now)
@@ -82,7 +73,8 @@ internal sealed class StandingRenewals
         {
             if (leases.GetValueOrDefault(id) is { } lease && lease.Standing?.Holder == sender)
             {
-                CatchUp(lease);
+                // The step takes the last repetition, on which the holder may still count.
+                keeper.Step(lease, LeaseEvent<NodeIdentity>.Tick);
                 lease.Standing = null;
             }
         }

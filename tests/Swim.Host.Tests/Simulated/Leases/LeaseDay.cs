@@ -42,6 +42,8 @@ internal sealed class LeaseDay
         AllRejected,
     }
 
+    public VirtualJob Job => _job;
+
     private Random Random => _cluster.Random;
 
     private VirtualMachine[] Serving =>

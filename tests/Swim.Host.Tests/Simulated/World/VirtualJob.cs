@@ -1,3 +1,5 @@
+using Swim.LeaseModel;
+
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>A run of a job, with the seconds of the virtual cluster at which it began, was cancelled and ended.</summary>
@@ -38,6 +40,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     public Func<int, double> Drift { get; set; } = _ => 0;
     public TestLog Log { get; } = new();
 
+    /// <summary>If it is set, each process adds the lines of its lease's trace.</summary>
+    public List<List<string>>? Traces { get; set; }
+
     public VirtualMachine[] Runners =>
         [.. cluster.Running.Where(machine => machine.Process.Job?.Active is not null)];
 
@@ -77,6 +82,14 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             {
                 RingsEarly = true,
             };
+
+            if (job.Traces is { } traces)
+            {
+                traces.Add([]);
+                options = options.Checked();
+                options.LeaseObserver = new LeaseRecorder<NodeIdentity>(traces[^1].Add).Observer;
+            }
+
             var setup = new JobSetup(job.Identity, RunAsync, options, clock, job.Log)
             {
                 FinishTime = Timeout.InfiniteTimeSpan,

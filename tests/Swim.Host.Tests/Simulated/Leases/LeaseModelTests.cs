@@ -1,0 +1,60 @@
+using System.IO.Compression;
+using Swim.LeaseModel;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>R22.1 to R22.5: holds the step of a lease against <c>tla/LeaseMember.tla</c>, in both directions.</summary>
+public sealed class LeaseModelTests
+{
+    [Fact]
+    public void The_code_repeats_each_transition_of_the_model()
+    {
+        var lines = Transitions();
+        var wrong =
+            from line in lines.Index()
+            from difference in LeaseReplay.differences(line.Item)
+            select $"Line {line.Index + 1}: {difference}";
+
+        Assert.InRange(lines.Length, 3000, int.MaxValue);
+        Assert.True(!wrong.Any(), string.Join('\n', wrong.Take(10)));
+    }
+
+    [Fact]
+    public void A_transition_with_another_outcome_is_noticed()
+    {
+        var line = Transitions().First(line => line.Contains("\"mayRun\":true"));
+
+        Assert.Single(LeaseReplay.differences(line.Replace("\"mayRun\":true", "\"mayRun\":false")));
+    }
+
+    /// <summary>Writes the traces that <c>tla/check --traces</c> follows, if SWIM_TRACES names a folder for them.</summary>
+    [Fact]
+    public void Days_of_a_lease_are_traced() =>
+        RandomRuns.Play(
+            1,
+            4,
+            randomSeed =>
+            {
+                var day = new LeaseDay(randomSeed);
+                day.Job.Traces = [];
+
+                try
+                {
+                    day.Play();
+                }
+                finally
+                {
+                    LeaseTraces.save($"seed-{randomSeed}", day.Job.Traces);
+                }
+
+                Assert.Contains(day.Job.Traces.SelectMany(lines => lines), line => line.Contains("\"holding\""));
+            }
+        );
+
+    private static string[] Transitions()
+    {
+        var path = RepositoryFiles.PathOf("spec", "vectors", "lease-transitions.json.gz");
+        using var text = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
+        return text.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+}

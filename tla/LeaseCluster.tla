@@ -1,0 +1,192 @@
+---------------------------- MODULE LeaseCluster ----------------------------
+(* Members that take the steps of LeaseMember, with clocks that drift,     *)
+(* quorums and a changing electorate together.  A call may be late or lost *)
+(* in either direction, and the network may be cut.  Members join, stop    *)
+(* and crash.  It has far too many states to explore, so walks sample it.  *)
+EXTENDS LeaseMember, TLC
+
+CONSTANTS
+    Size,        \* the members are 1 to Size
+    Founders,    \* those that run at first; the others join later
+    Mortal,      \* those that may leave or crash
+    Slow,        \* those whose clock misses every tenth tick
+    ClocksAgree, \* whether the time of day puts each claim's number above all earlier ones
+    Lies         \* what members may wrongly believe: that another has "ended" or was "removed", or that they may go "alone"
+
+VARIABLES
+    members,
+    views,       \* what each member sees of its cluster
+    started,
+    down,
+    cut,         \* the members on one side of a partition
+    calls,
+    clock,
+    lastNumber,  \* of the latest holder
+    hasNumberFallen,
+    latest       \* the last step that a member has taken, for LeaseEmit
+
+world == <<started, down, cut, clock>>
+vars == <<members, views, world, calls, lastNumber, hasNumberFallen, latest>>
+
+Members == 1..Size
+Running == started \ down
+Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> other \in cut)
+
+NewView(m, others) ==
+    [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
+     heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}]
+
+Init ==
+    /\ members = [m \in Members |-> [NewMember(m) EXCEPT !.jobs = 1]]
+    /\ views = [m \in Members |-> NewView(m, Founders \cup {m})]
+    /\ started = Founders /\ down = {} /\ cut = {} /\ calls = {} /\ clock = 0
+    /\ lastNumber = 0 /\ hasNumberFallen = FALSE
+    /\ latest = [op |-> "none"]
+
+-----------------------------------------------------------------------------
+(* The steps of a member, and the calls that they make *)
+Call(m, other, sent) == [from |-> m, to |-> other, request |-> sent, lasted |-> 0, isAnswered |-> FALSE, reply |-> NoReply]
+
+Renewals(s) == {Call(s.me, other, s.tenure.renewal) : other \in s.tenure.peers \ {s.me}}
+
+NewCalls(earlier, later) ==
+    UNION {{Call(later.me, other, ask.request) : other \in ask.to} : ask \in later.asks} \cup (Renewals(later) \ Renewals(earlier))
+
+(* `Kept` gives the earlier calls that remain, from the member's reply. *)
+Take(m, view, input, op, given, Kept(_)) ==
+    \E after \in {Step(members[m], view, input, op, given)} :
+        LET isNewHolder == after.role = "holding" /\ after.tenure.number # members[m].tenure.number
+        IN  /\ members' = [members EXCEPT ![m] = after]
+            /\ views' = [views EXCEPT ![m] = view]
+            /\ calls' = Kept(after.reply) \cup NewCalls(members[m], after)
+            /\ lastNumber' = IF isNewHolder THEN after.tenure.number ELSE lastNumber
+            /\ hasNumberFallen' = (hasNumberFallen \/ (isNewHolder /\ after.tenure.number <= lastNumber))
+            /\ latest' = [op |-> op, argument |-> given, input |-> input, view |-> view, before |-> members[m], after |-> after]
+            /\ UNCHANGED world
+
+Happen(m, op, given) == Take(m, views[m], NoInput, op, given, LAMBDA unused : calls)
+
+Arrive(c) ==
+    /\ ~c.isAnswered /\ Reaches(c.from, c.to)
+    /\ Take(c.to, views[c.to], NoInput, "Request", [from |-> c.from, request |-> c.request],
+            LAMBDA answer : (calls \ {c}) \cup {[c EXCEPT !.isAnswered = TRUE, !.reply = answer]})
+
+ClaimOf(c) == IF c.request.kind = "claim" THEN c.request.number ELSE 0
+
+End(c, op, given) == Take(c.from, views[c.from], NoInput, op, given, LAMBDA unused : calls \ {c})
+
+Return(c) ==
+    /\ c.isAnswered /\ c.from \in Running /\ (c.from \in cut <=> c.to \in cut)
+    /\ IF c.request.kind = "renew"
+       THEN End(c, "Renewed", [from |-> c.to, request |-> c.request, lasted |-> c.lasted, reply |-> c.reply])
+       ELSE End(c, "Reply", [from |-> c.to, number |-> ClaimOf(c), reply |-> c.reply])
+
+Fail(c) == c.from \in Running /\ End(c, "Silence", [from |-> c.to, number |-> ClaimOf(c)])
+
+(* The transport repeats the renewals, and the holder its own grant. *)
+Beat(m) ==
+    /\ members[m].role = "holding" /\ \E g \in members[m].tenure.grants : g.from = m /\ g.age > 0
+    /\ Take(m, views[m], [NoInput EXCEPT !.repeated = {[from |-> m, ago |-> 0, lasted |-> 0]}], "Tick", 0,
+            LAMBDA unused : calls \cup Renewals(members[m]))
+
+(* A poll spreads the news. *)
+Poll(m, other) ==
+    /\ other # m /\ members[m].role = "waiting" /\ ~IsBound(members[m])
+    /\ Take(m, views[m], NoInput, "Tick", 0, LAMBDA unused : calls \cup {Call(m, other, Request(members[m], "poll", 0))})
+
+(* R22.7: the first electorate is safe only if its founder knows of all members that run. *)
+GroundsOf(s, view, willing) ==
+    IF ClaimHasQuorum(s, willing, 0) THEN "quorum"
+    ELSE IF MayBegin(s, view, willing) THEN (IF Running \subseteq willing THEN "noVoters" ELSE "none")
+    ELSE IF MayInherit(s, view, willing) THEN "noVoters"
+    ELSE IF "alone" \in Lies /\ s.electorate.new.tiebreaker \notin view.candidates \ willing THEN "alone"
+    ELSE "none"
+
+Highest == CHOOSE n \in {members[v].highest : v \in Members} : \A v \in Members : members[v].highest <= n
+
+(* A poll binds no one, so a claim may follow whatever the others would now answer. *)
+Compete(m) ==
+    LET view == [views[m] EXCEPT !.timeOfDay = IF ClocksAgree THEN Highest + 2 ELSE 1]
+    IN  \E s \in {BeforeClaims(members[m], view)} :
+        \E willing \in {Addressees(s, view), {other \in Addressees(s, view) : Reaches(m, other)}} :
+        \E choice \in {[grounds |-> GroundsOf(s, view, willing), willing |-> willing]} :
+            /\ members[m].role = "waiting" /\ MayClaim(s, view, choice)
+            /\ Take(m, view, [NoInput EXCEPT !.early = choice], "Tick", 0, LAMBDA unused : calls)
+
+Work(m) ==
+    \/ members[m].role = "holding" /\ members[m].runs = 0 /\ Happen(m, "RunBegins", members[m].tenure.number)
+    \/ members[m].runs > 0 /\ Happen(m, "RunEnded", 0)
+    \/ members[m].role = "holding" /\ Happen(m, "Reported", Version(members[m].tenure.number, members[m].progress.count + 1))
+
+Quit(m) ==
+    \/ \E s \in {BeforeClaims(members[m], views[m])} : Fit(s, views[m]) \cap s.electorate.new.voters # {} /\ Happen(m, "Yield", 0)
+    \/ Happen(m, IF members[m].jobs = 0 THEN "JobAdded" ELSE "JobRemoved", 0)
+
+-----------------------------------------------------------------------------
+(* What members see.  Membership may miss anyone across a cut, and the news of an end may come at any time. *)
+See(m, view) == view # views[m] /\ Take(m, view, NoInput, "Tick", 0, LAMBDA unused : calls)
+
+Notice(m) ==
+    \/ \E present \in {Running, {other \in Running : Reaches(m, other)}} :
+        See(m, [views[m] EXCEPT !.active = present, !.candidates = present])
+    \/ \E other \in down : See(m, [views[m] EXCEPT !.ended = @ \cup {other}])
+    \/ \E other \in down : members[other].jobs = 0 /\ See(m, [views[m] EXCEPT !.left = @ \cup {other}])
+
+(* The filter no longer chooses a member. *)
+Filter(m) == \E other \in views[m].candidates : See(m, [views[m] EXCEPT !.candidates = @ \ {other}])
+
+(* R20.11: a firewall forges the signs of an end, and later lets a packet of that process through. *)
+Err(m) ==
+    \E other \in Running \ {m} :
+        \/ "ended" \in Lies /\ See(m, [views[m] EXCEPT !.ended = @ \cup {other}, !.heard = @ \ {other}])
+        \/ "ended" \in Lies /\ See(m, [views[m] EXCEPT !.rejected = IF other \in @ THEN @ \ {other} ELSE @ \cup {other}])
+        \/ other \in Named(members[m].ended) /\ See(m, [views[m] EXCEPT !.ended = @ \ {other}, !.heard = @ \cup {other}])
+        \/ "removed" \in Lies /\ See(m, [views[m] EXCEPT !.removed = @ \cup {other}])
+
+-----------------------------------------------------------------------------
+(* The world *)
+Measured(m, ticks) == IF m \in Slow THEN ticks - (((clock % 10) + ticks) \div 10) ELSE ticks
+
+Pass(ticks) ==
+    /\ clock' = clock + ticks
+    /\ members' = [m \in Members |-> Aged(members[m], Measured(m, ticks), 0)]
+    /\ calls' = {[c EXCEPT !.lasted = Older(@, Measured(c.from, ticks))] :
+                    c \in {open \in calls : open.lasted < 2 * PromiseTime /\ (open.from \in Running \/ ~open.isAnswered)}}
+    /\ latest' = [op |-> "none"]
+    /\ UNCHANGED <<views, started, down, cut, lastNumber, hasNumberFallen>>
+
+Upset(nowStarted, nowDown, nowCut) ==
+    /\ started' = nowStarted /\ down' = nowDown /\ cut' = nowCut
+    /\ latest' = [op |-> "none"]
+    /\ UNCHANGED <<members, views, calls, clock, lastNumber, hasNumberFallen>>
+
+Disturb ==
+    \/ \E m \in Members \ started : Upset(started \cup {m}, down, cut)
+    \/ \E m \in Mortal \cap Running : lastNumber > 0 /\ Upset(started, down \cup {m}, cut)
+    \/ \E m \in Running : lastNumber > 0 /\ Upset(started, down, cut \cup {m})
+    \/ cut # {} /\ Upset(started, down, {})
+
+(* A walk takes each action equally often, and each value of `weight` is an action.  With equal weights, hardly a claim would be won. *)
+Next ==
+    \/ \E weight \in 1..40 : \E c \in calls : Arrive(c) \/ Return(c)
+    \/ \E weight \in 1..2 : \E c \in calls : Fail(c)
+    \/ \E weight \in 1..6 : \E m \in Running : Beat(m)
+    \/ \E weight \in 1..5 : \E m \in Running : Compete(m)
+    \/ \E weight \in 1..3 : \E m \in Running : Notice(m)
+    \/ \E weight \in 1..2 : \E m \in Running : Err(m)
+    \/ \E m \in Running, other \in Running : Poll(m, other)
+    \/ \E m \in Running : Work(m)
+    \/ \E m \in Running : Quit(m) \/ Filter(m)
+    \/ \E ticks \in {1, 2, 3, LeaseTime \div 2, LeaseTime - 3} : Pass(ticks)
+    \/ \E weight \in 1..2 : Disturb
+
+Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+(* A holder that is paused counts until its lease has run out, although it takes no step. *)
+Holders == {m \in Running : members[m].role = "holding" /\ ~HasRunOut(members[m])}
+
+AtMostOneHolds == Cardinality(Holders) <= 1
+
+NumbersGrow == ~hasNumberFallen
+=============================================================================
