@@ -84,7 +84,11 @@ internal sealed class MemberProcess : ChildProcess
         else if (line.StartsWith(MemberService.StepPrefix, StringComparison.Ordinal))
         {
             // A process that is killed may leave half a line.
-            if (line.Split(' ', 3) is [_, var job, var step] && step.Count('{') == step.Count('}') && step != "")
+            if (
+                line.Split(' ', 3) is [_, var job, var step]
+                && step.Count('{') == step.Count('}')
+                && step != ""
+            )
             {
                 _traces.GetOrAdd(job, _ => []).Enqueue(step);
             }

@@ -28,7 +28,8 @@ let ids (scale: Scale<'Id>) (others: 'Id seq) : Value = many (Seq.map (id scale)
 let ticks (scale: Scale<'Id>) (duration: int64) : Value =
     Number(min scale.MaxAge (max 0L duration / scale.Unit))
 
-let number (scale: Scale<'Id>) (value: int64) : Value = Number(if value = 0L then 0L else value - scale.FirstNumber)
+let number (scale: Scale<'Id>) (value: int64) : Value =
+    Number(if value = 0L then 0L else value - scale.FirstNumber)
 
 let private version (scale: Scale<'Id>) (holder: int64) (count: int64) : Value =
     record [ "number", number scale holder; "count", Number count ]
@@ -98,7 +99,11 @@ let private promise (scale: Scale<'Id>) (given: Promise<'Id> option) : Value =
         ]
 
 let private marks (scale: Scale<'Id>) (gone: struct ('Id * int64) list) : Value =
-    many [ for struct (other, at) in gone -> record [ "who", id scale other; "age", ticks scale (scale.Now - at) ] ]
+    many
+        [
+            for struct (other, at) in gone ->
+                record [ "who", id scale other; "age", ticks scale (scale.Now - at) ]
+        ]
 
 let private claim (scale: Scale<'Id>) (sent: Claim<'Id>) : Value =
     let round = sent.Round
@@ -128,7 +133,8 @@ let private grant (scale: Scale<'Id>) (voter: 'Id) (given: Grant<'Id>) : Value =
         ]
 
 let private tenure (scale: Scale<'Id>) (held: Tenure<'Id>) : Value =
-    let grants = held.Peers |> Seq.choose (fun peer -> Option.map (grant scale peer.Member) peer.Grant)
+    let grants =
+        held.Peers |> Seq.choose (fun peer -> Option.map (grant scale peer.Member) peer.Grant)
 
     record
         [
@@ -178,14 +184,19 @@ let state (scale: Scale<'Id>) (lease: LeaseState<'Id>) : (string * Value) list =
 let asks (scale: Scale<'Id>) (effects: LeaseEffect<'Id> list) : Value =
     effects
     |> Seq.choose (function
-        | LeaseEffect.Ask(voter, asked, _) when asked.Kind <> RequestKind.Poll -> Some(request scale asked, voter)
+        | LeaseEffect.Ask(voter, asked, _) when asked.Kind <> RequestKind.Poll ->
+            Some(request scale asked, voter)
         | _ -> None)
     |> Seq.groupBy fst
     |> Seq.map (fun (asked, group) -> record [ "request", asked; "to", ids scale (Seq.map snd group) ])
     |> many
 
 /// What the transport repeats to each member after a step, given what it repeated before.
-let repeated (scale: Scale<'Id>) (before: Map<Value, Value>) (effects: LeaseEffect<'Id> list) : Map<Value, Value> =
+let repeated
+    (scale: Scale<'Id>)
+    (before: Map<Value, Value>)
+    (effects: LeaseEffect<'Id> list)
+    : Map<Value, Value> =
     let take (renewals: Map<Value, Value>) (effect: LeaseEffect<'Id>) : Map<Value, Value> =
         match effect with
         | LeaseEffect.Renew(voter, renewal) -> renewals.Add(id scale voter, request scale renewal)
@@ -195,7 +206,11 @@ let repeated (scale: Scale<'Id>) (before: Map<Value, Value>) (effects: LeaseEffe
     List.fold take before effects
 
 /// All that is compared after a step. `renewals` is what the transport repeats then.
-let outcome (scale: Scale<'Id>) (after: LeaseOutcome<'Id>) (renewals: Map<Value, Value>) : (string * Value) list =
+let outcome
+    (scale: Scale<'Id>)
+    (after: LeaseOutcome<'Id>)
+    (renewals: Map<Value, Value>)
+    : (string * Value) list =
     let current =
         match after.State.Role with
         | Role.Holding held -> Some(request scale held.Peers[0].Sent)

@@ -25,7 +25,11 @@ type internal Concretion(transition: Value) =
         |> Option.filter (fun voters -> voters.Members.Length > 0)
 
     /// A grant and a claim remember only the version. They need the same object only if it is the present electorate.
-    let ofVersion (version: Value) (voters: LeaseVoters<int64>) (previous: LeaseVoters<int64> option) : LeaseElectorate<int64> option =
+    let ofVersion
+        (version: Value)
+        (voters: LeaseVoters<int64>)
+        (previous: LeaseVoters<int64> option)
+        : LeaseElectorate<int64> option =
         let made =
             {
                 Number = numberOf version?number
@@ -85,7 +89,9 @@ type internal Concretion(transition: Value) =
 
     let round (id: int64) (age: int64) (asked: Value) (answered: Value) (granted: Value) : Round<int64> =
         let yes = { reply transition?before?reply with IsGranted = true; IsRunning = false }
-        let replyOf (other: int64) : Reply<int64> option = if Array.contains other (ids granted) then Some yes else None
+
+        let replyOf (other: int64) : Reply<int64> option =
+            if Array.contains other (ids granted) then Some yes else None
 
         {
             Id = id
@@ -96,7 +102,11 @@ type internal Concretion(transition: Value) =
 
     let claim (value: Value) : Claim<int64> =
         let founding (first: LeaseVoters<int64>) : Founding<int64> =
-            { First = first; Before = (side value?before).Value; Grounds = Grounds.NoVoters }
+            {
+                First = first
+                Before = (side value?before).Value
+                Grounds = Grounds.NoVoters
+            }
 
         {
             Round = round (numberOf value?number) (ticks value?age) value?asked value?answered value?granted
@@ -110,7 +120,11 @@ type internal Concretion(transition: Value) =
         let sent = request tenure?renewal
 
         let grant (value: Value) : Grant<int64> =
-            let told = { sent.News with Electorate = ofVersion value?electorate nobody None; Progress = progress value?progress }
+            let told =
+                { sent.News with
+                    Electorate = ofVersion value?electorate nobody None
+                    Progress = progress value?progress
+                }
 
             {
                 Renewal = { sent with News = told }
@@ -122,7 +136,10 @@ type internal Concretion(transition: Value) =
         {
             Member = numberOf other
             Sent = sent
-            Grant = elementsOf tenure?grants |> Array.tryFind (fun given -> given?from = other) |> Option.map grant
+            Grant =
+                elementsOf tenure?grants
+                |> Array.tryFind (fun given -> given?from = other)
+                |> Option.map grant
         }
 
     let tenure (value: Value) : Tenure<int64> =
@@ -148,7 +165,8 @@ type internal Concretion(transition: Value) =
 
     let promise (value: Value) : Promise<int64> option =
         idOrNone value?``to``
-        |> Option.map (fun holder -> { To = holder; Number = numberOf value?number; Until = now + ticks value?left })
+        |> Option.map (fun holder ->
+            { To = holder; Number = numberOf value?number; Until = now + ticks value?left })
 
     let marks (value: Value) : struct (int64 * int64) list =
         [ for mark in elementsOf value -> struct (numberOf mark?who, now - ticks mark?age) ]

@@ -45,10 +45,19 @@ module private Inputs =
         if (numberIn after).IsSome && numberIn after <> numberIn before then
             record [ "grounds", Text grounds; "willing", ids scale asked ]
         else
-            record [ "grounds", Text(if after.Rounds > before.Rounds then "poll" else "none"); "willing", many [] ]
+            record
+                [
+                    "grounds", Text(if after.Rounds > before.Rounds then "poll" else "none")
+                    "willing", many []
+                ]
 
     /// The step is pure, so a Tick in its place shows what it has done before its event.
-    let all (scale: Scale<'Id>) (before: LeaseState<'Id>) (input: LeaseInput<'Id>) (after: LeaseOutcome<'Id>) : Value =
+    let all
+        (scale: Scale<'Id>)
+        (before: LeaseState<'Id>)
+        (input: LeaseInput<'Id>)
+        (after: LeaseOutcome<'Id>)
+        : Value =
         let early = LeaseProtocol.step before input LeaseEvent.Tick
 
         let standing (own: OwnRepetition<'Id>) : Value =
@@ -78,7 +87,9 @@ module private Inputs =
     /// `known` has each member that a line has named.
     let view (scale: Scale<'Id>) (input: LeaseInput<'Id>) (known: 'Id list) : Value =
         let around = input.Surroundings
-        let having (fact: Facts) : Value = ids scale (known |> List.filter (fun other -> around.FactsOf.Invoke(other).HasFlag fact))
+
+        let having (fact: Facts) : Value =
+            ids scale (known |> List.filter (fun other -> around.FactsOf.Invoke(other).HasFlag fact))
 
         record
             [
@@ -108,9 +119,12 @@ module private Inputs =
 
         match happened with
         | LeaseEvent.Tick -> "Tick", Number 0L
-        | LeaseEvent.Requested(sender, asked) -> "Request", record [ "from", id scale sender; "request", request scale asked ]
-        | LeaseEvent.Answered(voter, ticket, Some answer) -> "Reply", record (("reply", reply scale answer) :: about voter ticket)
-        | LeaseEvent.Answered(voter, ticket, None) when claimOf ticket > 0L -> "Silence", record (about voter ticket)
+        | LeaseEvent.Requested(sender, asked) ->
+            "Request", record [ "from", id scale sender; "request", request scale asked ]
+        | LeaseEvent.Answered(voter, ticket, Some answer) ->
+            "Reply", record (("reply", reply scale answer) :: about voter ticket)
+        | LeaseEvent.Answered(voter, ticket, None) when claimOf ticket > 0L ->
+            "Silence", record (about voter ticket)
         | LeaseEvent.RenewalAnswered(voter, renewal, sentAt, answer) ->
             "Renewed",
             record
@@ -175,7 +189,12 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
             FirstNumber = input.TimeOfDay - TimeSpan.MillisecondsPerDay
         }
 
-    let observe (before: LeaseState<'Id>) (input: LeaseInput<'Id>) (happened: LeaseEvent<'Id>) (after: LeaseOutcome<'Id>) : unit =
+    let observe
+        (before: LeaseState<'Id>)
+        (input: LeaseInput<'Id>)
+        (happened: LeaseEvent<'Id>)
+        (after: LeaseOutcome<'Id>)
+        : unit =
         let earlier = last |> Option.defaultWith (fun () -> start before input)
         let scale = { earlier with Now = input.Now; HolderNow = input.Now + input.Slept }
         let op, argument = Inputs.event scale claimOf happened after
@@ -190,7 +209,10 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
             | _ -> ()
 
         // Most steps only send a poll, or find that it has failed.
-        let isIdle = (op = "Tick" || op = "Nudge") && present = view && state scale before = state scale after.State
+        let isIdle =
+            (op = "Tick" || op = "Nudge")
+            && present = view
+            && state scale before = state scale after.State
 
         if not isIdle then
             let passed = scale.Now - earlier.Now
@@ -205,18 +227,26 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
                     "event", argument
                 ]
 
-            write.Invoke(toJson (record [ "op", Text op; "at", Text "lease"; "argument", record given; "after", record shown ]))
+            write.Invoke(
+                toJson (
+                    record
+                        [ "op", Text op; "at", Text "lease"; "argument", record given; "after", record shown ]
+                )
+            )
+
             last <- Some scale
             view <- present
 
-    member _.Observer: LeaseObserver<'Id> = LeaseObserver<'Id>(fun before input happened after -> observe before input happened after)
+    member _.Observer: LeaseObserver<'Id> =
+        LeaseObserver<'Id>(fun before input happened after -> observe before input happened after)
 
 /// Saves what recorders have written.
 module internal LeaseTraces =
 
     /// Writes the traces of one run into one file, if the variable SWIM_TRACES names a folder for it. They must have the same times.
     let save (name: string) (traces: string seq seq) : unit =
-        let start = record [ "op", Text "Start"; "at", Text "lease"; "argument", Number 0L; "after", record [] ]
+        let start =
+            record [ "op", Text "Start"; "at", Text "lease"; "argument", Number 0L; "after", record [] ]
 
         let lines =
             traces

@@ -45,7 +45,8 @@ module internal Values =
         | Text text -> JsonSerializer.Serialize text
         | Flag flag -> if flag then "true" else "false"
         | Many elements -> "{\"set\":[" + joined (Seq.map toJson elements) + "]}"
-        | Record fields -> "{" + joined [ for field in fields -> $"\"%s{field.Key}\":%s{toJson field.Value}" ] + "}"
+        | Record fields ->
+            "{" + joined [ for field in fields -> $"\"%s{field.Key}\":%s{toJson field.Value}" ] + "}"
 
     /// Reads what TLC has printed. The model has no sequences, so each list is a set.
     let rec ofJson (json: JsonElement) : Value =
@@ -53,5 +54,6 @@ module internal Values =
         | JsonValueKind.Number -> Number(json.GetInt64())
         | JsonValueKind.String -> Text(json.ToString())
         | JsonValueKind.Array -> many (Seq.map ofJson (json.EnumerateArray()))
-        | JsonValueKind.Object -> record [ for field in json.EnumerateObject() -> field.Name, ofJson field.Value ]
+        | JsonValueKind.Object ->
+            record [ for field in json.EnumerateObject() -> field.Name, ofJson field.Value ]
         | _ -> Flag(json.GetBoolean())

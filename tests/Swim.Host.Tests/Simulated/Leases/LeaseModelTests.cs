@@ -47,7 +47,10 @@ public sealed class LeaseModelTests
                     LeaseTraces.save($"seed-{randomSeed}", day.Job.Traces);
                 }
 
-                Assert.Contains(day.Job.Traces.SelectMany(lines => lines), line => line.Contains("\"holding\""));
+                Assert.Contains(
+                    day.Job.Traces.SelectMany(lines => lines),
+                    line => line.Contains("\"holding\"")
+                );
             }
         );
 
