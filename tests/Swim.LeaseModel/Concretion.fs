@@ -41,10 +41,10 @@ type internal Concretion(transition: Value) =
         electorates.TryAdd(version, Some made) |> ignore
         if made.Number = 0L then None else electorates[version]
 
-    let nobody: LeaseVoters<int64> = { Members = [||]; Tiebreaker = None }
+    let noVoters: LeaseVoters<int64> = { Members = [||]; Tiebreaker = None }
 
     let electorate (value: Value) : LeaseElectorate<int64> option =
-        ofVersion value?version (defaultArg (side value?``new``) nobody) (side value?old)
+        ofVersion value?version (defaultArg (side value?``new``) noVoters) (side value?old)
 
     let progress (version: Value) : ILeaseProgress option =
         let report =
@@ -112,7 +112,7 @@ type internal Concretion(transition: Value) =
             Round = round (numberOf value?number) (ticks value?age) value?asked value?answered value?granted
             Number = numberOf value?number
             SentAt = now + slept - ticks value?lasted
-            Under = ofVersion value?under nobody None
+            Under = ofVersion value?under noVoters None
             Founding = Option.map founding (side value?first)
         }
 
@@ -122,7 +122,7 @@ type internal Concretion(transition: Value) =
         let grant (value: Value) : Grant<int64> =
             let told =
                 { sent.News with
-                    Electorate = ofVersion value?electorate nobody None
+                    Electorate = ofVersion value?electorate noVoters None
                     Progress = progress value?progress
                 }
 
