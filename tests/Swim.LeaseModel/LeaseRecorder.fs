@@ -237,8 +237,7 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
             last <- Some scale
             view <- present
 
-    member _.Observer: LeaseObserver<'Id> =
-        LeaseObserver<'Id>(fun before input happened after -> observe before input happened after)
+    member _.Observer: LeaseObserver<'Id> = LeaseObserver<'Id> observe
 
 /// Saves what recorders have written.
 module internal LeaseTraces =
