@@ -294,6 +294,23 @@ let handOver (step: LeaseContext<'Id>) : unit =
             step.Emit LeaseEffect.Accepted
     | _ -> ()
 
+let mayMoveTo (step: LeaseContext<'Id>) (successor: 'Id) : bool =
+    match step.Role with
+    | Role.Holding tenure ->
+        not tenure.IsYielding
+        && Array.contains successor step.Candidates
+        && canTakeOver step tenure successor
+    | _ -> false
+
+/// R22.13: ends the lease in favour of another voter. It never does that during a run.
+let moveTo (step: LeaseContext<'Id>) (successor: 'Id) : unit =
+    match step.Role with
+    | Role.Holding tenure when step.State.Runs = 0 && mayMoveTo step successor ->
+        step.Role <- Role.Holding { tenure with Successor = Some successor }
+        step.Lose Loss.Moved
+        step.Emit LeaseEffect.Accepted
+    | _ -> ()
+
 /// Only the successor's answer is waited for if there is one, so that a silent member does not hold up a stop.
 let release (step: LeaseContext<'Id>) (number: int64) (successor: 'Id option) : unit =
     let request = Voting.request step RequestKind.Release number successor

@@ -104,6 +104,10 @@ type internal LeaseEvent<'Id> =
     | Hurried
     /// The job has failed here repeatedly, and the next member is to take it.
     | HandOver
+    /// R22.13: the holder releases the lease to this voter, unless a run is under way.
+    | MoveTo of successor: 'Id
+    /// Asks whether that voter could take the lease now.
+    | MayMoveTo of successor: 'Id
     | Reported of progress: ILeaseProgress
 
 [<RequireQualifiedAccess; NoEquality; NoComparison>]
@@ -115,7 +119,7 @@ type internal LeaseEffect<'Id> =
     | StopRenewing of voter: 'Id
     /// The reply to the request of this step. Without it, the request fails.
     | Answer of reply: Reply<'Id>
-    /// The `RunBegins` or the `HandOver` of this step has succeeded.
+    /// The `RunBegins`, `HandOver`, `MoveTo` or `MayMoveTo` of this step has succeeded.
     | Accepted
     /// A poll is due, and waits for `MayPoll`.
     | WantsToPoll

@@ -87,6 +87,10 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
     | LeaseEvent.RunEnded -> step.State <- { state with Runs = state.Runs - 1 }
     | LeaseEvent.Hurried -> Founder.hurry step
     | LeaseEvent.HandOver -> Holding.handOver step
+    | LeaseEvent.MoveTo successor -> Holding.moveTo step successor
+    | LeaseEvent.MayMoveTo successor ->
+        if Holding.mayMoveTo step successor then
+            step.Emit LeaseEffect.Accepted
     | LeaseEvent.Reported progress -> Voting.takeProgress step progress
 
 /// R22.11: takes the repetitions since the last step.
@@ -123,3 +127,9 @@ let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'I
 let isWrittenOff (state: LeaseState<'Id>) (other: 'Id) : bool =
     isIn state.Roster.Ended other
     || not (Array.contains other (Electorate.members state.Electorate))
+
+/// R22.13: whether a member is a voter that is neither gone nor stopping.
+let isStaying (state: LeaseState<'Id>) (other: 'Id) : bool =
+    state.Electorate |> Option.exists (fun known -> Array.contains other known.Voters.Members)
+    && not (isIn state.Roster.Left other || isIn state.Roster.Ended other)
+    && not (List.contains other state.Roster.Stopping)

@@ -135,6 +135,7 @@ type internal Loss =
     | TakenOver = 4
     | HolderRevived = 5
     | NewIdentity = 6
+    | Moved = 7
 
 /// Whether this member may run the job, and otherwise why not.
 [<RequireQualifiedAccess>]

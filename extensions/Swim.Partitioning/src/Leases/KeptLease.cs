@@ -52,6 +52,9 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     /// <summary>The link to the other member that has its promise; null if there is none.</summary>
     public LeaseLink? Promised { get; set; }
 
+    /// <summary>How this member has come by its latest lease. It is set before the status tells of that lease.</summary>
+    public Succession Succession { get; private set; }
+
     public long NextReport() => ++_reports;
 
     public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);
@@ -65,6 +68,11 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
         var before = _state;
         _state = outcome.State;
         var isSame = outcome.Summary.Equals(_summary);
+
+        if (_state.Role.IsHolding && !before.Role.IsHolding)
+        {
+            Succession = Successions.After(before, _candidates);
+        }
 
         if (isNews || !outcome.Summary.Verdict.Equals(_summary.Verdict))
         {

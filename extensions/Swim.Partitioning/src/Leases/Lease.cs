@@ -45,6 +45,19 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <summary>Whether no older member could hold it.</summary>
     public bool IsOldest => kept.Summary.IsOldest;
 
+    /// <inheritdoc cref="KeptLease.Succession"/>
+    public Succession Succession => kept.Succession;
+
+    /// <summary>R22.13: the candidates that vote, and are neither gone nor stopping.</summary>
+    public NodeIdentity[] Staying =>
+        Array.FindAll(kept.Candidates, member => LeaseProtocol.isStaying(kept.State, member));
+
+    /// <summary>The member whose renewal this one has granted last, which may be itself; null if there is none.</summary>
+    public NodeIdentity? LastHolder => kept.State.Vote.Heard?.Value.Item1;
+
+    /// <summary>Whether this member knows that some member holds it.</summary>
+    public bool IsHeld => kept.Summary.Verdict is { IsHolds: true } or { IsHeldBy: true };
+
     /// <summary>R22.6: whether a run at that member can no longer succeed, or is not waited for any more.</summary>
     public bool IsWrittenOff(NodeIdentity member) => LeaseProtocol.isWrittenOff(kept.State, member);
 
@@ -71,6 +84,12 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
 
     /// <summary>Passes the lease on after repeated failures. Returns false if there is no other member to take it.</summary>
     public bool TryHandOver() => Step(LeaseEvent<NodeIdentity>.HandOver);
+
+    /// <summary>R22.13: passes the lease to that member. Returns false during a run, and if that member cannot take it now.</summary>
+    public bool TryMoveTo(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMoveTo(member));
+
+    /// <summary>Whether that member could take the lease now.</summary>
+    public bool MayMoveTo(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMayMoveTo(member));
 
     /// <summary>R22.6: reports the begin or the end of a scheduled run.</summary>
     public void Report(long number, string? mark, LatestRun run, int failures)

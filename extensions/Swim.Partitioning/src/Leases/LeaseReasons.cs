@@ -54,6 +54,7 @@ internal static class LeaseReasons
             Loss.Rejected => "the machines of the other members reject its packets",
             Loss.Stopped => "this member no longer runs it",
             Loss.Failed => "it has failed here repeatedly",
+            Loss.Moved => "it is moving to another member, which spreads the load",
             Loss.TakenOver => "another member has taken its lease over",
             Loss.HolderRevived => "its former holder has not ended after all",
             _ => "this member has taken a new identity",
@@ -67,7 +68,8 @@ internal static class LeaseReasons
 
     private static string Outlook(LeaseSettings settings) =>
         settings.Times.MaxPartitionTime is { Value: var ticks }
-            ? $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime). A job with RunOnEachSide would not wait for a majority"
+            ? $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime)"
+                + (settings.IsOfJob ? ". A job with RunOnEachSide would not wait for a majority" : "")
             : "It waits until they answer, or an operator removes them (swim remove)";
 
     private static double SecondsOf(long ticks) => TimeSpan.FromTicks(ticks).TotalSeconds;
