@@ -40,6 +40,8 @@ items:
             href: docs/job-runs.md
           - name: A lock of your own
             href: docs/job-locks.md
+      - name: A worker for each key
+        href: docs/workers.md
       - name: Logins
         href: docs/logins.md
         items:

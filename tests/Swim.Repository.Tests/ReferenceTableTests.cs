@@ -43,6 +43,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/database-seeds.md", "option", typeof(DatabaseSeedOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     [InlineData("docs/signalr.md", "option", typeof(Web.SwimSignalROptions))]
+    [InlineData("docs/workers.md", "option", typeof(SwimKeyedWorkerOptions))]
     public void A_table_names_every_member_of_its_type(string page, string column, Type type) =>
         AssertSame(NamesOf(type), Rows(page, column).SelectMany(row => Find(@"`(\w+)[`(]", row[column])));
 
@@ -124,6 +125,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/database-seeds.md", "option", typeof(DatabaseSeedOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     [InlineData("docs/signalr.md", "option", typeof(Web.SwimSignalROptions))]
+    [InlineData("docs/workers.md", "option", typeof(SwimKeyedWorkerOptions))]
     public void A_table_has_the_defaults_of_its_options(string page, string column, Type type) =>
         Offenders.AssertNone(
             from row in Rows(page, column)

@@ -105,7 +105,8 @@ public sealed class RoomTests
         ["Ownership"] = ["Members", "Placement"],
         ["Leases"] = ["Members"],
         ["Jobs"] = ["Leases", "Members"],
-        ["Hosting"] = ["Jobs", "Ownership"],
+        ["Workers"] = ["Jobs", "Leases", "Placement"],
+        ["Hosting"] = ["Jobs", "Ownership", "Workers"],
     };
 
     private static readonly Dictionary<string, string[]> Simulation = new()

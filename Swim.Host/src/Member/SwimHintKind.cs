@@ -109,4 +109,12 @@ public enum SwimHintKind
     /// The local member has recently refused addresses outside <see cref="SwimNodeOptions.AllowedNetworks"/>.
     /// </summary>
     OutsideNetworks,
+
+    /// <summary>The local member holds many cluster jobs that other members could share.</summary>
+    JobsNotSpread,
+
+    /// <summary>
+    /// Keyed workers cannot run on the local member, cannot get their keys, have failed, or ignore their cancellation.
+    /// </summary>
+    WorkerTrouble,
 }

@@ -18,7 +18,16 @@ internal sealed class MemberPages
     private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(4.5);
 
     // The pages of this library keep this order in the navigation, and all others follow by name.
-    private static readonly string[] Order = ["jobs", "caches", "services", "ownership", "messages", "state"];
+    private static readonly string[] Order =
+    [
+        "jobs",
+        "workers",
+        "caches",
+        "services",
+        "ownership",
+        "messages",
+        "state",
+    ];
 
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, ServedPage> _pages = new(StringComparer.Ordinal);

@@ -77,6 +77,7 @@ public static class PartitioningBuilderExtensions
     /// </typeparam>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">The member already has 15,000 jobs and leaders.</exception>
     /// <example>
     /// <code>
     /// builder.Services.AddSwim().AddClusterJob&lt;Report&gt;(options => options.Schedule = "0 3 * * *");
@@ -88,7 +89,9 @@ public static class PartitioningBuilderExtensions
         where TJob : class, IClusterJob
     {
         ArgumentNullException.ThrowIfNull(builder);
+        RegisteredJobs.Of(builder).RequireRoom();
         var options = new ClusterJobOptions();
+        RegisteredJobs.Of(builder).Defaults?.Invoke(options);
         configure?.Invoke(options);
         var job = options.Name is { } name ? JobIdentity.Named(name) : JobIdentity.OfClass(typeof(TJob));
         options.Name = job.Name;
@@ -128,6 +131,37 @@ public static class PartitioningBuilderExtensions
         return builder;
     }
 
+    /// <summary>Sets options for all cluster jobs. The callback of each job runs afterwards, and can override them.</summary>
+    /// <remarks>Call it before the first <c>AddClusterJob</c>. It does not apply to leaders.</remarks>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="configure">Sets the options. It is called once for each job.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="InvalidOperationException">A job has already been registered.</exception>
+    /// <example>
+    /// <code>
+    /// builder.Services.AddSwim().ConfigureClusterJobDefaults(options => options.SpreadOverMembers = true);
+    /// </code>
+    /// </example>
+    public static ISwimBuilder ConfigureClusterJobDefaults(
+        this ISwimBuilder builder,
+        Action<ClusterJobOptions> configure
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(configure);
+        var registered = RegisteredJobs.Of(builder);
+
+        if (registered.HasJobs)
+        {
+            throw new InvalidOperationException(
+                "These defaults would not apply to the jobs that are already registered. Call ConfigureClusterJobDefaults before the first AddClusterJob."
+            );
+        }
+
+        registered.Defaults += configure;
+        return builder;
+    }
+
     /// <summary>
     /// Registers a leader election, in which one of the instances that use the given name becomes the leader.
     /// Inject <see cref="IClusterLeader"/> to take part.
@@ -141,6 +175,7 @@ public static class PartitioningBuilderExtensions
     /// <param name="configure">Sets the options of its lease, as for a job without a schedule; null for the defaults.</param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">The member already has 15,000 jobs and leaders.</exception>
     public static ISwimBuilder AddClusterLeader(
         this ISwimBuilder builder,
         string name,
@@ -149,6 +184,7 @@ public static class PartitioningBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         Bounds.RequireLength(name, 76, nameof(name));
+        RegisteredJobs.Of(builder).RequireRoom();
         Bounds.Require(
             RegisteredJobs.Of(builder).TryAddLeader(name),
             nameof(name),
@@ -232,6 +268,7 @@ public static class PartitioningBuilderExtensions
                 // A job that does not end is waited for as long as the host waits for its services.
                 FinishTime = Timeout.InfiniteTimeSpan,
             };
+            JobLimit.Of(member).Take();
             JobRunner.Attach(member, setup);
         }
     }

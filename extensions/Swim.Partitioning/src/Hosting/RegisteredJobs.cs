@@ -4,25 +4,36 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The jobs and leaders that were registered for one cluster. A search of the services for each of thousands would be slow.</summary>
+/// <summary>The jobs, leaders and workers that were registered for one cluster. A search of the services for each of thousands would be slow.</summary>
 internal sealed class RegisteredJobs
 {
     // The tags of jobs may take a quarter of the metadata. A tag has four bytes for its lengths.
     private const int MaxTagBytes = 16 << 10;
+
+    // Each kind has 256 leases, and its failures must fit into the member's report for the dashboard.
+    private const int MaxKindsOfWorkers = 16;
 
     private static readonly ConditionalWeakTable<IServiceCollection, Shared> OfServices = [];
 
     private readonly Shared _shared;
     private readonly HashSet<(string Option, string Value)> _claims = [];
     private readonly Dictionary<string, bool> _isLeader = [];
+    private readonly HashSet<string> _workers = [];
     private readonly ISwimBuilder _builder;
     private int _tagBytes;
+    private int _count;
 
     private RegisteredJobs(ISwimBuilder builder, Shared shared)
     {
         _builder = builder;
         _shared = shared;
     }
+
+    /// <summary>Sets the options of each job before its own callback does.</summary>
+    public Action<ClusterJobOptions>? Defaults { get; set; }
+
+    /// <summary>Whether a job was registered, which later defaults would not reach.</summary>
+    public bool HasJobs => _isLeader.ContainsValue(false);
 
     public static RegisteredJobs Of(ISwimBuilder builder)
     {
@@ -37,14 +48,36 @@ internal sealed class RegisteredJobs
         return jobs;
     }
 
+    /// <exception cref="InvalidOperationException">There is no room for another job.</exception>
+    public void RequireRoom() => JobLimit.RequireRoom(_count);
+
     /// <exception cref="ArgumentException">A job and a leader have the same name.</exception>
     public void Add(JobIdentity job)
     {
+        _count++;
         _isLeader.TryAdd(job.Name, job.IsLeader);
         Bounds.Require(
             _isLeader[job.Name] == job.IsLeader,
             nameof(ClusterJobOptions.Name),
             $"is '{job.Name}' for a job and a leader, which would take each other's runs for their own. Give each its own"
+        );
+    }
+
+    /// <exception cref="ArgumentException">Other workers have that name.</exception>
+    /// <exception cref="InvalidOperationException">There is no room for another kind.</exception>
+    public void AddWorkers(string name)
+    {
+        if (_workers.Count >= MaxKindsOfWorkers)
+        {
+            throw new InvalidOperationException(
+                $"A member can have at most {MaxKindsOfWorkers} kinds of keyed workers. Call AddKeyedWorkers once for each class, with all of its keys."
+            );
+        }
+
+        Bounds.Require(
+            _workers.Add(name),
+            nameof(SwimKeyedWorkerOptions.Name),
+            $"is '{name}' for two kinds of keyed workers, which would share their leases. Give each its own"
         );
     }
 

@@ -165,7 +165,7 @@ internal sealed class ActiveRun(
     }
 
     /// <summary>The innermost exception is added, because wrappers such as DbUpdateException do not name the cause.</summary>
-    private static string? TextOf(Exception? failure)
+    public static string? TextOf(Exception? failure)
     {
         var cause = failure?.GetBaseException();
 

@@ -24,6 +24,7 @@ public static class ClusterJob
     /// job has ended.
     /// </returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">The member already has 15,000 jobs and leaders.</exception>
     public static Task RunAsync(
         ISwimCluster cluster,
         Func<CancellationToken, Task> job,
@@ -48,7 +49,7 @@ public static class ClusterJob
 
         return cluster.FindContext() is { } member
             ? member.HostStart.Explain(
-                JobRunner.RunAsync(member, setup, cancellationToken),
+                JobLimit.Of(member).Run(() => JobRunner.RunAsync(member, setup, cancellationToken)),
                 "ClusterJob.RunAsync"
             )
             : RunAtWrapperAsync(cluster, setup, cancellationToken);
@@ -158,7 +159,11 @@ public static class ClusterJob
         {
             if (await cluster.WatchAsync(stop).AnyAsync(stop).ConfigureAwait(false))
             {
-                await JobRunner.RunAsync(cluster.GetContext(), setup, stop).ConfigureAwait(false);
+                var member = cluster.GetContext();
+                await JobLimit
+                    .Of(member)
+                    .Run(() => JobRunner.RunAsync(member, setup, stop))
+                    .ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

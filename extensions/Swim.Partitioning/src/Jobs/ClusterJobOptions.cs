@@ -129,6 +129,17 @@ public sealed class ClusterJobOptions
     public bool RunOnEachSide { get; set; }
 
     /// <summary>
+    /// Whether the job moves to a member that a hash of its name chooses, so that many jobs are spread over all
+    /// members. With null, the default, or false, all jobs usually run on the same member.
+    /// </summary>
+    /// <remarks>
+    /// A run is never cancelled for this. A job without a <see cref="Schedule"/> is only placed before it begins.
+    /// With null, a member that holds many jobs proposes the option in a hint. The option has no effect with
+    /// <see cref="RunOnEachSide"/>.
+    /// </remarks>
+    public bool? SpreadOverMembers { get; set; }
+
+    /// <summary>
     /// The maximum duration of a run, after which it is cancelled and counts as failed: more than zero and at
     /// most 30 days. Null, the default, sets no limit.
     /// </summary>

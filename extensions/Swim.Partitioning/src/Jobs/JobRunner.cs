@@ -271,12 +271,6 @@ internal sealed class JobRunner : Extension, IJobEffects
         Lease?.Founded += Founded;
         Turns = new JobTurns(Job, options, saved, Lease, this, _logger);
         Jobs.List(this);
-
-        if (Member.FindCluster() is { } cluster)
-        {
-            cluster.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(cluster, Jobs));
-        }
-
         Step();
     }
 
@@ -293,6 +287,7 @@ internal sealed class JobRunner : Extension, IJobEffects
         {
             var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
             _metrics!.HasTurn = Turns.HasTurn;
+            Jobs.SpreadHint.Note(this, Turns.CouldSpread);
             DueAt = Now.Ticks + wait?.Ticks ?? MemberClock.Never;
         }
 

@@ -70,10 +70,13 @@ internal sealed class JobRuns
     /// <summary>Whether a scheduled run only waits until a quorum knows of it.</summary>
     public bool HasAnnounced => _announced is not null;
 
-    private Lease? Lease => _election.Lease;
+    /// <inheritdoc cref="RunHistory.Runs"/>
+    public IReadOnlyList<JobRunRecord> Recent => _history.Runs;
 
     /// <summary>The runs in a row that have failed, at any member that this one knows of.</summary>
-    private int Failures => Math.Max(OwnFailures, Lease?.Progress?.Failures ?? 0);
+    public int Failures => Math.Max(OwnFailures, Lease?.Progress?.Failures ?? 0);
+
+    private Lease? Lease => _election.Lease;
 
     /// <summary>Takes what the others have told of their runs. Every member does this in each step, whether it is its turn or not.</summary>
     public void Read(JobView view)

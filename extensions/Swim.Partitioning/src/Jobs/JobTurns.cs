@@ -27,6 +27,7 @@ internal sealed class JobTurns
     private readonly ILogger _logger;
     private readonly JobElection _election;
     private readonly JobRuns _runs;
+    private readonly JobSpread? _spread;
     private readonly List<Action<RunNowReply>> _requests = [];
     private DateTimeOffset? _expectedBy;
 
@@ -55,6 +56,10 @@ internal sealed class JobTurns
         _logger = logger;
         _election = new JobElection(job, options, lease, effects, logger);
         _runs = new JobRuns(job, options, saved, _election, effects, logger);
+        _spread =
+            options.SpreadOverMembers == true && lease is not null
+                ? new JobSpread(job.LeaseId, options, lease, _runs)
+                : null;
         _election.Start();
 
         if (options.Schedule?.Doubt is { } doubt)
@@ -68,6 +73,13 @@ internal sealed class JobTurns
 
     /// <summary>Whether the lease decides the turn.</summary>
     public bool UsesLease => _election.Lease is not null;
+
+    /// <summary>Whether the job is here although another member could have it, and its options say nothing about that.</summary>
+    public bool CouldSpread =>
+        HasTurn
+        && !_job.IsLeader
+        && _options.SpreadOverMembers is null
+        && _election.Lease?.Candidates.Length > 1;
 
     /// <inheritdoc cref="JobElection.KeyName"/>
     public string KeyName => _election.KeyName;
@@ -104,6 +116,7 @@ internal sealed class JobTurns
         }
 
         _runs.Read(view);
+        _spread?.Follow(view);
         var wait = _number is { } own
             ? (_election.Oldest.YieldsAt - view.Elapsed) ?? TakeTurn(view, own)
             : null;
@@ -113,7 +126,9 @@ internal sealed class JobTurns
         _expectedBy = view.Now + wait + MaxWait;
         var untilOverdue = _runs.Phase == JobPhase.Running ? _runs.Active!.Watch(view) : null;
         var untilIgnored = _runs.Active?.WatchCancellation(view.Elapsed);
-        return new[] { wait, untilOverdue, untilIgnored, _runs.Write(view.Elapsed, _isStopping) }.Min();
+        var untilMove = HasTurn ? _spread?.UntilNextLook(view) : null;
+        var untilWrite = _runs.Write(view.Elapsed, _isStopping);
+        return new[] { wait, untilOverdue, untilIgnored, untilMove, untilWrite }.Min();
     }
 
     /// <summary>No run begins any more. One more step, after the last run has ended, tells the others of it.</summary>
@@ -196,6 +211,11 @@ internal sealed class JobTurns
             return null;
         }
 
+        if (UsesLease && _spread?.Move(view, number, isAskedFor: _requests.Count > 0) is { } untilMoved)
+        {
+            return untilMoved;
+        }
+
         // A lease is proof enough that no other member runs the job, so only a failed run is followed by a wait.
         var settles = !UsesLease || _runs.OwnFailures > 0;
         _runs.SettledAt ??= settles ? view.Elapsed + _options.SettleTime : oldest.OthersEndAt;
@@ -232,7 +252,7 @@ internal sealed class JobTurns
     /// <summary>Programs that were written before jobs had leases may expect the job at the oldest member.</summary>
     private void LogIfNotOldest()
     {
-        if (HasTurn && !_job.IsLeader && _election.Lease?.IsOldest == false)
+        if (HasTurn && !_job.IsLeader && _spread is null && _election.Lease?.IsOldest == false)
         {
             JobLog.NotAtOldest(_logger, _job.Name);
         }

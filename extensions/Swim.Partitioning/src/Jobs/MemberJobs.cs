@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The jobs and leases of one member. Any thread may use it.</summary>
+/// <summary>The jobs of one member. Any thread may use it.</summary>
 internal sealed class MemberJobs(IMemberContext member)
 {
     /// <summary>The name of the calls that ask for a run.</summary>
@@ -11,11 +11,12 @@ internal sealed class MemberJobs(IMemberContext member)
 
     private readonly Lock _lock = new();
     private readonly HashSet<JobRunner> _runners = [];
-    private ExtensionDriver<LeaseKeeper>? _leases;
     private ExtensionDriver<RunCalls>? _calls;
 
     /// <summary>Whether the member can call the others.</summary>
     public bool HasPort => member.Options is { Streams: true };
+
+    public SpreadHint SpreadHint { get; } = new(member);
 
     public JobRunner[] Runners
     {
@@ -52,7 +53,7 @@ internal sealed class MemberJobs(IMemberContext member)
 
             if (HasPort)
             {
-                lease = settings is null ? null : Open(settings, clock);
+                lease = settings is null ? null : MemberLeases.Of(member).Open(settings, clock);
                 refusal = lease is null ? Refusal(() => member.AddCapability(runner.Job.TurnName)) : null;
 
                 // If this is refused, the job still runs, but other members cannot ask for a run.
@@ -71,6 +72,11 @@ internal sealed class MemberJobs(IMemberContext member)
         lock (_lock)
         {
             _runners.Add(runner);
+        }
+
+        if (member.FindCluster() is { } cluster)
+        {
+            cluster.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(cluster, this));
         }
     }
 
@@ -120,14 +126,6 @@ internal sealed class MemberJobs(IMemberContext member)
         {
             return exception.Message;
         }
-    }
-
-    /// <summary>All leases of a member have the clock of its first job.</summary>
-    private Lease Open(LeaseSettings settings, TimeProvider clock)
-    {
-        _leases ??= member.Attach(effects => new LeaseKeeper(effects), UseOf(LeaseKeeper.TopicName), clock);
-        using var turn = _leases.Enter();
-        return new Lease(_leases, turn.Extension.Open(settings));
     }
 
     /// <summary>Answers the members that ask for a run. A run continues if its caller no longer waits.</summary>

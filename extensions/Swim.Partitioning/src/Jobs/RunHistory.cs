@@ -63,6 +63,9 @@ internal sealed class RunHistory(IJobEffects effects)
     /// <summary>The schedule in the state, or the one that this member has set.</summary>
     public ScheduleMark? Schedule { get; private set; }
 
+    /// <summary>The recent runs at all members, the latest last.</summary>
+    public IReadOnlyList<JobRunRecord> Runs => _runs;
+
     public void Read(SwimSnapshot<NodeIdentity> snapshot, string keyName)
     {
         YieldToApplication(snapshot, keyName);

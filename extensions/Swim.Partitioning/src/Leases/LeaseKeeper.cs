@@ -58,7 +58,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         {
             lease = new KeptLease(settings, LeaseState.create(_members.Snapshot.Identity, Now.Ticks));
             _leases[settings.Id] = lease;
-            _lists.Add(settings.Id);
+            _lists.Add(settings.Id, isNamed: settings.IsOfJob);
         }
         else if (lease.State.Jobs == 0 || settings.FilterKey != lease.Settings.FilterKey)
         {

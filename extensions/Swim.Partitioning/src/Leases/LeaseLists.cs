@@ -16,6 +16,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
 
     private readonly Dictionary<NodeIdentity, OtherList> _others = [];
     private readonly HashSet<LeaseId> _own = [];
+    private readonly HashSet<LeaseId> _named = [];
     private HashSet<LeaseId> _announced = [];
     private LeaseId[] _shown = [];
     private ulong _digest;
@@ -27,9 +28,23 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     public static bool ReadsOnlyNames(MemberOffer offer) =>
         offer.SpeaksChannels && !offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
 
-    public void Add(LeaseId lease) => HasNews |= _own.Add(lease);
+    /// <param name="lease">The lease.</param>
+    /// <param name="isNamed">Whether the offer is to have its name if there is room.</param>
+    public void Add(LeaseId lease, bool isNamed)
+    {
+        HasNews |= _own.Add(lease);
 
-    public void Remove(LeaseId lease) => HasNews |= _own.Remove(lease);
+        if (isNamed)
+        {
+            _named.Add(lease);
+        }
+    }
+
+    public void Remove(LeaseId lease)
+    {
+        HasNews |= _own.Remove(lease);
+        _named.Remove(lease);
+    }
 
     /// <summary>A member whose list has not arrived may have any lease, so none is founded without it.</summary>
     public bool MayHave(NodeIdentity member, LeaseId lease) =>
@@ -50,8 +65,8 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         [
             .. needed
                 .Concat(_shown)
-                .Concat(_own)
-                .Where(_own.Contains)
+                .Concat(_named)
+                .Where(_named.Contains)
                 .Distinct()
                 .Take(MessagingOptions.MaxNames),
         ];

@@ -31,6 +31,9 @@ internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Ta
 {
     public const string TagValue = "on";
 
+    /// <summary>False for the lease of a group of keys. Members without an exchange have no such lease, so the offer need not name it.</summary>
+    public bool IsOfJob { get; init; } = true;
+
     public string FilterKey { get; } = FilterText.Of(Filter);
 
     public LeaseObserver<NodeIdentity>? Observer { get; init; }

@@ -14,11 +14,17 @@ internal sealed class LeaseDay
     private readonly HashSet<VirtualProcess> _stopping = [];
     private readonly List<string> _story = [];
 
-    public LeaseDay(int randomSeed)
+    public LeaseDay(int randomSeed, bool? spreads = null)
     {
         _cluster = new VirtualCluster(randomSeed);
         var isScheduled = randomSeed % 2 == 0;
-        _job = new VirtualJob(_cluster, new() { Name = "report", Schedule = isScheduled ? "5s" : null })
+        var options = new ClusterJobOptions
+        {
+            Name = "report",
+            Schedule = isScheduled ? "5s" : null,
+            SpreadOverMembers = spreads,
+        };
+        _job = new VirtualJob(_cluster, options)
         {
             RunSeconds = isScheduled ? _cluster.Draw([0.01, 2, 7]) : 1e6,
             CancelSeconds = _cluster.Draw([0, 0.5, 2]),

@@ -11,6 +11,10 @@ public sealed class LeaseDayTests
     public void No_runs_of_many_random_days_overlap_or_repeat() =>
         RandomRuns.Play(11, 60, seed => new LeaseDay(seed).Play());
 
+    [Fact]
+    public void No_runs_of_a_job_that_is_spread_overlap_or_repeat() =>
+        RandomRuns.Play(1, 4, seed => new LeaseDay(seed, spreads: true).Play());
+
     [Theory]
     [InlineData(4, 2, 5, null)]
     [InlineData(6, 2, 5, "overlap")]

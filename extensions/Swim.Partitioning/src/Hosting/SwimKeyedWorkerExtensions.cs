@@ -1,0 +1,107 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Extension methods that register one worker for each of a changing set of keys.</summary>
+public static class SwimKeyedWorkerExtensions
+{
+    /// <summary>
+    /// Registers a worker that runs once for each key, such as a tenant or a device. The workers are spread over the
+    /// members, and move when a member stops or is lost.
+    /// </summary>
+    /// <remarks>
+    /// A list has at most 100,000 keys of 1 to 256 characters, which are case-sensitive. If the callback throws, takes
+    /// over a minute or returns too many keys, the member reports that and keeps the keys that it has read last.
+    /// </remarks>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="readKeys">
+    /// Returns all keys. Each member calls it in a new service scope, once in every
+    /// <see cref="SwimKeyedWorkerOptions.RefreshInterval"/>, and all must get the same keys.
+    /// </param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <typeparam name="TWorker">The worker class. Each run gets a new instance, in its own service scope.</typeparam>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">The member already has 16 kinds of keyed workers.</exception>
+    /// <example>
+    /// <code>
+    /// builder.Services.AddSwim().AddKeyedWorkers&lt;TenantSync&gt;(async (services, token) =>
+    ///     await services.GetRequiredService&lt;ShopDb&gt;().Tenants.Select(tenant => tenant.Id).ToListAsync(token));
+    /// </code>
+    /// </example>
+    public static ISwimBuilder AddKeyedWorkers<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWorker
+    >(
+        this ISwimBuilder builder,
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> readKeys,
+        Action<SwimKeyedWorkerOptions>? configure = null
+    )
+        where TWorker : class, ISwimKeyedWorker
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(readKeys);
+        var options = new SwimKeyedWorkerOptions();
+        configure?.Invoke(options);
+        options.Name ??= typeof(TWorker).Name;
+        var own = options.Checked();
+        RegisteredJobs.Of(builder).AddWorkers(own.Name!);
+
+        builder.Services.TryAddScoped<TWorker>();
+        builder.Services.TryAddScoped<RunOfScope>();
+        builder.Services.TryAddScoped(services =>
+            services.GetRequiredService<RunOfScope>().Run
+            ?? throw new InvalidOperationException(
+                "SwimKeyedWorkerRun exists only in the scope of a worker's run."
+            )
+        );
+        builder.AddExtension(Attach);
+        return builder;
+
+        void Attach(IServiceProvider services, IMemberContext member) =>
+            WorkerRunner.Attach(
+                member,
+                new WorkerSetup(
+                    member.IsTestHost ? own.ForTestHost() : own,
+                    stop => ReadAsync(services, readKeys, stop),
+                    (run, stop) => RunAsync<TWorker>(services, run, stop),
+                    member.Clock,
+                    services.GetService<ILogger<TWorker>>() ?? NullLogger<TWorker>.Instance
+                )
+            );
+    }
+
+    /// <summary>The keys may be a query that runs only when it is enumerated, so that happens within the scope.</summary>
+    private static async Task<KeyList> ReadAsync(
+        IServiceProvider services,
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> readKeys,
+        CancellationToken stop
+    )
+    {
+        var scope = services.CreateAsyncScope();
+        await using var _ = scope.ConfigureAwait(false);
+        return KeyList.Of(await readKeys(scope.ServiceProvider, stop).ConfigureAwait(false));
+    }
+
+    private static async Task RunAsync<TWorker>(
+        IServiceProvider services,
+        SwimKeyedWorkerRun run,
+        CancellationToken stop
+    )
+        where TWorker : class, ISwimKeyedWorker
+    {
+        var scope = services.CreateAsyncScope();
+        await using var _ = scope.ConfigureAwait(false);
+        scope.ServiceProvider.GetRequiredService<RunOfScope>().Run = run;
+        await scope.ServiceProvider.GetRequiredService<TWorker>().RunAsync(run, stop).ConfigureAwait(false);
+    }
+
+    private sealed class RunOfScope
+    {
+        public SwimKeyedWorkerRun? Run { get; set; }
+    }
+}

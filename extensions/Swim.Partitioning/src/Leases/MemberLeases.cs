@@ -1,0 +1,25 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Gives the jobs and the workers of one member their leases, which all have one keeper. Any thread may use it.</summary>
+internal sealed class MemberLeases(IMemberContext member)
+{
+    private readonly Lock _lock = new();
+    private ExtensionDriver<LeaseKeeper>? _keeper;
+
+    public static MemberLeases Of(IMemberContext member) => member.GetOrAdd(own => new MemberLeases(own));
+
+    /// <summary>All leases of a member have the clock of its first one.</summary>
+    /// <exception cref="SwimMessageException">The member's offer has no room for its leases.</exception>
+    public Lease Open(LeaseSettings settings, TimeProvider clock)
+    {
+        lock (_lock)
+        {
+            var topic = new TopicUse(LeaseKeeper.TopicName) { HasFallback = true };
+            _keeper ??= member.Attach(effects => new LeaseKeeper(effects), topic, clock);
+            using var turn = _keeper.Enter();
+            return new Lease(_keeper, turn.Extension.Open(settings));
+        }
+    }
+}

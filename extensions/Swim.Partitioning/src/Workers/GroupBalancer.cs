@@ -1,0 +1,77 @@
+namespace Swim.Partitioning;
+
+/// <summary>R22.14: places the groups that this member has just got, and decides when running ones move.</summary>
+internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
+{
+    // A member that restarts again and again must not keep the others uneven without end.
+    private const int MaxPostponements = 10;
+
+    private readonly Arrivals _arrivals = new();
+    private long? _restlessSince;
+
+    /// <summary>When it next compares the loads.</summary>
+    public long DueAt { get; private set; } = long.MaxValue;
+
+    private NodeIdentity Self => world.Effects.View.Snapshot!.Identity;
+
+    /// <summary>Returns null if the group is to stay at this member.</summary>
+    public NodeIdentity? Place(KeyGroup group)
+    {
+        var members = group.Lease.Staying;
+        var lightest =
+            members.Length == 0 ? Self : GroupShares.Lightest(Loads(), group.Keys.Count == 0, members);
+        return lightest == Self ? null : lightest;
+    }
+
+    public void Step()
+    {
+        var now = world.Effects.Now.Ticks;
+        var delay = world.Setup.Options.BalanceDelay;
+
+        if (delay == Timeout.InfiniteTimeSpan)
+        {
+            return;
+        }
+
+        if (_arrivals.Follow(groups[0].Lease.Candidates, TimeSpan.FromTicks(now)))
+        {
+            _restlessSince ??= now;
+            DueAt = Math.Min(now + delay.Ticks, _restlessSince.Value + MaxPostponements * delay.Ticks);
+        }
+
+        if (now >= DueAt)
+        {
+            (_restlessSince, DueAt) = (null, now + delay.Ticks);
+            Balance(arrivedBy: TimeSpan.FromTicks(now) - delay);
+        }
+    }
+
+    private void Balance(TimeSpan arrivedBy)
+    {
+        var staying = groups
+            .Where(group => group.IsHere)
+            .SelectMany(group => group.Lease.Staying)
+            .ToHashSet();
+        var members = Array.FindAll(
+            groups[0].Lease.Candidates,
+            member => staying.Contains(member) && _arrivals.HasArrivedBy(member, arrivedBy)
+        );
+        var moving = 0;
+
+        foreach (var (index, member) in GroupShares.Plan(Loads(), members))
+        {
+            moving += groups[index].TryLeaveFor(member) ? groups[index].Keys.Count : 0;
+        }
+
+        if (moving > 0)
+        {
+            WorkerLog.Moves(world.Logger, moving, world.Setup.Name);
+        }
+    }
+
+    private GroupLoad[] Loads()
+    {
+        var self = Self;
+        return Array.ConvertAll(groups, group => new GroupLoad(group.Owner(self), group.Keys.Count));
+    }
+}

@@ -1,0 +1,223 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>What the workers of one kind share at one member.</summary>
+/// <param name="Effects">Those of the runner.</param>
+/// <param name="Setup">The workers.</param>
+/// <param name="Logger">The log.</param>
+/// <param name="Metrics">The metrics.</param>
+internal sealed record WorkerWorld(
+    IExtensionEffects Effects,
+    WorkerSetup Setup,
+    ILogger Logger,
+    WorkerMetrics Metrics
+);
+
+/// <summary>Runs the workers for the keys of one group under its lease, cancels them, and starts again those that fail.</summary>
+/// <param name="world">What all groups share.</param>
+/// <param name="lease">The lease.</param>
+/// <param name="ended">Is called in a turn after a run has ended.</param>
+internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
+{
+    private static readonly TimeSpan FirstRestartDelay = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<string, Worker> _workers = [];
+    private volatile ImmutableHashSet<Run> _runs = [];
+
+    public int Running => _runs.Count;
+
+    /// <summary>The keys whose workers ignore their cancellation, as of the last step.</summary>
+    public KeyNote[] Stuck { get; private set; } = [];
+
+    /// <summary>The keys of the other workers that have failed lately.</summary>
+    public KeyNote[] Failing { get; private set; } = [];
+
+    /// <summary>The number of workers that have returned.</summary>
+    public int Finished { get; private set; }
+
+    private long Now => world.Effects.Now.Ticks;
+
+    private SwimKeyedWorkerOptions Options => world.Setup.Options;
+
+    /// <summary>Cancels the runs whose lease has ended, at once and not in the next turn. Any thread may call it.</summary>
+    public void Follow(LeaseStatus status)
+    {
+        foreach (var run in _runs.Where(run => run.Occasion.HolderNumber != status.Number))
+        {
+            Cancel(run);
+        }
+    }
+
+    /// <summary>Gives each of these keys a worker, and ends all others. Returns the time of the next step.</summary>
+    public long Step(IReadOnlySet<string> keys, long number)
+    {
+        foreach (
+            var (key, worker) in _workers.Where(one => !keys.Contains(one.Key) || one.Value.Number != number)
+        )
+        {
+            if (worker.Run is { } run)
+            {
+                Cancel(run);
+            }
+            else
+            {
+                _workers.Remove(key);
+            }
+        }
+
+        foreach (var key in keys.Where(key => !_workers.ContainsKey(key)))
+        {
+            _workers[key] = new Worker(key, number);
+        }
+
+        var dueAt = _workers.Values.Select(Advance).Append(long.MaxValue).Min();
+        Stuck =
+        [
+            .. _workers.Values.Where(IsStuck).Select(one => new KeyNote(one.Key, KeyNote.Stuck, 0, null)),
+        ];
+        Failing =
+        [
+            .. from worker in _workers.Values
+            where worker.Failures > 0 && !IsStuck(worker)
+            select new KeyNote(worker.Key, KeyNote.Failing, worker.Failures, worker.Error),
+        ];
+        Finished = _workers.Values.Count(worker => worker.HasReturned);
+        return dueAt;
+    }
+
+    /// <summary>Begins a run if it is time. Returns when the worker must be looked at again.</summary>
+    private long Advance(Worker worker)
+    {
+        if (
+            worker is { Run: null, HasReturned: false }
+            && Now >= worker.StartAt
+            && lease.TryBeginRun(worker.Number)
+        )
+        {
+            Begin(worker);
+        }
+
+        var dueAt = worker.Run switch
+        {
+            null => worker.StartAt,
+            { IsCancelled: true } run => (run.CancelledAt ??= Now) + Options.SettleTime.Ticks,
+            var run when worker.Failures > 0 => run.BeganAt + Options.MaxRestartDelay.Ticks,
+            _ => long.MaxValue,
+        };
+
+        if (worker.Run is { IsCancelled: false } && Now >= dueAt)
+        {
+            worker.Failures = 0;
+        }
+
+        return Now < dueAt ? dueAt : long.MaxValue;
+    }
+
+    private bool IsStuck(Worker worker) => Now - worker.Run?.CancelledAt >= Options.SettleTime.Ticks;
+
+    private void Cancel(Run run)
+    {
+        if (!run.IsCancelled)
+        {
+            run.IsCancelled = true;
+            world.Effects.Cancel(run.Cancellation);
+        }
+    }
+
+    private void Begin(Worker worker)
+    {
+        var occasion = new SwimKeyedWorkerRun
+        {
+            Key = worker.Key,
+            HolderNumber = worker.Number,
+            Attempt = worker.Failures + 1,
+        };
+        var run = new Run(occasion, Now);
+        worker.Run = run;
+        _runs = _runs.Add(run);
+        WorkerLog.Begins(world.Logger, world.Setup.Name, worker.Key, worker.Number);
+        world.Effects.Begin(() => RunAsync(run), fault => Ended(worker, run, fault));
+    }
+
+    // On a busy machine the lease may have ended while this call was queued.
+    private Task RunAsync(Run run)
+    {
+        if (lease.Refresh().Number != run.Occasion.HolderNumber)
+        {
+            Cancel(run);
+        }
+
+        return run.IsCancelled ? Task.CompletedTask : world.Setup.Work(run.Occasion, run.Cancellation.Token);
+    }
+
+    private void Ended(Worker worker, Run run, Exception? fault)
+    {
+        var name = world.Setup.Name;
+
+        if (run.IsCancelled)
+        {
+            _workers.Remove(worker.Key);
+            var failure = fault is OperationCanceledException ? null : fault;
+            WorkerLog.Cancelled(world.Logger, name, worker.Key);
+
+            if (failure is not null)
+            {
+                WorkerLog.FailedToEnd(world.Logger, failure, name, worker.Key);
+            }
+        }
+        else if (fault is null)
+        {
+            (worker.HasReturned, worker.Failures) = (true, 0);
+            WorkerLog.Returned(world.Logger, name, worker.Key);
+        }
+        else
+        {
+            var delay = RestartDelayOf(worker.Key, ++worker.Failures);
+            (worker.StartAt, worker.Error) = (Now + delay.Ticks, ActiveRun.TextOf(fault));
+            WorkerLog.Failed(world.Logger, fault, name, worker.Key, delay.TotalSeconds);
+            world.Metrics.Failed();
+        }
+
+        // What the worker has left running ends with it.
+        Cancel(run);
+        worker.Run = null;
+        _runs = _runs.Remove(run);
+        lease.EndRun();
+        ended();
+    }
+
+    /// <summary>Each key waits up to a quarter less, so that workers which one outage has failed do not all return at once.</summary>
+    private TimeSpan RestartDelayOf(string key, int failures)
+    {
+        var doubled = FirstRestartDelay.TotalSeconds * Math.Pow(2, failures - 1);
+        var part = 1 - KeyHash.Of(key).Value / (4.0 * ulong.MaxValue);
+        return TimeSpan.FromSeconds(Math.Min(doubled, Options.MaxRestartDelay.TotalSeconds) * part);
+    }
+
+    private sealed class Worker(string key, long number)
+    {
+        public string Key => key;
+        public long Number => number;
+        public Run? Run { get; set; }
+        public long StartAt { get; set; }
+        public int Failures { get; set; }
+        public string? Error { get; set; }
+        public bool HasReturned { get; set; }
+    }
+
+    private sealed class Run(SwimKeyedWorkerRun occasion, long beganAt)
+    {
+        // The keeper's turn sets it too.
+        public volatile bool IsCancelled;
+
+        public SwimKeyedWorkerRun Occasion => occasion;
+        public long BeganAt => beganAt;
+        public CancellationTokenSource Cancellation { get; } = new();
+
+        /// <summary>The time of the first step after its cancellation.</summary>
+        public long? CancelledAt { get; set; }
+    }
+}

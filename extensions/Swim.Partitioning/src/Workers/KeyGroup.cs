@@ -1,0 +1,125 @@
+using System.Collections.Frozen;
+
+namespace Swim.Partitioning;
+
+/// <summary>R22.14: one group of keys and its lease. While this member holds that, the group decides whether its workers run here or move.</summary>
+internal sealed class KeyGroup
+{
+    private readonly WorkerWorld _world;
+    private long? _number;
+    private long _since;
+    private Stage _stage;
+
+    // The member to which this one passes the lease, or has passed it.
+    private NodeIdentity? _target;
+
+    /// <param name="world">What all groups share.</param>
+    /// <param name="lease">The lease.</param>
+    /// <param name="changed">Asks for a step. Any thread may call it.</param>
+    public KeyGroup(WorkerWorld world, Lease lease, Action<KeyGroup> changed)
+    {
+        _world = world;
+        Lease = lease;
+        Workers = new GroupWorkers(world, lease, () => changed(this));
+        lease.Changed += status =>
+        {
+            Workers.Follow(status);
+            changed(this);
+        };
+    }
+
+    private enum Stage
+    {
+        /// <summary>No worker has begun under this lease, so passing it on costs nothing.</summary>
+        Placing,
+        Working,
+
+        /// <summary>The workers end, so that the lease can move.</summary>
+        Leaving,
+    }
+
+    public Lease Lease { get; }
+
+    public GroupWorkers Workers { get; }
+
+    public IReadOnlySet<string> Keys { get; set; } = FrozenSet<string>.Empty;
+
+    /// <summary>When it needs its next step.</summary>
+    public long DueAt { get; set; }
+
+    /// <summary>Whether this member holds it, and has not begun to pass it on.</summary>
+    public bool IsHere => _number is not null && _stage == Stage.Working;
+
+    /// <summary>The member that has it, or is about to; null if none is known.</summary>
+    public NodeIdentity? Owner(NodeIdentity self) =>
+        IsHere ? self
+        : Lease.LastHolder == self ? _target
+        : Lease.LastHolder;
+
+    /// <summary>Begins to move the group. A worker that ignores its cancellation would only make the others end in vain.</summary>
+    public bool TryLeaveFor(NodeIdentity member)
+    {
+        var mayLeave = IsHere && Workers.Stuck is [] && Lease.MayMoveTo(member);
+
+        if (mayLeave)
+        {
+            (_stage, _target, _since, DueAt) = (Stage.Leaving, member, _world.Effects.Now.Ticks, 0);
+        }
+
+        return mayLeave;
+    }
+
+    /// <param name="place">Chooses the member for a group whose workers have not begun; null for this one.</param>
+    public void Step(Func<KeyGroup, NodeIdentity?> place)
+    {
+        var now = _world.Effects.Now.Ticks;
+
+        if (Lease.Status.Number is var number && number != _number)
+        {
+            (_number, _since) = (number, now);
+            _stage = Lease.Succession == Succession.Given ? Stage.Working : Stage.Placing;
+            _target = number is null ? _target : null;
+        }
+
+        var waited = TimeSpan.FromTicks(now - _since);
+        var wait = _number is null
+            ? null
+            : _stage switch
+            {
+                Stage.Placing => Place(place, waited),
+                Stage.Leaving => Leave(waited),
+                _ => null,
+            };
+
+        if (_number is not null && wait is null)
+        {
+            (_stage, _target) = (Stage.Working, null);
+        }
+
+        var dueAt = Workers.Step(IsHere ? Keys : FrozenSet<string>.Empty, _number ?? 0);
+        DueAt = Math.Min(dueAt, now + wait?.Ticks ?? long.MaxValue);
+    }
+
+    /// <summary>Returns null if the group stays here, and otherwise the time until the next step.</summary>
+    private TimeSpan? Place(Func<KeyGroup, NodeIdentity?> place, TimeSpan waited)
+    {
+        if (_target is not { } chosen || !Lease.Staying.Contains(chosen))
+        {
+            _target = place(this);
+        }
+
+        return _target is not { } member ? null
+            : Lease.TryMoveTo(member) ? Successions.Patience
+            : Successions.WaitAfter(waited);
+    }
+
+    /// <summary>The lease is kept until all workers have ended. So if one does not, the others can begin here again.</summary>
+    private TimeSpan? Leave(TimeSpan waited)
+    {
+        var left = _world.Setup.Options.SettleTime - waited;
+
+        return Workers.Running > 0 ? (left > TimeSpan.Zero ? left : null)
+            : Lease.TryMoveTo(_target!.Value) ? Successions.Patience
+            : null;
+    }
+}

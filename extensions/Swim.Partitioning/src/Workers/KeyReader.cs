@@ -1,0 +1,109 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Asks the application for its keys, again and again. A reading that fails changes nothing, so no worker ends because of it.</summary>
+/// <param name="effects">Those of the runner.</param>
+/// <param name="setup">The workers.</param>
+/// <param name="logger">The log.</param>
+/// <param name="read">Is called in a turn after each reading.</param>
+internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, ILogger logger, Action read)
+{
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);
+
+    // A member takes no keys before its first reading, and a database that starts beside it may need a moment.
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(2);
+
+    private CancellationTokenSource? _reading;
+    private long _changedAt;
+    private bool _hasFailed;
+
+    /// <summary>Null until a reading has succeeded. Any thread may read it.</summary>
+    public KeyList? Keys { get; private set; }
+
+    /// <summary>What was wrong with the last reading; null if nothing was.</summary>
+    public string? Trouble { get; private set; }
+
+    /// <summary>When the next reading begins, or the present one is given up.</summary>
+    public long DueAt { get; private set; }
+
+    /// <summary>Whether the keys have been the same for so long that all other members must have read them too.</summary>
+    public bool IsSteady =>
+        Keys is not null && effects.Now.Ticks - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
+
+    public void Step()
+    {
+        if (effects.Now.Ticks < DueAt)
+        {
+            return;
+        }
+
+        if (_reading is not null)
+        {
+            Cancel();
+            Conclude(null, new TimeoutException("The callback has not returned within a minute."));
+            return;
+        }
+
+        var reading = new CancellationTokenSource();
+        KeyList? keys = null;
+        _reading = reading;
+        DueAt = effects.Now.Ticks + TimeLimit.Ticks;
+        effects.Begin(async () => keys = await setup.ReadKeys(reading.Token).ConfigureAwait(false), Ended);
+
+        void Ended(Exception? failure)
+        {
+            if (_reading == reading)
+            {
+                _reading = null;
+                Conclude(keys, failure);
+            }
+        }
+    }
+
+    /// <summary>Cancels the reading that is under way, and ignores its result.</summary>
+    public void Cancel()
+    {
+        if (_reading is { } reading)
+        {
+            _reading = null;
+            effects.Cancel(reading);
+        }
+    }
+
+    private void Conclude(KeyList? keys, Exception? failure)
+    {
+        if (failure is null)
+        {
+            Take(keys!);
+        }
+        else if (!_hasFailed)
+        {
+            WorkerLog.KeysFailed(logger, failure, setup.Name);
+            var outlook = Keys is null
+                ? "so this member takes none"
+                : "so this member keeps those that it has read last";
+            Trouble =
+                $"The keys of the workers {setup.Name} cannot be read, {outlook}. {ActiveRun.TextOf(failure)}";
+        }
+
+        _hasFailed = failure is not null;
+        var wait = setup.Options.RefreshInterval;
+        DueAt = effects.Now.Ticks + (Keys is null && FirstRetry < wait ? FirstRetry : wait).Ticks;
+        read();
+    }
+
+    private void Take(KeyList keys)
+    {
+        Trouble = keys.Fault is { } fault
+            ? $"The keys of the workers {setup.Name} have a fault. {fault}"
+            : null;
+
+        if (Keys is null || (Keys.Count, Keys.Digest) != (keys.Count, keys.Digest))
+        {
+            Keys = keys;
+            _changedAt = effects.Now.Ticks;
+        }
+    }
+}

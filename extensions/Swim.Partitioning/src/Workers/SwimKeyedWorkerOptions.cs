@@ -1,0 +1,114 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>Options for keyed workers: how often their keys are read, where they may run, and when they move.</summary>
+public sealed class SwimKeyedWorkerOptions
+{
+    private const int MaxNameLength = 76;
+
+    /// <summary>
+    /// The name that identifies these workers across the cluster and in logs, of 1 to 76 characters. With null, the
+    /// default, the name of the worker's class is used.
+    /// </summary>
+    /// <remarks>Members that use the same name share the keys, even if they belong to different services.</remarks>
+    public string? Name { get; set; }
+
+    /// <summary>The wait between two readings of the keys: from 100 milliseconds to one day. The default is 10 seconds.</summary>
+    public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// How long no member must have come or gone before running workers move to even out the load: from one second
+    /// to one day. The default is 1 minute.
+    /// </summary>
+    /// <remarks>
+    /// Make it longer than the time between two restarts of a deployment. With
+    /// <see cref="Timeout.InfiniteTimeSpan"/>, a worker moves only when its member stops or is lost.
+    /// </remarks>
+    public TimeSpan BalanceDelay { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The longest wait before a worker that has failed starts again: more than zero and at most one day. The default
+    /// is 1 minute.
+    /// </summary>
+    /// <remarks>The wait begins at about a second and doubles. It is reset when a worker has run for this long.</remarks>
+    public TimeSpan MaxRestartDelay { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// Restricts the members that may run the workers, by their names and tags. By default it excludes none of those
+    /// that have registered them.
+    /// </summary>
+    public MemberFilter Filter { get; set; } = MemberFilter.All;
+
+    /// <summary>
+    /// The delay before the workers first start in a new cluster, and the time that a worker may take to end after its
+    /// cancellation: more than zero and at most one day. The default is 10 seconds.
+    /// </summary>
+    public TimeSpan SettleTime { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// How long a member keeps its workers without confirmation from a majority, from 4 seconds to one day. The
+    /// default is 16 seconds.
+    /// </summary>
+    /// <remarks>If that member's machine is lost, others take its keys over after 1.25 times this duration.</remarks>
+    public TimeSpan LeaseTime { get; set; } = TimeSpan.FromSeconds(16);
+
+    /// <summary>
+    /// How long members that cannot reach a majority wait before they run all workers anyway, because the others may
+    /// be gone permanently. The default is 2 minutes.
+    /// </summary>
+    /// <remarks>
+    /// The value is from zero to one day, or <see cref="Timeout.InfiniteTimeSpan"/>. In a network partition that lasts
+    /// longer, each key has a worker on each side.
+    /// </remarks>
+    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.FromMinutes(2);
+
+    private ClusterJobOptions OfJob =>
+        new()
+        {
+            Filter = Filter,
+            SettleTime = SettleTime,
+            LeaseTime = LeaseTime,
+            MaxPartitionTime = MaxPartitionTime,
+        };
+
+    /// <summary>R22.14: the settings of the lease of one group of keys.</summary>
+    internal LeaseSettings LeaseSettingsOf(int group) =>
+        OfJob.LeaseSettingsOf(
+            new JobIdentity(Name!, JobIdentity.HashOf($"swim:workers/{Name}"), $"{group:x16}")
+        ) with
+        {
+            IsOfJob = false,
+        };
+
+    /// <summary>Makes a copy for an isolated test host, which begins its workers soon.</summary>
+    internal SwimKeyedWorkerOptions ForTestHost()
+    {
+        var copy = (SwimKeyedWorkerOptions)MemberwiseClone();
+        copy.SettleTime = OfJob.ForTestHost().SettleTime;
+        return copy;
+    }
+
+    /// <summary>Makes a copy of its own, which the caller cannot change, and checks it.</summary>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    internal SwimKeyedWorkerOptions Checked()
+    {
+        Bounds.RequireLength(Name, MaxNameLength, nameof(Name));
+        Bounds.Require(
+            Bounds.IsDuration(RefreshInterval) && RefreshInterval >= TimeSpan.FromMilliseconds(100),
+            nameof(RefreshInterval),
+            "must be from 100 milliseconds to a day",
+            RefreshInterval
+        );
+        Bounds.Require(
+            BalanceDelay == Timeout.InfiniteTimeSpan
+                || (Bounds.IsDuration(BalanceDelay) && BalanceDelay >= TimeSpan.FromSeconds(1)),
+            nameof(BalanceDelay),
+            "must be from a second to a day, or Timeout.InfiniteTimeSpan",
+            BalanceDelay
+        );
+        Bounds.RequireDuration(MaxRestartDelay, nameof(MaxRestartDelay));
+        OfJob.Checked();
+        return (SwimKeyedWorkerOptions)MemberwiseClone();
+    }
+}

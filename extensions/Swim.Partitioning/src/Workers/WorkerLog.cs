@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Partitioning;
+
+/// <summary>The log messages of keyed workers. Their ids are stable.</summary>
+internal static partial class WorkerLog
+{
+    [LoggerMessage(40, LogLevel.Debug, "The worker {Worker} for {Key} begins, with the number {Number}")]
+    public static partial void Begins(ILogger logger, string worker, string key, long number);
+
+    [LoggerMessage(41, LogLevel.Debug, "The worker {Worker} for {Key} has ended after its cancellation")]
+    public static partial void Cancelled(ILogger logger, string worker, string key);
+
+    [LoggerMessage(
+        42,
+        LogLevel.Information,
+        "The worker {Worker} for {Key} has returned, and is not started again until its key moves"
+    )]
+    public static partial void Returned(ILogger logger, string worker, string key);
+
+    [LoggerMessage(
+        43,
+        LogLevel.Error,
+        "The worker {Worker} for {Key} failed, and starts again in {Seconds:0.#} s"
+    )]
+    public static partial void Failed(
+        ILogger logger,
+        Exception exception,
+        string worker,
+        string key,
+        double seconds
+    );
+
+    [LoggerMessage(44, LogLevel.Warning, "The worker {Worker} for {Key} failed after its cancellation")]
+    public static partial void FailedToEnd(ILogger logger, Exception exception, string worker, string key);
+
+    [LoggerMessage(
+        45,
+        LogLevel.Error,
+        "The keys of the workers {Worker} cannot be read. No worker ends because of that"
+    )]
+    public static partial void KeysFailed(ILogger logger, Exception exception, string worker);
+
+    [LoggerMessage(
+        46,
+        LogLevel.Information,
+        "{Count} of the workers {Worker} move to members that have fewer"
+    )]
+    public static partial void Moves(ILogger logger, int count, string worker);
+
+    [LoggerMessage(
+        47,
+        LogLevel.Warning,
+        "The workers {Worker} continue without a majority, with the {Count} members that this one reaches. If the others still run, a key can have two workers"
+    )]
+    public static partial void ContinuesAlone(ILogger logger, string worker, int count);
+}

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The metrics of one kind of workers, in the meter <c>Swim</c>. They do not name keys, of which there may be very many.</summary>
+internal sealed class WorkerMetrics
+{
+    private readonly Instruments _instruments;
+    private readonly MemberTags _tags;
+
+    public WorkerMetrics(MemberMeter member, string name)
+    {
+        _instruments = member.GetOrAdd(meter => new Instruments(meter));
+        _tags = member.Tags([new("swim.worker.name", name)]);
+        ImmutableInterlocked.Update(ref _instruments.Kinds, all => all.Add(this));
+    }
+
+    public int Running { get; set; }
+
+    public void Failed() => _instruments.Failures.Add(1, _tags.All);
+
+    public void Stop() => ImmutableInterlocked.Update(ref _instruments.Kinds, all => all.Remove(this));
+
+    private sealed class Instruments
+    {
+        public ImmutableList<WorkerMetrics> Kinds = [];
+
+        public Instruments(Meter meter)
+        {
+            Failures = meter.CreateCounter<long>(
+                "swim.worker.failures",
+                "{run}",
+                "Runs of keyed workers that have failed here."
+            );
+            meter.CreateObservableUpDownCounter(
+                "swim.worker.running",
+                () => Kinds.Select(kind => new Measurement<int>(kind.Running, kind._tags.All)),
+                "{worker}",
+                "Keyed workers that run here."
+            );
+        }
+
+        public Counter<long> Failures { get; }
+    }
+}

@@ -1,0 +1,219 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The dashboard page of keyed workers. Members report only counts and their first failures, and the holder of a key is read from its lease.</summary>
+internal sealed class WorkersPage : IDashboardPage
+{
+    public const string PageName = "workers";
+    public const int MaxRows = 50;
+
+    private const int MaxTroubles = 10;
+
+    private static readonly Dictionary<string, PageTone> Tones = new()
+    {
+        ["ok"] = PageTone.Good,
+        ["held"] = PageTone.Good,
+        ["waiting"] = PageTone.Warning,
+        [KeyNote.Failing] = PageTone.Bad,
+        [KeyNote.Stuck] = PageTone.Bad,
+    };
+
+    private static readonly PageColumn Kind = new("name", "Workers");
+    private static readonly PageColumn Status = new("status", "Status", PageColumnKind.Status)
+    {
+        Tones = Tones,
+    };
+    private static readonly PageColumn Holder = new("member", "Member", PageColumnKind.Member);
+
+    private static readonly PageColumn[] Counts =
+    [
+        new("keys", "Keys", PageColumnKind.Number),
+        new("running", "Running", PageColumnKind.Number),
+        new("failing", "Failing", PageColumnKind.Number),
+        new("finished", "Finished", PageColumnKind.Number),
+    ];
+
+    private ImmutableList<WorkerRunner> _runners = [];
+
+    public string Name => PageName;
+
+    public static WorkersPage Of(IMemberContext member) => member.GetOrAdd(_ => new WorkersPage());
+
+    /// <summary>Adds workers to the page of their member.</summary>
+    public static void List(IMemberContext member, WorkerRunner runner)
+    {
+        var page = Of(member);
+        ImmutableInterlocked.Update(ref page._runners, all => all.Add(runner));
+        member.FindCluster()?.GetPages().GetOrAdd(PageName, () => page);
+    }
+
+    public JsonNode? Report() =>
+        JsonSerializer.SerializeToNode(
+            [.. _runners.Select(runner => runner.Report)],
+            WorkerJson.Default.WorkerReportArray
+        );
+
+    public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)
+    {
+        List<Share> shares =
+        [
+            .. request
+                .Reports.SelectMany(SharesIn)
+                .OrderBy(share => share.Report.Name, StringComparer.Ordinal)
+                .ThenBy(share => share.Member, PageOrder.OfMembers),
+        ];
+        var kinds = shares.GroupBy(share => share.Report.Name).ToList();
+        var keys = KeysOf(shares, request);
+        PageTable[] counts =
+        [
+            new("workers", "Workers", [Kind, Status, .. Counts], kinds.ConvertAll(KindRow)),
+            new("members", "Workers by member", [Kind, Holder, .. Counts], shares.ConvertAll(ShareRow)),
+        ];
+
+        return new(
+            new PageContent(
+                "Workers",
+                string.IsNullOrEmpty(request.LookUp) ? [.. counts, keys] : [keys, .. counts]
+            )
+            {
+                LookUpLabel = "Part of a key",
+                Troubles = [.. kinds.SelectMany(TroublesOf)],
+            }
+        );
+    }
+
+    private static IEnumerable<Share> SharesIn(PageReport report) =>
+        from own in report.Read(WorkerJson.Default.WorkerReportArray) ?? []
+        where own?.Notes.Contains(null) == false
+        select new Share(report.Member, own);
+
+    private static JsonObject KindRow(IGrouping<string, Share> kind)
+    {
+        var reports = kind.Select(share => share.Report).ToList();
+        var keys = reports.Max(report => report.Keys);
+        var failing = reports.Sum(report => report.Failing);
+        var waits =
+            reports.Sum(report => report.Held) < keys || reports.Exists(report => report.Trouble is not null);
+
+        return new()
+        {
+            ["name"] = kind.Key,
+            ["status"] =
+                failing > 0 ? KeyNote.Failing
+                : waits ? "waiting"
+                : "ok",
+            ["keys"] = keys,
+            ["running"] = reports.Sum(report => report.Running),
+            ["failing"] = failing,
+            ["finished"] = reports.Sum(report => report.Finished),
+        };
+    }
+
+    private static JsonObject ShareRow(Share share) =>
+        new()
+        {
+            ["name"] = share.Report.Name,
+            ["member"] = share.Member.ToJson(),
+            ["keys"] = share.Report.Held,
+            ["running"] = share.Report.Running,
+            ["failing"] = share.Report.Failing,
+            ["finished"] = share.Report.Finished,
+        };
+
+    private static IEnumerable<PageTrouble> TroublesOf(IGrouping<string, Share> kind)
+    {
+        if (kind.Sum(share => share.Report.Failing) is > 0 and var failing)
+        {
+            yield return new(
+                PageTone.Bad,
+                $"Of the workers {kind.Key}, {failing} fail or ignore their cancellation."
+            );
+        }
+
+        var troubled = kind.Where(share => share.Report.Trouble is not null);
+
+        foreach (var share in troubled.DistinctBy(share => share.Report.Trouble).Take(MaxTroubles))
+        {
+            yield return new(PageTone.Warning, $"At {share.Member}: {share.Report.Trouble}");
+        }
+
+        var steady = kind.Where(share => share.Report.Digest is not null);
+
+        if (steady.DistinctBy(share => share.Report.Digest).ToList() is [var one, var other, ..])
+        {
+            yield return new(
+                PageTone.Warning,
+                $"{one.Member} and {other.Member} read different keys for the workers {kind.Key}, so some may have no worker. Return the same keys at all instances."
+            );
+        }
+    }
+
+    /// <summary>The key that was typed comes first, because <c>tenant-1</c> is a part of many others. Those with a trouble follow.</summary>
+    private PageTable KeysOf(List<Share> shares, PageRequest request)
+    {
+        var text = request.LookUp ?? "";
+        List<KeyRow> noted =
+        [
+            .. from share in shares
+            from note in share.Report.Notes
+            where Matches(note.Key)
+            select new KeyRow(share.Report.Name, note.Key, share.Member, note),
+        ];
+        var known = noted.Select(row => (row.Name, row.Key)).ToHashSet();
+        var others = (
+            from runner in _runners
+            from key in runner.Keys.Sorted
+            where Matches(key) && !known.Contains((runner.Report.Name, key))
+            select (Runner: runner, Key: key)
+        ).ToList();
+        var rows = noted
+            .Concat(
+                others.OrderBy(one => one.Key != text).Take(MaxRows).Select(one => RowOf(one.Runner, one.Key))
+            )
+            .OrderBy(row => row.Key != text)
+            .Take(MaxRows)
+            .Select(row => row.ToJson())
+            .ToList();
+
+        return new(
+            "keys",
+            "Keys",
+            [new("key", "Key"), Kind, Status, Holder, new("error", "Last error", PageColumnKind.Detail)],
+            rows
+        )
+        {
+            EmptyText = text.Length > 0 ? "No key has this text." : "There are no keys.",
+            Omitted = noted.Count + others.Count - rows.Count,
+        };
+
+        bool Matches(string key) => key.Contains(text, StringComparison.OrdinalIgnoreCase);
+
+        KeyRow RowOf(WorkerRunner runner, string key) =>
+            new(
+                runner.Report.Name,
+                key,
+                runner.HolderOf(key) is { } holder ? PageMember.Of(request.Snapshot, holder) : null,
+                null
+            );
+    }
+
+    private sealed record Share(PageMember Member, WorkerReport Report);
+
+    private sealed record KeyRow(string Name, string Key, PageMember? Member, KeyNote? Note)
+    {
+        public JsonObject ToJson() =>
+            new()
+            {
+                ["key"] = Key,
+                ["name"] = Name,
+                ["status"] = Note?.Status ?? (Member is null ? "waiting" : "held"),
+                ["member"] = Member?.ToJson(),
+                ["failures"] = Note?.Failures,
+                ["error"] = Note?.Error,
+            };
+    }
+}
