@@ -30,6 +30,7 @@ public sealed class BoundTests
     [
         // They end with a token that was cancelled, or with the member.
         "ClusterOwnership.cs: _following",
+        "JobLimit.cs: job()",
         "JobRunner.cs: driver.Shared._ended.Task",
         "SwimNode.cs: _readers.FirstActive",
         "SwimService.Sharing.cs: _started.Task",

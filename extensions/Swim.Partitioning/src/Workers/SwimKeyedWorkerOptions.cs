@@ -93,7 +93,11 @@ public sealed class SwimKeyedWorkerOptions
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal SwimKeyedWorkerOptions Checked()
     {
-        Bounds.RequireLength(Name, MaxNameLength, nameof(Name));
+        if (Name is not null)
+        {
+            Bounds.RequireLength(Name, MaxNameLength, nameof(Name));
+        }
+
         Bounds.Require(
             Bounds.IsDuration(RefreshInterval) && RefreshInterval >= TimeSpan.FromMilliseconds(100),
             nameof(RefreshInterval),
