@@ -109,6 +109,7 @@ public sealed class SpreadJobTests
         _cluster.Within(120, () => job.History.Count >= 9);
 
         Assert.All(job.History.Take(9).CountBy(run => run.Machine), same => Assert.Equal(3, same.Value));
+        Assert.All(_started.Skip(1), one => Assert.Equal(Succession.Given, one.Worker.Lease.Succession));
     }
 
     [Fact]
