@@ -79,6 +79,8 @@ internal sealed partial class HostedMember : IGuardedMember
         return packet.IsEmpty ? error : Handle(packet, connection);
     }
 
+    bool IGuardedMember.IsActive(NodeIdentity other) => Snapshot.StandingOf(other) == Standing.Active;
+
     void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
 
     void IGuardedMember.TakeKeys(KeyState keys) => Notice(new Finding.LaterKeys(keys));

@@ -5,6 +5,8 @@ internal interface IGuardedMember
 {
     NodeIdentity Identity { get; }
 
+    bool IsActive(NodeIdentity other);
+
     /// <summary>Sends what the guard answers by itself, the way that the envelope came.</summary>
     void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection);
 

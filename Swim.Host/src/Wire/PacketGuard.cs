@@ -207,10 +207,12 @@ internal sealed partial class PacketGuard(
         PacketCipher cipher
     )
     {
-        var isAhead = _credentials.Keys is { IsUsed: false } keys && cipher.Key == keys.Ring.Keys[0].Number;
+        var keys = _credentials.Keys;
+        var isAhead = !keys.IsUsed && cipher.Key == keys.Ring.Keys[0].Number;
+        var isBehind = keys is { IsUsed: true, IsDone: false } && cipher.Key != keys.Ring.Keys[0].Number;
 
         // The usual packet is read once, by the instance: its sender matters here only if it may need another key.
-        if (window is not null && _otherKeys.AreNone && !isAhead)
+        if (window is not null && _otherKeys.AreNone && !isAhead && !isBehind)
         {
             window.Add(number.Number);
             return SwimError.None;
@@ -231,17 +233,33 @@ internal sealed partial class PacketGuard(
         {
             _otherKeys.Heard(header.Source, cipher, _credentials);
             window.Add(number.Number);
+
+            // R18.3: it may have been cut off before it got our key. Its Hello names its ring, and then we send ours.
+            if (isBehind && !member.IsActive(header.Source))
+            {
+                AskForHello(header.Source, number, connection, cipher);
+            }
         }
         else if (!MayHideWrongAddress(header, connection) && _held.Add(number, opened, connection))
         {
-            var session = SessionOf(connection is null ? PacketChannel.Datagram : PacketChannel.Stream);
-            var age = (uint)Math.Min(session.Age.TotalMilliseconds, uint.MaxValue);
-            var hello = new Hello(number, true, age, member.Identity, default);
-            member.Send(header.Source, Encrypt(hello, session, cipher), connection);
+            AskForHello(header.Source, number, connection, cipher);
             NoteAddress(header.Source, source);
         }
 
         return SwimError.None;
+    }
+
+    private void AskForHello(
+        NodeIdentity sender,
+        PacketNumber number,
+        StreamConnection? connection,
+        PacketCipher cipher
+    )
+    {
+        var session = SessionOf(connection is null ? PacketChannel.Datagram : PacketChannel.Stream);
+        var age = (uint)Math.Min(session.Age.TotalMilliseconds, uint.MaxValue);
+        var hello = new Hello(number, true, age, member.Identity, default);
+        member.Send(sender, Encrypt(hello, session, cipher), connection);
     }
 
     /// <summary>Takes a Hello: its sender is there if it answers what we sent lately.</summary>

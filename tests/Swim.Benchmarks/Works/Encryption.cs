@@ -90,6 +90,8 @@ internal sealed class Encryption : Workload, IDisposable
 
         public void CountCopy() { }
 
+        public bool IsActive(NodeIdentity other) => true;
+
         public void TakeKeys(KeyState keys) { }
 
         public void TakeNotice(PacketNotice notice, NodeIdentity source) { }

@@ -85,6 +85,8 @@ internal sealed class GuardedPeer : IGuardedMember, IDisposable
 
     public void CountCopy() => Refused.Add(SwimError.Replayed);
 
+    public bool IsActive(NodeIdentity other) => true;
+
     public void TakeKeys(KeyState keys) => Told = keys;
 
     public void TakeNotice(PacketNotice notice, NodeIdentity source) { }

@@ -38,6 +38,31 @@ public sealed class KeyChangeTests
         _cluster.Within(3, () => all[0].Parts.Keys.Awaited.Contains(late.Identity));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rotation_behind_a_partition_locks_the_others_out_only_if_all_that_knew_them_end(
+        bool doAllEnd
+    )
+    {
+        var all = _cluster.Form(2, Defaults, one => one.KeyFile = [_old]);
+        var late = _cluster.Add(all[0].Options, all[0]);
+        late.KeyFile = [_old];
+        _cluster.Split(all[1]);
+        _cluster.Run(20);
+        late.Start();
+        _cluster.Run(5);
+        var key = all[0].Rotate();
+        _cluster.Run(1);
+        _cluster.After(doAllEnd ? 0 : 1000, all[0].Stop);
+        _cluster.Run(40);
+        _cluster.Network.Heal();
+        _cluster.Run(120);
+        Assert.True(late.HasOnly(key));
+        Assert.True(all[1].HasOnly(doAllEnd ? _old : key));
+        Assert.Equal(!doAllEnd, _cluster.IsWhole);
+    }
+
     [Fact]
     public void A_member_that_joined_during_one_rotation_can_lead_the_next()
     {
