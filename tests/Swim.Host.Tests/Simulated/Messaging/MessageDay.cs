@@ -16,6 +16,10 @@ internal sealed class MessageDay(int randomSeed)
     private readonly Dictionary<VirtualProcess, Service> _services = [];
     private readonly List<(Transmission Call, int Number)> _calls = [];
     private readonly HashSet<int> _handledCalls = [];
+    private bool _isRotationDue = randomSeed % 2 == 0;
+
+    // Whether the processes of all machines have met since the last of them started or left.
+    private bool _haveAllMet;
 
     public MessageHistory History { get; } = new();
 
@@ -64,20 +68,31 @@ internal sealed class MessageDay(int randomSeed)
                 Disturb();
             }
 
-            if (
-                step == 500
-                && randomSeed % 2 == 0
-                && Available.FirstOrDefault(one => one.Machine.Member.Snapshot.Members.Count > 0)
-                    is { } rotating
-            )
+            _haveAllMet |= Available.Length == machines.Count && _cluster.IsWhole;
+
+            if (step >= 500)
             {
-                rotating.Machine.Rotate();
+                RotateIfDue();
             }
 
             _cluster.Run(Random.NextDouble() * 0.4);
         }
 
         End();
+    }
+
+    /// <summary>R18.3: a rotation waits only for members that its processes have met. The network may have split since they did.</summary>
+    private void RotateIfDue()
+    {
+        if (
+            _isRotationDue
+            && _haveAllMet
+            && Available.FirstOrDefault(one => one.Machine.Member.Snapshot.Members.Count > 0) is { } rotating
+        )
+        {
+            rotating.Machine.Rotate();
+            _isRotationDue = false;
+        }
     }
 
     private void End()
@@ -90,6 +105,7 @@ internal sealed class MessageDay(int randomSeed)
         _cluster.Run(90);
 
         // Each channel must work again.
+        Assert.All(Available, service => Assert.True(service.Topic.IsReady));
         var last = Available
             .Select(service => (Sender: service.Identity, Number: Publish(service, size: 4)))
             .ToList();
@@ -128,6 +144,7 @@ internal sealed class MessageDay(int randomSeed)
     private void Start(VirtualMachine machine)
     {
         machine.Start();
+        _haveAllMet = false;
         var service = _services[machine.Process] = new Service(machine, _cluster);
         machine.Messages.Subscribe(Question).Handler = call =>
         {
@@ -228,6 +245,7 @@ internal sealed class MessageDay(int randomSeed)
                 break;
             case 6 when available.Length > 3:
                 service.IsStopping = true;
+                _haveAllMet = false;
                 service.Process.Stop();
                 _cluster.After(5, () => Start(machine));
                 break;

@@ -21,7 +21,9 @@ public sealed class MessageDayTests
     [InlineData("0 gap gap 2", "the gaps count 2")]
     [InlineData("0 1 farewell", "missing")]
     [InlineData("0 1", "missing")]
-    public void The_checker_of_histories_finds(string story, string? fault)
+    [InlineData("0 2", "missing", 1)]
+    [InlineData("0 2", null, 2)]
+    public void The_checker_of_histories_finds(string story, string? fault, long readyAt = 0)
     {
         var history = new MessageHistory();
         var member = new NodeIdentity(IPEndPoint.Parse("10.0.0.1:1"), 1);
@@ -44,7 +46,9 @@ public sealed class MessageDayTests
                     }
             );
 
-        var failure = Record.Exception(() => history.Check(member, "topic", [.. read], 0, isComplete: true));
+        var failure = Record.Exception(() =>
+            history.Check(member, "topic", [.. read], readyAt, isComplete: true)
+        );
         Assert.True(
             fault is null ? failure is null : failure?.Message.Contains(fault) == true,
             failure?.Message

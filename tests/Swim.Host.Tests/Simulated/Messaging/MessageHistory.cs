@@ -123,7 +123,11 @@ internal sealed class MessageHistory
         string? Unreported(int place)
         {
             var missing = accepted[next..place];
-            var promised = hasBegun ? missing.Count : missing.Count(entry => entry.Ticks > readyAt);
+
+            // R20.4: a subscription that still waits for one publisher gets messages of the others, but is promised none of them yet.
+            var promised = missing.Count(entry =>
+                entry.Ticks > readyAt || (hasBegun && entry.Ticks == readyAt)
+            );
             var isMarked =
                 isUnknown
                 || (isForgettable && (hasVanished || !hasBegun))
