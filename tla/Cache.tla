@@ -2,7 +2,7 @@
 (* One instance that reads a key, and the senders that remove it (R21.1 to *)
 (* R21.5).  Channels are taken as given: they keep the order, mark losses, *)
 (* and confirm only what has arrived.  Each time is held as its age in     *)
-(* ticks, which stops growing at `MaxStale`, so a run has no last tick.     *)
+(* ticks, which stops growing at `MaxAge`, so a run has no last tick.      *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS
@@ -21,6 +21,7 @@ CONSTANTS
     HasSlowLoads,
     HasFirewall,  \* whether a partition may look like the end of a process (R20.11)
     Waits,        \* WaitForAllInstances
+    MaxAge,
     MaxStale,
     StallTime,
     PartitionTime,
@@ -35,13 +36,13 @@ VARIABLES
 
 vars == <<reader, senders, removals, fuel>>
 
-ASSUME StallTime < MaxStale /\ PartitionTime <= MaxStale /\ ShutdownTime <= MaxStale
+ASSUME StallTime < MaxStale /\ MaxStale <= MaxAge /\ PartitionTime <= MaxAge /\ ShutdownTime <= MaxAge
 
-None == 99
+None == 2000000000
 
 Min(a, b) == IF a < b THEN a ELSE b
 MaxOf(numbers) == CHOOSE highest \in numbers : \A each \in numbers : each <= highest
-Older(age) == IF age = None THEN None ELSE Min(age + 1, MaxStale)
+Older(age, ticks) == IF age = None THEN None ELSE Min(age + ticks, MaxAge)
 
 Item(kind, from, number) == [kind |-> kind, from |-> from, number |-> number]
 
@@ -84,7 +85,7 @@ AddAbsence(r, p) ==
 EndAbsences(r, over) ==
     [r EXCEPT
         !.absence = [p \in Senders |-> IF p \in over THEN NoAbsence ELSE r.absence[p]],
-        !.ended = @ \cup (over \cap Strangers),
+        !.ended = @ \cup (over \cap Absent(r) \cap Strangers),
         !.owesClearing = @ \/ over # {}]
 
 IsMinority(r) == Cardinality(Heard(r)) + 1 < Cardinality({p \in Absent(r) : ~r.absence[p].hasLeft})
@@ -97,10 +98,13 @@ RequireCatchUp(r) == [r EXCEPT !.isDue = TRUE, !.isAwaited = FALSE]
 
 Recover(r) == RequireCatchUp([Clear(r) EXCEPT !.confirmed = 0, !.owesClearing = FALSE])
 
+(* An instance that has left cannot come back, so nothing is cleared when another takes its address later. *)
 Review(r) ==
     LET back == {p \in Absent(r) \cup r.writtenOff : IsBack(r, p)}
         givenUp == {p \in Absent(r) \ back : IsOver(r, p)}
-        reviewed == [EndAbsences(r, back \cup givenUp) EXCEPT !.writtenOff = (@ \ back) \cup givenUp]
+        left == {p \in givenUp : r.absence[p].hasLeft}
+        reviewed == [EndAbsences(r, back \cup givenUp) EXCEPT
+                        !.writtenOff = (@ \ back) \cup (givenUp \ left), !.shutDown = @ \cup left]
     IN IF reviewed.owesClearing /\ Absent(reviewed) = {} THEN Recover(reviewed) ELSE reviewed
 
 EndCatchUp(r) ==
@@ -125,7 +129,7 @@ MayConfirm(r) == r.isReady /\ r.catchUp = NoCatchUp /\ Absent(r) = {}
 (* R21.4 *)
 HasStalled(r) ==
     \/ r.confirmed > UnconfirmedAge(r) + StallTime
-    \/ r.confirmed = MaxStale /\ UnconfirmedAge(r) < MaxStale
+    \/ r.confirmed = MaxAge /\ UnconfirmedAge(r) < MaxAge
 
 TakeConfirmation(r) ==
     IF ~MayConfirm(r) THEN r
@@ -144,6 +148,12 @@ CatchUp(r) ==
 
 (* The senders whose removals an instance has in its answer. *)
 Wanted(r, p) == (Strangers \ r.catchUp.heard) \cup (IF r.hasCaughtUp THEN {} ELSE {p})
+
+HasWantedRemoval(r, p) == \E q \in Wanted(r, p) : senders[p].journal[q] <= r.catchUp.since
+
+TakeAnswer(r, p) == [r EXCEPT !.catchUp.open = @ \ {p}, !.catchUp.hasRemoval = @ \/ HasWantedRemoval(r, p)]
+
+AbortCatchUp(r) == [r EXCEPT !.catchUp = NoCatchUp, !.isDue = TRUE]
 
 (* R21.5 *)
 IsMemoryOff(r) == Waits /\ (~r.isAwaited \/ r.confirmed >= MaxStale)
@@ -165,7 +175,7 @@ Init ==
         [value |-> None, load |-> None, complete |-> 0, confirmed |-> 0, queue |-> <<>>,
          view |-> [p \in Senders |-> IF p \in Founders THEN "heard" ELSE "unknown"],
          whole |-> [p \in Senders |-> 0], active |-> Founders,
-         absence |-> [p \in Senders |-> NoAbsence], writtenOff |-> {}, owesClearing |-> FALSE,
+         absence |-> [p \in Senders |-> NoAbsence], writtenOff |-> {}, shutDown |-> {}, owesClearing |-> FALSE,
          isReady |-> ~IsNewcomer, isDue |-> IsNewcomer, hasCaughtUp |-> ~IsNewcomer, catchUp |-> NoCatchUp,
          ended |-> {}, isAwaited |-> Waits /\ ~IsNewcomer, wasCleared |-> FALSE]
     /\ senders =
@@ -199,16 +209,18 @@ Transmit(s, item) ==
 
 Excused(p) ==
     \/ "partition" \in Excuses /\ p \in reader.writtenOff /\ senders[p].life = "running"
-    \/ "shutdown" \in Excuses /\ p \in reader.writtenOff /\ senders[p].life = "left"
+    \/ "shutdown" \in Excuses /\ p \in reader.writtenOff \cup reader.shutDown /\ senders[p].life = "left"
     \/ "firewall" \in Excuses /\ reader.view[p] = "ended"
     \/ "stranger" \in Excuses /\ reader.view[p] = "unknown"
+
+NewRemoval(p) ==
+    [by |-> p, age |-> 0, isOwed |-> ~Excused(p),
+     wait |-> IF ~Waits THEN "none" ELSE IF senders[p].feeds THEN "asked" ELSE "unasked"]
 
 Publish(p, kind) ==
     LET item == Item(kind, p, Len(removals) + 1) IN
     /\ p \in Removers /\ Runs(p) /\ Len(removals) < Removals
-    /\ removals' = Append(removals,
-        [by |-> p, age |-> 0, isOwed |-> ~Excused(p),
-         wait |-> IF ~Waits THEN "none" ELSE IF senders[p].feeds THEN "asked" ELSE "unasked"])
+    /\ removals' = Append(removals, NewRemoval(p))
     /\ senders' =
         [q \in Senders |->
             IF q = p THEN [Transmit(senders[q], item) EXCEPT !.journal[p] = IF HasJournals THEN 0 ELSE None]
@@ -253,8 +265,8 @@ Answered(item) ==
 
 Handle ==
     /\ reader.queue # <<>>
-    /\ reader' = Receive([reader EXCEPT !.queue = Tail(@)], Head(reader.queue).item)
-    /\ removals' = Answered(Head(reader.queue).item)
+    /\ reader' = Receive([reader EXCEPT !.queue = Tail(@)], (Head(reader.queue)).item)
+    /\ removals' = Answered((Head(reader.queue)).item)
     /\ UNCHANGED <<senders, fuel>>
 
 CanEcho(p) == IsConnected(p) /\ Runs(p) /\ senders[p].wire = <<>> /\ reader.whole[p] > 0
@@ -288,14 +300,13 @@ CanRead(p) ==
 (* R21.4 *)
 AnswerCatchUp(p) ==
     /\ CanRead(p) /\ Head(senders[p].inbox) = Request
-    /\ LET hasRemoval == \E q \in Wanted(reader, p) : senders[p].journal[q] <= reader.catchUp.since
-       IN reader' = EndIfAnswered([reader EXCEPT !.catchUp.open = @ \ {p}, !.catchUp.hasRemoval = @ \/ hasRemoval])
+    /\ reader' = EndIfAnswered(TakeAnswer(reader, p))
     /\ senders' = [senders EXCEPT ![p].inbox = Tail(@), ![p].forwards = @ \cup (Strangers \ reader.catchUp.heard)]
     /\ UNCHANGED <<removals, fuel>>
 
 Forward(p) ==
     /\ CanRead(p) /\ Head(senders[p].inbox) # Request
-    /\ LET from == Head(senders[p].inbox).from
+    /\ LET from == (Head(senders[p].inbox)).from
            noted == [senders[p] EXCEPT !.inbox = Tail(@), !.journal[from] = 0]
        IN senders' = [senders EXCEPT ![p] =
             IF from \in noted.forwards THEN Transmit(noted, Item("removal", p, None)) ELSE noted]
@@ -307,7 +318,7 @@ IsRemoval(item) == item # Request
 
 FailCatchUp ==
     /\ CanFail
-    /\ reader' = [reader EXCEPT !.catchUp = NoCatchUp, !.isDue = TRUE]
+    /\ reader' = AbortCatchUp(reader)
     /\ senders' = [p \in Senders |-> [senders[p] EXCEPT !.inbox = SelectSeq(@, IsRemoval)]]
     /\ UNCHANGED <<removals, fuel>>
 
@@ -401,19 +412,24 @@ IsSettled ==
     /\ \A p \in Senders :
         ~CanDeliver(p) /\ ~CanEcho(p) /\ ~CanRead(p) /\ ~CanVanish(p) /\ ~CanDiscover(p) /\ ~CanFindReader(p)
 
-Tick ==
-    /\ CanGoWrong /\ (IsTimely => IsSettled)
-    /\ reader' =
-        [reader EXCEPT
-            !.complete = Older(@), !.confirmed = Older(@),
-            !.queue = [i \in DOMAIN @ |-> [@[i] EXCEPT !.age = Older(@)]],
-            !.whole = [p \in Senders |-> IF p \in Heard(reader) THEN Older(@[p]) ELSE 0],
-            !.absence = [p \in Senders |-> [@[p] EXCEPT !.age = Older(@)]],
-            !.catchUp.time = Older(@), !.catchUp.since = Older(@)]
-    /\ senders' =
-        [p \in Senders |-> [senders[p] EXCEPT !.lost = Older(@), !.journal = [q \in Senders |-> Older(@[q])]]]
-    /\ removals' = [n \in DOMAIN removals |-> [removals[n] EXCEPT !.age = Older(@)]]
+OlderReader(r, ticks) ==
+    [r EXCEPT
+        !.complete = Older(@, ticks), !.confirmed = Older(@, ticks),
+        !.queue = [i \in DOMAIN r.queue |-> [r.queue[i] EXCEPT !.age = Older(@, ticks)]],
+        !.whole = [p \in Senders |-> IF r.view[p] = "heard" THEN Older(r.whole[p], ticks) ELSE 0],
+        !.absence = [p \in Senders |-> [r.absence[p] EXCEPT !.age = Older(@, ticks)]],
+        !.catchUp.time = Older(@, ticks), !.catchUp.since = Older(@, ticks)]
+
+OlderSender(s, ticks) ==
+    [s EXCEPT !.lost = Older(@, ticks), !.journal = [q \in Senders |-> Older(s.journal[q], ticks)]]
+
+Pass(ticks) ==
+    /\ reader' = OlderReader(reader, ticks)
+    /\ senders' = [p \in Senders |-> OlderSender(senders[p], ticks)]
+    /\ removals' = [n \in DOMAIN removals |-> [removals[n] EXCEPT !.age = Older(@, ticks)]]
     /\ UNCHANGED fuel
+
+Tick == CanGoWrong /\ (IsTimely => IsSettled) /\ Pass(1)
 
 Next ==
     \/ Tick \/ BeginLoad \/ EndLoad \/ Step \/ Handle \/ BecomeReady \/ Ask \/ FailCatchUp \/ Heal

@@ -16,6 +16,19 @@ public sealed class TraceTests
             }
         );
 
+    [Fact]
+    public void Days_of_a_cache_are_traced() =>
+        RandomRuns.Play(
+            1,
+            6,
+            randomSeed =>
+            {
+                var day = new TracedCacheDay(randomSeed);
+                Play(day.Play, day.Trace, randomSeed);
+                Assert.Contains("reader EndCatchUp", day.Trace.Steps);
+            }
+        );
+
     private static void Play(Action day, StepTrace trace, int randomSeed)
     {
         try
