@@ -79,7 +79,7 @@ Absent(r) == {p \in Senders : r.absence[p].age # None}
 IsBack(r, p) == p \in r.active \/ r.view[p] = "replaced"
 
 AddAbsence(r, p) ==
-    IF p \in r.active \/ p \in Absent(r) THEN r
+    IF IsBack(r, p) \/ p \in Absent(r) THEN r
     ELSE [r EXCEPT !.absence[p] = [age |-> 0, hasLeft |-> senders[p].life = "left"]]
 
 EndAbsences(r, over) ==
@@ -453,7 +453,10 @@ StalenessIsBounded == \A removal \in Missed : removal.isOwed => removal.age < Ma
 
 ReturnedRemovalsAreSeen == \A removal \in Missed : removal.isOwed => removal.wait # "returned"
 
-IsOutOfReach(p) == senders[p].isCut \/ reader.view[p] = "lost" \/ (HasFirewall /\ reader.view[p] = "ended")
+IsOutOfReach(p) ==
+    \/ senders[p].isCut \/ reader.view[p] = "lost"
+    \/ HasFirewall /\ reader.view[p] = "ended"
+    \/ p \in reader.shutDown /\ reader.view[p] = "replaced"
 
 (* The removals that have no bound in time arrive too, unless their sender stays out of reach. *)
 NoRemovalIsMissedForGood ==

@@ -16,11 +16,12 @@ public sealed class TraceTests
             }
         );
 
+    // These days include a catch-up that fails, and an instance that has left and is given up.
     [Fact]
     public void Days_of_a_cache_are_traced() =>
         RandomRuns.Play(
-            1,
-            6,
+            8,
+            13,
             randomSeed =>
             {
                 var day = new TracedCacheDay(randomSeed);

@@ -135,6 +135,8 @@ internal sealed class TracedCacheDay
             StartSender(side[0].Machine);
         }
 
+        // An instance that is paused lets the next catch-up fail.
+        Serving.LastOrDefault()?.Process.Pause(_cluster.Draw([0, 5]));
         _cluster.Network.Heal();
         Work(6);
     }
@@ -148,7 +150,7 @@ internal sealed class TracedCacheDay
         if (StartSender() is { } tool)
         {
             _senders.Remove(tool);
-            tool.Stop();
+            _cluster.After(0.5, Random.Next(3) == 0 ? tool.Machine.Crash : () => tool.Stop());
         }
 
         Work(seconds + 2);
