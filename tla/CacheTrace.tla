@@ -94,7 +94,8 @@ IsOfReader(line) == line.at = "reader" /\ ReaderCan(reader, line.op, line.argume
 IsOfOthers(line) ==
     CASE line.op = "Answer" -> line.argument \in reader.catchUp.open
       [] line.op = "Return" -> line.argument \in 1..Len(removals)
-      [] OTHER              -> line.op \in {"Pass", "See", "Remove", "Note"}
+      [] line.op = "Note"   -> \E n \in 1..Len(removals) : removals[n].by = line.argument.from
+      [] OTHER              -> line.op \in {"Pass", "See", "Remove"}
 
 OtherStep(op, given) ==
     \/ op = "Pass" /\ Pass(given)
