@@ -120,6 +120,7 @@ Work(m) ==
 
 Quit(m) ==
     \/ \E s \in {BeforeClaims(members[m], views[m])} : Fit(s, views[m]) \cap s.electorate.new.voters # {} /\ Happen(m, "Yield", 0)
+    \/ \E other \in members[m].tenure.peers : Happen(m, "Move", other)
     \/ Happen(m, IF members[m].jobs = 0 THEN "JobAdded" ELSE "JobRemoved", 0)
 
 -----------------------------------------------------------------------------

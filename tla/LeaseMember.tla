@@ -99,6 +99,10 @@ ReleaseEnded(s, e) ==
     IF s.role # "ending" \/ s.runs > 0 THEN s
     ELSE Release([s EXCEPT !.role = "waiting", !.tenure = NoTenure, !.released = Greater(@, s.tenure.number)], e, s.tenure.number)
 
+(* R22.13: a move is a release between runs. *)
+MayMoveTo(s, e, successor) ==
+    s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0 /\ successor \in Fit(s, e) \cap s.electorate.new.voters
+
 (* R22.6 *)
 IsReported(s) == s.role = "holding" /\ HolderHasQuorum(s, Granters({g \in s.tenure.grants : g.progress = s.progress}))
 
@@ -210,11 +214,13 @@ Handle(s, e, op, given) ==
       [] op = "RunBegins"  -> IF MayRun(s, e) /\ s.tenure.number = given THEN [s EXCEPT !.runs = @ + 1] ELSE s
       [] op = "RunEnded"   -> [s EXCEPT !.runs = @ - 1]
       [] op = "Yield"      -> IF s.role = "holding" THEN [s EXCEPT !.tenure.isYielding = TRUE] ELSE s
+      [] op = "Move"       -> IF MayMoveTo(s, e, given) THEN Lose(s) ELSE s
       [] op = "Reported"   -> TakeProgress(s, given)
       [] OTHER             -> s
 
 (* A Nudge is an event that changes nothing of which the model knows. *)
-Events == {"Tick", "Nudge", "Request", "Reply", "Silence", "Renewed", "JobAdded", "JobRemoved", "RunBegins", "RunEnded", "Yield", "Reported"}
+Events ==
+    {"Tick", "Nudge", "Request", "Reply", "Silence", "Renewed", "JobAdded", "JobRemoved", "RunBegins", "RunEnded", "Yield", "Move", "Reported"}
 
 (* What has happened since the last step without one, and the choices before and after the event.  `standing` has at most one renewal. *)
 NoInput == [standing |-> {}, repeated |-> {}, early |-> NoChoice, late |-> NoChoice]

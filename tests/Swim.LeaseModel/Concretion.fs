@@ -277,5 +277,6 @@ type internal Concretion(transition: Value) =
         | Text "RunBegins" -> LeaseEvent.RunBegins(numberOf given)
         | Text "RunEnded" -> LeaseEvent.RunEnded
         | Text "Yield" -> LeaseEvent.HandOver
+        | Text "Move" -> LeaseEvent.MoveTo(numberOf given)
         | Text "Reported" -> LeaseEvent.Reported (progress given).Value
         | other -> failwith $"%A{other} is no event."

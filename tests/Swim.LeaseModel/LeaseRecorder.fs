@@ -139,8 +139,12 @@ module private Inputs =
         | LeaseEvent.RunBegins held -> "RunBegins", number scale held
         | LeaseEvent.RunEnded -> "RunEnded", Number 0L
         | LeaseEvent.Reported report -> "Reported", progress scale (Some report)
-        | _ when after.Effects |> List.exists _.IsAccepted -> "Yield", Number 0L
-        | _ -> "Nudge", Number 0L
+        | LeaseEvent.MoveTo successor -> "Move", id scale successor
+        | LeaseEvent.HandOver when after.Effects |> List.exists _.IsAccepted -> "Yield", Number 0L
+        | LeaseEvent.HandOver
+        | LeaseEvent.MayMoveTo _
+        | LeaseEvent.Hurried
+        | LeaseEvent.Answered _ -> "Nudge", Number 0L
 
 /// Writes the steps of one lease at one member as a trace for tla/LeaseTrace.tla. Its times are exact, so no step is judged by a rounded one.
 [<Sealed>]

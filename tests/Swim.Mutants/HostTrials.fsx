@@ -53,6 +53,6 @@ let allTrials: Trial list = readList options.List |> List.mapi toTrial
 
 let isChosen (trial: Trial) : bool =
     let head = $"{trial.Mutant.Rule} {trial.Mutant.File}: {trial.Mutant.Name}"
-    options.Words.IsEmpty || options.Words |> List.exists (fun word -> head.Contains word)
+    options.Words.IsEmpty || options.Words |> List.exists head.Contains
 
 let trials: Trial list = allTrials |> List.filter isChosen |> List.sortBy _.Suite

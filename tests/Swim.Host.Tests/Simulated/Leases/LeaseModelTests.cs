@@ -35,7 +35,7 @@ public sealed class LeaseModelTests
             4,
             randomSeed =>
             {
-                var day = new LeaseDay(randomSeed);
+                var day = new LeaseDay(randomSeed, spreads: randomSeed > 2);
                 day.Job.Traces = [];
 
                 try
