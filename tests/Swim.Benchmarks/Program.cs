@@ -19,6 +19,8 @@ const string Usage = """
                                                       runtime that is told to keep little garbage
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
                                                       processor time and memory of `swim agent` in a cluster; Linux only
+    jobs [--jobs N] [--seconds N] [--json]            three members with idle jobs, a row for each 20 s; it counts all
+                                                      traffic on the loopback interface
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
@@ -77,6 +79,10 @@ switch (args.FirstOrDefault())
             TimeSpan.FromSeconds(seconds),
             isJson
         );
+    case "jobs"
+        when Number("--jobs", 1000) is >= 1 and <= 15_000 and var jobs
+            && Number("--seconds", 60) is >= 30 and var seconds:
+        return await JobsMode.RunAsync(jobs, TimeSpan.FromSeconds(seconds), isJson);
     case "messages":
         return await MessagesMode.RunAsync(args[1..]);
     case "signalr":
