@@ -52,15 +52,15 @@ Withdraw(id) ==
     /\ UNCHANGED <<replyOf, forth, back, handler, phase>>
 
 TakeReply ==
-    /\ back # <<>> /\ Head(back).kind = "reply"
+    /\ back # <<>> /\ back[1].kind = "reply"
     /\ back' = Tail(back)
-    /\ LET matching == IF "id" \in Safeguards THEN Waiting \cap {Head(back).call} ELSE Waiting
+    /\ LET matching == IF "id" \in Safeguards THEN Waiting \cap {back[1].call} ELSE Waiting
        IN  /\ outcome' = [id \in Ids |-> IF id \in matching THEN "replied" ELSE outcome[id]]
-           /\ replyOf' = [id \in Ids |-> IF id \in matching THEN Head(back).call ELSE replyOf[id]]
+           /\ replyOf' = [id \in Ids |-> IF id \in matching THEN back[1].call ELSE replyOf[id]]
     /\ UNCHANGED <<unsent, forth, handler, phase>>
 
 TakeFarewell ==
-    /\ back # <<>> /\ Head(back).kind = "farewell"
+    /\ back # <<>> /\ back[1].kind = "farewell"
     /\ back' = Tail(back)
     /\ outcome' = [id \in Ids |-> IF id \in Waiting THEN "unhandled" ELSE outcome[id]]
     /\ UNCHANGED <<replyOf, unsent, forth, handler, phase>>
@@ -70,9 +70,9 @@ TakeFarewell ==
 Receive ==
     /\ forth # <<>> /\ phase # "crashed"
     /\ forth' = Tail(forth)
-    /\ LET id == Head(forth).call
-       IN  handler' = [handler EXCEPT ![id] = CASE Head(forth).kind = "call" /\ phase # "closed" -> "running"
-                                                [] Head(forth).kind = "cancel" /\ handler[id] = "running" -> "aborted"
+    /\ LET id == forth[1].call
+       IN  handler' = [handler EXCEPT ![id] = CASE forth[1].kind = "call" /\ phase # "closed" -> "running"
+                                                [] forth[1].kind = "cancel" /\ handler[id] = "running" -> "aborted"
                                                 [] OTHER -> handler[id]]
     /\ UNCHANGED <<outcome, replyOf, unsent, back, phase>>
 

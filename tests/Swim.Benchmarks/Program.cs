@@ -24,6 +24,8 @@ const string Usage = """
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
+const string BuiltTool = "../../../../../tools/Swim.Cli/bin/Release/net10.0/swim.dll";
+
 var isJson = args.Contains("--json");
 
 switch (args.FirstOrDefault())
@@ -69,11 +71,7 @@ switch (args.FirstOrDefault())
         when Number("--nodes", 200) is >= 3 and <= 1000 and var size
             && Number("--seconds", 300) is >= 10 and var seconds:
         return await AgentMode.RunAsync(
-            Text("--tool")
-                ?? Path.Combine(
-                    AppContext.BaseDirectory,
-                    "../../../../../tools/Swim.Cli/bin/Release/net10.0/swim.dll"
-                ),
+            Text("--tool") ?? Path.Combine(AppContext.BaseDirectory, BuiltTool),
             args.Where(word => word == "--no-dashboard"),
             size,
             TimeSpan.FromSeconds(seconds),

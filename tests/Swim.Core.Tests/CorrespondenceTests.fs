@@ -49,8 +49,16 @@ let private isDeclared (name: string) =
         | _ -> failwith $"{name} is not Module.function"
 
     let inFSharp (_, text: string) =
-        Regex.IsMatch(text, $@"module (internal )?{owner} =")
-        && Regex.IsMatch(text, $@"^    let (rec |internal |private )*{part}\b", RegexOptions.Multiline)
+        let declares (header: string) (indent: string) =
+            Regex.IsMatch(text, header, RegexOptions.Multiline)
+            && Regex.IsMatch(
+                text,
+                $@"^{indent}let (rec |internal |private )*{part}\b",
+                RegexOptions.Multiline
+            )
+
+        declares $@"module (internal )?{owner} =" "    "
+        || declares $@"^module (internal )?[\w.]+\.{owner}\r?$" ""
 
     let inType (_, text: string) =
         Regex.IsMatch(text, $@"^type {owner}( =|<)", RegexOptions.Multiline)

@@ -124,6 +124,8 @@ let operators (name: string) =
 /// The modules that a module extends. `tla/check` writes TraceData, which holds the lines of traces.
 let private extendedBy (name: string) =
     match modules.TryFind name with
+    // For a trace of steps, TraceData extends nothing.
+    | Some _ when name = "TraceSteps" -> []
     | Some text ->
         matches @"^EXTENDS (.*)$" text
         |> List.collect (fun names -> [ for each in names.Split ',' -> each.Trim() ])
