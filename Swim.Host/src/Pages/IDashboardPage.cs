@@ -122,6 +122,6 @@ public sealed record PageMember(IPEndPoint EndPoint, string? Name)
 /// <param name="Data">Further fields for scripts; null for none.</param>
 public sealed record PageActionResult(bool Succeeded, string Text, JsonObject? Data = null)
 {
-    /// <summary>Lines that the browser and the tool show below the sentence, as they are.</summary>
+    /// <summary>Lines of plain text, such as a stack trace, that the browser and the tool show unchanged below the message.</summary>
     internal IReadOnlyList<string> Lines { get; init; } = [];
 }

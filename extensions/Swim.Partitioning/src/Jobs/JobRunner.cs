@@ -12,9 +12,6 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class JobRunner : Extension, IJobEffects
 {
-    // It is longer than the timeout of a call.
-    private static readonly TimeSpan MaxReleaseTime = TimeSpan.FromSeconds(3);
-
     private readonly JobSetup _setup;
     private readonly ILogger _logger;
     private readonly JobWork _work;
@@ -334,7 +331,7 @@ internal sealed class JobRunner : Extension, IJobEffects
         else if (_stage == Stage.Stopping)
         {
             _stage = Stage.Releasing;
-            Effects.When(Task.Delay(MaxReleaseTime, Member.StopClock), _ => Conclude());
+            Effects.When(Task.Delay(Lease.MaxReleaseTime, Member.StopClock), _ => Conclude());
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed record LeaseStatus(long? Number, string Reason, bool IsStuck = f
 /// </summary>
 internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
 {
+    /// <summary>How long a stop waits for the answers to a release. It is longer than the timeout of a call.</summary>
+    public static readonly TimeSpan MaxReleaseTime = TimeSpan.FromSeconds(3);
+
     /// <summary>Raised in the keeper's turn when a property has changed, so a handler must neither block nor call a method.</summary>
     public event Action<LeaseStatus>? Changed
     {

@@ -8,7 +8,7 @@ internal enum Succession
     /// <summary>There was no holder before, or that one was lost.</summary>
     Vacant,
 
-    /// <summary>The holder before has stopped in order, as it does in a deployment.</summary>
+    /// <summary>The previous holder has shut down normally, for example during a deployment.</summary>
     AfterStop,
 
     /// <summary>The holder before still has the job, so it has chosen this member, or it is this member.</summary>

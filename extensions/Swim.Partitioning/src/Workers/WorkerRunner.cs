@@ -9,9 +9,6 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class WorkerRunner : Extension
 {
-    // It is longer than the timeout of a call.
-    private static readonly TimeSpan MaxReleaseTime = TimeSpan.FromSeconds(3);
-
     private readonly WorkerWorld _world;
     private readonly KeyReader _reader;
     private readonly WorkerHints _hints;
@@ -228,7 +225,7 @@ internal sealed class WorkerRunner : Extension
         else if (_stage == Stage.Stopping)
         {
             _stage = Stage.Releasing;
-            Effects.When(Task.Delay(MaxReleaseTime, Member.StopClock), _ => Conclude());
+            Effects.When(Task.Delay(Lease.MaxReleaseTime, Member.StopClock), _ => Conclude());
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>Stands between the driver of an extension and its clock. A driver reads the time of day once, as a turn begins.</summary>
+/// <summary>A clock that reports the start of each turn of an extension. It can do that because a driver reads the time of day once for each turn.</summary>
 internal sealed class TurnWatch(TimeProvider clock, Action beforeTurn) : TimeProvider
 {
     public override long TimestampFrequency => clock.TimestampFrequency;
