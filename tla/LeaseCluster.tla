@@ -10,6 +10,7 @@ CONSTANTS
     Founders,    \* those that run at first; the others join later
     Mortal,      \* those that may leave or crash
     Slow,        \* those whose clock misses every tenth tick
+    Witnessed,   \* those that have a witness
     ClocksAgree, \* whether the time of day puts each claim's number above all earlier ones
     Lies         \* what members may wrongly believe: that another has "ended" or was "removed", or that they may go "alone"
 
@@ -34,7 +35,8 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
-     heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}]
+     heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {},
+     witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
 
 Init ==
     /\ members = [m \in Members |-> [NewMember(m) EXCEPT !.jobs = 1]]
@@ -136,6 +138,18 @@ Notice(m) ==
 (* The filter no longer chooses a member. *)
 Filter(m) == \E other \in views[m].candidates : See(m, [views[m] EXCEPT !.candidates = @ \ {other}])
 
+(* R24.2: the witness gives each seat once, which LeaseWitness shows.  The seats of a member are 100 times its number, and those that follow. *)
+Decided == UNION {views[other].wonSeats : other \in Members}
+
+NextSeat(m) == 100 * m + Cardinality({seat \in Decided : seat \div 100 = m})
+
+Consult(m) ==
+    /\ m \in Witnessed
+    /\ \/ \E seat \in {NextSeat(m), 0} : See(m, [views[m] EXCEPT !.openSeat = seat])
+       \/ \E side \in Sides(members[m]) :
+            /\ side.seat \notin Decided \cup {0} /\ \E other \in side.voters : ~Reaches(m, other)
+            /\ See(m, [views[m] EXCEPT !.wonSeats = @ \cup {side.seat}])
+
 (* R20.11: a firewall forges the signs of an end, and later lets a packet of that process through. *)
 Err(m) ==
     \E other \in Running \ {m} :
@@ -175,6 +189,7 @@ Next ==
     \/ \E weight \in 1..5 : \E m \in Running : Compete(m)
     \/ \E weight \in 1..3 : \E m \in Running : Notice(m)
     \/ \E weight \in 1..2 : \E m \in Running : Err(m)
+    \/ \E weight \in 1..2 : \E m \in Running : Consult(m)
     \/ \E m \in Running, other \in Running : Poll(m, other)
     \/ \E m \in Running : Work(m)
     \/ \E m \in Running : Quit(m) \/ Filter(m)
@@ -188,6 +203,11 @@ Spec == Init /\ [][Next]_vars
 Holders == {m \in Running : members[m].role = "holding" /\ ~HasRunOut(members[m])}
 
 AtMostOneHolds == Cardinality(Holders) <= 1
+
+(* A walk seldom gets from a grant that lasts too long to a second holder, so it checks each grant. *)
+GrantsRestOnPromises ==
+    \A m \in Holders : \A g \in members[m].tenure.grants :
+        (g.from \in Running /\ members[g.from].promise.to = m) => g.left <= members[g.from].promise.left
 
 NumbersGrow == ~hasNumberFallen
 =============================================================================

@@ -14,7 +14,8 @@ SortOf(step) ==
           s.role, step.after.role, step.after.reply.isGranted, Changed(step) \ {"highest", "stopping", "progress", "seen", "asks", "heard"},
           IsBound(s), s.promise.left = 0, s.electorate.old = NoSide, Cardinality(VotersOf(s) \cap Gone(s)),
           IF s.role = "claiming" THEN <<Cardinality(s.claim.granted), Cardinality(VotersOf(s)), Lesser(s.claim.lasted, 3)>> ELSE <<>>,
-          step.after.tenure.left > s.tenure.left, s.runs>>
+          step.after.tenure.left > s.tenure.left, s.runs,
+          s.electorate.new.seat = 0, step.after.electorate.new.seat = 0, s.electorate.new.seat \in step.after.wonSeats>>
 
 (* Register 1 counts the printed steps of each sort. *)
 ASSUME TLCSet(1, <<>> :> 0)

@@ -13,7 +13,7 @@ Sides(s) == {s.electorate.new, s.electorate.old}
 (* A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them. *)
 HolderHasQuorum(s, supporters) ==
     \A side \in Sides(s) :
-        IF s.me \in side.voters THEN IsQuorum(side, Gone(s), supporters) ELSE (side.voters \ Gone(s)) \subseteq supporters
+        IF s.me \in side.voters THEN IsQuorumWith(s.wonSeats, side, Gone(s), supporters) ELSE (side.voters \ Gone(s)) \subseteq supporters
 
 Granters(some) == {g.from : g \in some}
 
@@ -60,7 +60,13 @@ WrittenOff(s, e) == Gone(s) \cup {voter \in VotersOf(s) : IsSilent(s, e, voter)}
 Fit(s, e) ==
     (Granters({g \in s.tenure.grants : g.age < 3 * Second /\ ~g.isOfStopping}) \cap e.candidates) \ (Gone(s) \cup s.stopping \cup {s.me})
 
-WantedSide(s, e) == Side({s.me} \cup Fit(s, e) \cup (s.electorate.new.voters \ (WrittenOff(s, e) \cup Jobless(s, e))), s.me)
+(* R24.2: the holder's own seat, if each other voter could win it. *)
+SeatFor(s, e, rivals) ==
+    IF rivals # {} /\ rivals \subseteq e.witnessed /\ (e.openSeat = s.electorate.new.seat \/ rivals \subseteq Fit(s, e)) THEN e.openSeat ELSE 0
+
+WantedSide(s, e) ==
+    LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (WrittenOff(s, e) \cup Jobless(s, e)))) \ {s.me}
+    IN  [Side({s.me} \cup staying, s.me) EXCEPT !.seat = SeatFor(s, e, staying)]
 
 (* R22.3: the next step of a change, once a quorum has the last one. *)
 NextElectorate(s, e) ==
@@ -119,7 +125,7 @@ ClaimHasQuorum(s, supporters, age) ==
         /\ s.me \in s.electorate.new.voters
         /\ \A side \in Sides(s) :
             \/ (side.voters \ wereGone) \subseteq supporters
-            \/ s.me \in side.voters /\ IsQuorum(side, wereGone \cap longGone, supporters \ Gone(s))
+            \/ s.me \in side.voters /\ IsQuorumWith(s.wonSeats, side, wereGone \cap longGone, supporters \ Gone(s))
 
 IsWon(s) ==
     /\ IF s.claim.first # NoSide THEN s.claim.asked \subseteq s.claim.granted ELSE ClaimHasQuorum(s, s.claim.granted, s.claim.age)
@@ -231,7 +237,7 @@ CatchUp(s, input) ==
 Renamed(s, e) == IF s.me = e.me THEN s ELSE [Lose(s) EXCEPT !.me = e.me]
 
 Step(s, e, input, op, given) ==
-    LET present == Proceed(Renamed(CatchUp([s EXCEPT !.asks = {}, !.reply = NoReply], input), e), e, input.early)
+    LET present == Proceed(Renamed(CatchUp([s EXCEPT !.asks = {}, !.reply = NoReply, !.wonSeats = e.wonSeats], input), e), e, input.early)
     IN  IF op = "Tick" THEN present ELSE Proceed(Handle(present, e, op, given), e, input.late)
 
 (* What follows from the state for the job and the transport.  No member may be left with an outdated renewal. *)

@@ -3,14 +3,17 @@
 (* voters with a tiebreaker; a joint electorate has two.                   *)
 EXTENDS Naturals, FiniteSets
 
-Side(members, chosen) == [voters |-> members, tiebreaker |-> chosen]
+Side(members, chosen) == [voters |-> members, tiebreaker |-> chosen, seat |-> 0]
 
-IsQuorum(side, discounted, granters) ==
+(* R24.2: a side with a seat gives a tie only to the member that has won the seat at the witness. *)
+IsQuorumWith(seats, side, discounted, granters) ==
     LET counted == side.voters \ discounted
         yes == granters \cap counted
     IN  \/ 2 * Cardinality(yes) > Cardinality(counted)
-        \/ 2 * Cardinality(yes) = Cardinality(counted) /\ side.tiebreaker \in yes
+        \/ 2 * Cardinality(yes) = Cardinality(counted) /\ (IF side.seat = 0 THEN side.tiebreaker \in yes ELSE side.seat \in seats)
         \/ counted = {}
+
+IsQuorum(plain, absent, consenting) == IsQuorumWith({}, plain, absent, consenting)
 
 (* A lease may rest on a voter that has just gone, so a claim discounts only *)
 (* those that are long gone.  It need not wait if all the others grant it,   *)

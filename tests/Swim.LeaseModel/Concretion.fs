@@ -21,7 +21,7 @@ type internal Concretion(transition: Value) =
     let idOrNone (value: Value) : int64 option = Some(numberOf value) |> Option.filter (fun id -> id > 0L)
 
     let side (value: Value) : LeaseVoters<int64> option =
-        Some { Members = ids value?voters; Tiebreaker = idOrNone value?tiebreaker }
+        Some { Members = ids value?voters; Tiebreaker = idOrNone value?tiebreaker; Seat = idOrNone value?seat }
         |> Option.filter (fun voters -> voters.Members.Length > 0)
 
     /// A grant and a claim remember only the version. They need the same object only if it is the present electorate.
@@ -41,7 +41,7 @@ type internal Concretion(transition: Value) =
         electorates.TryAdd(version, Some made) |> ignore
         if made.Number = 0L then None else electorates[version]
 
-    let noVoters: LeaseVoters<int64> = { Members = [||]; Tiebreaker = None }
+    let noVoters: LeaseVoters<int64> = { Members = [||]; Tiebreaker = None; Seat = None }
 
     let electorate (value: Value) : LeaseElectorate<int64> option =
         ofVersion value?version (defaultArg (side value?``new``) noVoters) (side value?old)
@@ -179,6 +179,7 @@ type internal Concretion(transition: Value) =
             "heard", Facts.Heard
             "rejected", Facts.Rejected
             "removed", Facts.Removed
+            "witnessed", Facts.HasWitness
         ]
         |> List.filter (fun (name, _) -> Array.contains other (ids (fieldsOf transition?view).[name]))
         |> List.fold (fun all (_, fact) -> all ||| fact) Facts.None
@@ -206,6 +207,7 @@ type internal Concretion(transition: Value) =
                     LongestPromise = ticks before?longestPromise
                 }
             Electorate = electorate before?electorate
+            WonSeats = ids before?wonSeats
             Progress = progress before?progress
             Roster =
                 { fresh.Roster with
@@ -251,6 +253,8 @@ type internal Concretion(transition: Value) =
                     IsAlone = false
                     Strangers = [||]
                     HasOlderStranger = false
+                    OpenSeat = idOrNone view?openSeat
+                    WonSeats = ids view?wonSeats
                     FactsOf = Func<int64, Facts> factsOf
                 }
             MayPoll = false

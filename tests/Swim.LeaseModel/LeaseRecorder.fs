@@ -105,6 +105,9 @@ module private Inputs =
                 "rejected", having Facts.Rejected
                 "removed", having Facts.Removed
                 "nameless", having Facts.LacksMetadata
+                "witnessed", having Facts.HasWitness
+                "openSeat", seat around.OpenSeat
+                "wonSeats", seats around.WonSeats
             ]
 
     /// `claimOf` gives the number of the claim to which a ticket belongs, or 0.

@@ -58,6 +58,7 @@ public sealed class RoomTests
             "Wire",
         ],
         ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
+        ["Witness"] = ["Extending", "Member", "Options", "Wire"],
         ["Node"] =
         [
             "Diagnosis",
@@ -94,6 +95,7 @@ public sealed class RoomTests
             "Sockets",
             "Telemetry",
             "Wire",
+            "Witness",
         ],
     };
 

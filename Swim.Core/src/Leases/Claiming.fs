@@ -18,7 +18,7 @@ let private PollPatience = LeaseState.Second / 2L
 /// R22.2: a voter that has just gone may have promised itself to a holder of which this member knows nothing, so it still counts.
 /// That is needless if all other voters grant, because such a holder would be one of them. Only those that were gone by `goneBy` are
 /// discounted, because a voter that has gone after a claim was sent may have held the lease meanwhile, with a higher number.
-let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
+let private hasQuorumWith (wonSeats: int64[]) (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
     let wasGone (voter: 'Id) : bool = goneAt step voter <= goneBy
     let grants (voter: 'Id) : bool = hasGranted round voter && not (isGone step voter)
 
@@ -27,12 +27,15 @@ let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int
 
     let isWon (voters: LeaseVoters<'Id>) : bool =
         voters.Members |> Array.forall (fun voter -> wasGone voter || hasGranted round voter)
-        || (Array.contains step.Self voters.Members && Electorate.hasQuorum grants counts voters)
+        || (Array.contains step.Self voters.Members && Electorate.hasQuorum wonSeats grants counts voters)
 
     match step.State.Electorate with
     | Some electorate when not (needsFirstElectorate step) ->
         Array.contains step.Self electorate.Voters.Members && Electorate.forBoth isWon electorate
     | _ -> false
+
+let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
+    hasQuorumWith step.State.WonSeats step round goneBy
 
 let private beginRound
     (step: LeaseContext<'Id>)
@@ -158,6 +161,8 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
             Some Verdict.Asking
         elif isUnheard then
             Some Verdict.SeedsSilent
+        elif mayRunElsewhere step poll then
+            Some(Verdict.VotersCutOff(silent |> List.filter (fun voter -> step.Is(Facts.RenewsRow, voter))))
         else
             Some(Verdict.VotersSilent silent)
 
@@ -174,6 +179,7 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
         match Founder.after step poll with
         | Some _ as founding -> beginClaim step founding (Array.filter (hasGranted poll) poll.Asked)
         | None ->
+            step.AskForSeats(fun wonSeats -> hasQuorumWith wonSeats step poll step.Now)
             let refusal = whyRefused step poll
             step.State <- { step.State with Refusal = refusal }
 

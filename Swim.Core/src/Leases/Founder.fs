@@ -69,6 +69,7 @@ let private ledBySelf (step: LeaseContext<'Id>) (members: 'Id[]) : LeaseVoters<'
     {
         Members = Array.truncate Electorate.MaxVoters members
         Tiebreaker = Some step.Self
+        Seat = None
     }
 
 let private firstVoters (step: LeaseContext<'Id>) : LeaseVoters<'Id> =
@@ -144,6 +145,15 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     else
         None
 
+/// R24.3: whether the witness shows that at least half of the voters run, although they have not answered a poll.
+let mayRunElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+    let voters = step.Voters |> Array.filter (isGone step >> not)
+
+    let running =
+        voters |> Array.filter (fun voter -> (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
+
+    running.Length > 0 && 2 * running.Length >= voters.Length
+
 /// Notes what a poll shows about holders that this member cannot ask, or that others still hear.
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let older = step.Candidates |> Array.takeWhile (fun other -> other <> step.Self)
@@ -152,8 +162,13 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let lastHolder =
         step.Candidates |> Array.filter (fun other -> Option.contains other tiebreaker)
 
-    if Array.append older lastHolder |> Array.exists (fun other -> (replyOf poll other).IsNone) then
+    let isSilent (other: 'Id) : bool = (replyOf poll other).IsNone
+
+    if Array.exists isSilent (Array.append older lastHolder) || mayRunElsewhere step poll then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
+
+    if step.Is(Facts.HasWitness, step.Self) && step.Voters |> Array.exists (fun voter -> isSilent voter && not (isGone step voter)) then
+        step.Emit LeaseEffect.AskWhoRuns
 
     if isRefused step poll then
         step.Pace <- { step.Pace with WaitingSince = Some step.Now }

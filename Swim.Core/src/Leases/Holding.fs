@@ -6,17 +6,20 @@ open Swim.Core.Leases.Departures
 let private grantOf (tenure: Tenure<'Id>) (other: 'Id) : Grant<'Id> option =
     tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other) |> Option.bind _.Grant
 
-let private hasQuorum (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
+let private hasQuorumWith (wonSeats: int64[]) (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
     let counts (voter: 'Id) : bool = not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
 
     // A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them.
     let isWon (voters: LeaseVoters<'Id>) : bool =
         if Array.contains state.Self voters.Members then
-            Electorate.hasQuorum hasGranted counts voters
+            Electorate.hasQuorum wonSeats hasGranted counts voters
         else
             voters.Members |> Array.forall (fun voter -> not (counts voter) || hasGranted voter)
 
     state.Electorate |> Option.exists (Electorate.forBoth isWon)
+
+let private hasQuorum (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
+    hasQuorumWith state.WonSeats state hasGranted
 
 let private hasGranted (tenure: Tenure<'Id>) (isWanted: Grant<'Id> -> bool) (voter: 'Id) : bool =
     grantOf tenure voter |> Option.exists isWanted
@@ -159,6 +162,21 @@ let private isFit (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) :
     && not (isStopping step other)
     && hasGranted tenure isFresh other
 
+/// R24.2: a seat makes the holder depend on the witness in a tie. That pays only if each voter could win the seat in its place.
+/// Beside a silent voter the holder takes no new seat, because it would have to ask for that one at once.
+let private seatFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (others: 'Id[]) : int64 option =
+    let own = step.Surroundings.OpenSeat
+
+    if
+        own.IsSome
+        && others.Length > 0
+        && others |> Array.forall (fun other -> step.Is(Facts.HasWitness, other))
+        && (own = step.State.Electorate.Value.Voters.Seat || Array.forall (isFit step tenure) others)
+    then
+        own
+    else
+        None
+
 /// R22.3: the next step of a change, once a quorum has the last one.
 let private nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElectorate<'Id> option =
     let present = step.State.Electorate.Value
@@ -187,7 +205,12 @@ let private nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : Lea
             if members.Count < Electorate.MaxVoters && not (members.Contains other) then
                 members.Add other
 
-        let wanted = { Members = members.ToArray(); Tiebreaker = Some step.Self }
+        let wanted =
+            {
+                Members = members.ToArray()
+                Tiebreaker = Some step.Self
+                Seat = seatFor step tenure (Array.tail (members.ToArray()))
+            }
 
         if Electorate.areSame wanted present.Voters then
             None
@@ -199,6 +222,22 @@ let private nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : Lea
                     Voters = wanted
                     Previous = Some present.Voters
                 }
+
+/// R24.2: a holder asks for its seat when no quorum has granted a renewal for three seconds. The other half asks only after its promises
+/// have ended, so a holder that reaches the witness keeps its lease. An idle lease looks later, which saves thousands of leases their steps.
+let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
+    let leaseTime = step.Times.LeaseTime
+    let waited = step.HolderNow - (tenure.Until - leaseTime)
+    let patience = min (3L * LeaseState.RenewalPeriod) (leaseTime / 2L)
+
+    if waited >= patience then
+        let isLater = hasGranted tenure (fun grant -> grant.Until > tenure.Until)
+        step.AskForSeats(fun wonSeats -> hasQuorumWith wonSeats step.State isLater)
+        step.WakeAt(step.Now + LeaseState.RenewalPeriod)
+    elif isReported step.State tenure then
+        step.WakeAt(step.Now - waited + leaseTime / 2L)
+    else
+        step.WakeAt(step.Now - waited + patience)
 
 /// This member answers itself at once, so a change that needs no other voter is complete within one step.
 let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) : unit =
@@ -215,6 +254,9 @@ let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) :
 
             for voter in step.Voters do
                 step.WakeAt(silentAt step tenure voter)
+
+            if not (Electorate.seats step.State.Electorate).IsEmpty then
+                secureTie step tenure
     | _ -> ()
 
 /// R22.9: behind a firewall that rejects packets, this member looks ended to the others, who then do not wait for its lease.

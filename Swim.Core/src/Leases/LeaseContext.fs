@@ -61,6 +61,18 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
     member step.Emit(effect: LeaseEffect<'Id>) : unit = step.Effects <- effect :: step.Effects
 
+    /// R24.2: asks for the seats that this member lacks, if a count needs nothing else to become a quorum.
+    member step.AskForSeats(isQuorumWith: int64[] -> bool) : unit =
+        let missing =
+            Electorate.seats state.Electorate
+            |> List.filter (fun (_, seat) -> not (Array.contains seat state.WonSeats))
+
+        if
+            not missing.IsEmpty
+            && isQuorumWith (Array.append state.WonSeats [| for _, seat in missing -> seat |])
+        then
+            List.iter (LeaseEffect.AskForSeat >> step.Emit) missing
+
     member step.WakeAt(time: int64) : unit =
         if time > input.Now && time < step.DueAt then
             step.DueAt <- time

@@ -13,6 +13,9 @@ type internal Facts =
     | Ended = 16
     | Heard = 32
     | Rejected = 64
+    | HasWitness = 128
+    /// R24.3: its row at the witness has changed lately.
+    | RenewsRow = 256
 
 /// The options of a lease, in ticks.
 [<ReferenceEquality>]
@@ -42,6 +45,9 @@ type internal Surroundings<'Id> =
         /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
         Strangers: 'Id[]
         HasOlderStranger: bool
+        /// R24.2: this member's seat that is still undecided, while it has a witness that works.
+        OpenSeat: int64 option
+        WonSeats: int64[]
         FactsOf: Func<'Id, Facts>
     }
 
@@ -124,6 +130,10 @@ type internal LeaseEffect<'Id> =
     /// A poll is due, and waits for `MayPoll`.
     | WantsToPoll
     | Founded of founding: Founding<'Id>
+    /// R24.2: the witness is to be asked for this seat. If it is won, a later input says so.
+    | AskForSeat of tiebreaker: 'Id * seat: int64
+    /// R24.3: the witness is to find out which members renew their rows.
+    | AskWhoRuns
 
 /// What the job needs to know after a step.
 type internal LeaseSummary<'Id> =

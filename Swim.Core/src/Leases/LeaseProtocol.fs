@@ -93,8 +93,14 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
             step.Emit LeaseEffect.Accepted
     | LeaseEvent.Reported progress -> Voting.takeProgress step progress
 
-/// R22.11: takes the repetitions since the last step.
-let private catchUp (state: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseState<'Id> =
+/// Takes the seats that were won (R24.2) and the repetitions (R22.11) since the last step.
+let private catchUp (before: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseState<'Id> =
+    let state =
+        if obj.ReferenceEquals(before.WonSeats, input.Surroundings.WonSeats) then
+            before
+        else
+            { before with WonSeats = input.Surroundings.WonSeats }
+
     let promised =
         match input.Standing with
         | ValueSome own -> Voting.repeatPromise state own.Holder own.Renewal own.At

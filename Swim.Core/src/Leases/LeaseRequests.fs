@@ -7,6 +7,8 @@ type internal LeaseVoters<'Id> =
         Members: 'Id[]
         /// The voter whose half wins.
         Tiebreaker: 'Id option
+        /// R24.2: the tiebreaker's seat at the witness. With one, a half wins only for the member that has won this seat.
+        Seat: int64 option
     }
 
 /// R22.3: one version of the list of voters. Only a holder changes it.
@@ -105,8 +107,23 @@ module internal Electorate =
         : bool =
         isWon electorate.Voters && Option.forall isWon electorate.Previous
 
-    /// R22.2: whether those that have granted are more than half of the voters that count, or half with the tiebreaker.
-    let hasQuorum (hasGranted: 'Id -> bool) (counts: 'Id -> bool) (voters: LeaseVoters<'Id>) : bool =
+    /// The lists of voters that have a seat, each as its tiebreaker and that seat.
+    let seats (electorate: LeaseElectorate<'Id> option) : ('Id * int64) list =
+        [
+            for known in Option.toList electorate do
+                for voters in known.Voters :: Option.toList known.Previous do
+                    match voters.Tiebreaker, voters.Seat with
+                    | Some tiebreaker, Some seat -> tiebreaker, seat
+                    | _ -> ()
+        ]
+
+    /// R22.2: whether those that have granted are more than half of the voters that count, or half and have the tie.
+    let hasQuorum
+        (wonSeats: int64[])
+        (hasGranted: 'Id -> bool)
+        (counts: 'Id -> bool)
+        (voters: LeaseVoters<'Id>)
+        : bool =
         let mutable all = 0
         let mutable granting = 0
         let mutable hasTiebreaker = false
@@ -119,9 +136,15 @@ module internal Electorate =
                     granting <- granting + 1
                     hasTiebreaker <- hasTiebreaker || Option.contains voter voters.Tiebreaker
 
-        all = 0 || 2 * granting > all || (2 * granting = all && hasTiebreaker)
+        let hasTie =
+            match voters.Seat with
+            | Some seat -> Array.contains seat wonSeats
+            | None -> hasTiebreaker
+
+        all = 0 || 2 * granting > all || (2 * granting = all && hasTie)
 
     let areSame (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
         one.Tiebreaker = other.Tiebreaker
+        && one.Seat = other.Seat
         && one.Members |> Array.forall (fun voter -> Array.contains voter other.Members)
         && other.Members |> Array.forall (fun voter -> Array.contains voter one.Members)

@@ -149,6 +149,8 @@ type internal Verdict<'Id> =
     | Asking
     | SeedsSilent
     | VotersSilent of silent: 'Id list
+    /// R24.3: they are silent too, but the witness shows that they run.
+    | VotersCutOff of running: 'Id list
     | NotChosen
     | Settling
     | Passing
@@ -161,6 +163,8 @@ type internal LeaseState<'Id> =
         Role: Role<'Id>
         Vote: Vote<'Id>
         Electorate: LeaseElectorate<'Id> option
+        /// R24.2: the seats that the witness has given to this member.
+        WonSeats: int64[]
         Progress: ILeaseProgress option
         Roster: Roster<'Id>
         Pace: Pace<'Id>
@@ -203,6 +207,7 @@ module internal LeaseState =
                     LongestPromise = 0L
                 }
             Electorate = None
+            WonSeats = [||]
             Progress = None
             Roster =
                 {

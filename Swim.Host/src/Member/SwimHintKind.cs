@@ -117,4 +117,7 @@ public enum SwimHintKind
     /// Keyed workers cannot run on the local member, cannot get their keys, have failed, or ignore their cancellation.
     /// </summary>
     WorkerTrouble,
+
+    /// <summary>The local member cannot use the database table that is its witness.</summary>
+    WitnessFails,
 }

@@ -23,6 +23,7 @@ internal sealed class MemberPages
         "jobs",
         "workers",
         "caches",
+        "witness",
         "services",
         "ownership",
         "messages",

@@ -24,9 +24,6 @@ public enum SeedDatabaseKind
 /// <summary>The options of a database table in which the members of a cluster register, and find each other.</summary>
 public sealed class DatabaseSeedOptions
 {
-    // PostgreSQL cuts off longer names.
-    private const int MaxIdentifierLength = 63;
-
     /// <summary>
     /// The name of the table of seeds, as <c>TABLE</c> or <c>SCHEMA.TABLE</c>. The default is
     /// <c>swim_seeds</c>.
@@ -59,11 +56,7 @@ public sealed class DatabaseSeedOptions
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal DatabaseSeedOptions Checked()
     {
-        Require(
-            TableName?.Split('.') is { Length: <= 2 } parts && parts.All(IsIdentifier),
-            nameof(TableName),
-            $"must be TABLE or SCHEMA.TABLE, each of up to {MaxIdentifierLength} letters, digits and underscores, as in swim_seeds, but is '{TableName}'"
-        );
+        Databases.RequireTableName(TableName, "swim_seeds");
         Require(
             RenewPeriod >= TimeSpan.FromMilliseconds(100) && RenewPeriod <= TimeSpan.FromMinutes(1),
             nameof(RenewPeriod),
@@ -81,9 +74,4 @@ public sealed class DatabaseSeedOptions
         );
         return (DatabaseSeedOptions)MemberwiseClone();
     }
-
-    private static bool IsIdentifier(string name) =>
-        name.Length is > 0 and <= MaxIdentifierLength
-        && !char.IsAsciiDigit(name[0])
-        && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 }

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Host;
 
@@ -50,7 +49,7 @@ internal sealed class SeedDatabase
         {
             try
             {
-                using var command = Command(connection, sql, parameters);
+                using var command = Databases.Command(connection, sql, parameters);
                 await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
                 return null;
             }
@@ -72,7 +71,7 @@ internal sealed class SeedDatabase
             .ToArray();
         var connection = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using var _ = connection.ConfigureAwait(false);
-        using var command = Command(connection, _sql.Select(values.Select(value => value.Name)), values);
+        using var command = Databases.Command(connection, _sql.Select(values.Select(value => value.Name)), values);
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await using var reading = reader.ConfigureAwait(false);
         var rows = new List<SeedRow>();
@@ -96,27 +95,6 @@ internal sealed class SeedDatabase
     private static (string, object)[] KeyOf(SeedRegistration own) =>
         [("@cluster", own.Cluster), ("@address", own.EndPoint.ToString()), ("@machine", own.Machine)];
 
-    [SuppressMessage(
-        "Security",
-        "CA2100",
-        Justification = "The SQL comes from SeedStatements, which inserts only the validated name of the table."
-    )]
-    private static DbCommand Command(DbConnection connection, string sql, (string, object)[] parameters)
-    {
-        var command = connection.CreateCommand();
-        command.CommandText = sql;
-
-        foreach (var (name, value) in parameters)
-        {
-            var parameter = command.CreateParameter();
-            parameter.ParameterName = name;
-            parameter.Value = value;
-            command.Parameters.Add(parameter);
-        }
-
-        return command;
-    }
-
     private async Task ExecuteAsync(
         string sql,
         (string, object)[] parameters,
@@ -125,7 +103,7 @@ internal sealed class SeedDatabase
     {
         var connection = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using var _ = connection.ConfigureAwait(false);
-        using var command = Command(connection, sql, parameters);
+        using var command = Databases.Command(connection, sql, parameters);
         await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
     }
 }

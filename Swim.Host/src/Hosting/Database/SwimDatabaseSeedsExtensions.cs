@@ -26,11 +26,7 @@ public static class SwimDatabaseSeedsExtensions
         Action<DatabaseSeedOptions>? configure = null
     ) =>
         builder.AddDatabaseSeeds(
-            services =>
-                services.GetService<DbDataSource>()
-                ?? throw new InvalidOperationException(
-                    "AddDatabaseSeeds found no DbDataSource among the services. Add one, or pass the factory of your driver and a connection string, as in AddDatabaseSeeds(NpgsqlFactory.Instance, connectionString)."
-                ),
+            services => Databases.RegisteredSource(services, nameof(AddDatabaseSeeds)),
             configure
         );
 
@@ -53,12 +49,8 @@ public static class SwimDatabaseSeedsExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(factory);
-
-        // The container disposes the data source. The private key keeps it from the application's own services.
-        var key = new object();
-        builder.Services.AddKeyedSingleton(key, (_, _) => CreateDataSource(factory, connectionString));
         return builder.AddDatabaseSeeds(
-            services => services.GetRequiredKeyedService<DbDataSource>(key),
+            Databases.AddSource(builder.Services, factory, connectionString, nameof(AddDatabaseSeeds)),
             configure
         );
     }
@@ -85,11 +77,4 @@ public static class SwimDatabaseSeedsExtensions
         var own = options.Checked();
         return builder.AddSeeds(services => new DatabaseSeedProvider(getDataSource(services), own));
     }
-
-    private static DbDataSource CreateDataSource(DbProviderFactory factory, string? connectionString) =>
-        string.IsNullOrWhiteSpace(connectionString)
-            ? throw new InvalidOperationException(
-                "The connection string of AddDatabaseSeeds is empty. Check its name in the section ConnectionStrings of the configuration."
-            )
-            : factory.CreateDataSource(connectionString);
 }

@@ -24,14 +24,32 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
     public void Add(NodeIdentity instance, bool hasLeft, long now) =>
         _absent.TryAdd(instance, new Absence(now, hasLeft));
 
+    /// <summary>R24.4: another instance misses this one since that time.</summary>
+    public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, long since)
+    {
+        if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance))
+        {
+            Add(instance, hasLeft: false, since);
+        }
+    }
+
+    public bool Contains(NodeIdentity instance) => _absent.ContainsKey(instance);
+
+    /// <summary>The absent instances that have not left, and for how long each has been absent.</summary>
+    public IEnumerable<(NodeIdentity, TimeSpan)> Silent(long now) =>
+        _absent
+            .Where(one => !one.Value.HasLeft)
+            .Select(one => (one.Key, TimeSpan.FromTicks(now - one.Value.Since)));
+
     /// <summary>The instance has ended, and its mark has dealt with what is missing of it.</summary>
     public void Remove(NodeIdentity instance) => _absent.Remove(instance);
 
     /// <summary>Ends the absences that are over. Returns true if removals may have been missed until now, and are no longer.</summary>
     /// <param name="snapshot">What the member knows.</param>
     /// <param name="present">The number of instances that this one reaches, including itself.</param>
+    /// <param name="cover">What the witness shows.</param>
     /// <param name="now">The time.</param>
-    public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, long now)
+    public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, WitnessCover cover, long now)
     {
         if (_absent.Count > 0)
         {
@@ -40,12 +58,15 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
             foreach (var (instance, absence) in _absent)
             {
                 var isBack = IsBack(instance, snapshot);
+                var isOutwaited = IsOver(absence, isMinority, now) && (absence.HasLeft || !cover.IsRunning(instance));
 
-                if (isBack || snapshot.IsRemoved(instance) || IsOver(absence, isMinority, now))
+                if (isBack || snapshot.IsRemoved(instance) || isOutwaited)
                 {
                     _absent.Remove(instance);
                     ended(instance);
-                    _hasEnded = true;
+
+                    // An instance whose row has expired has removed nothing since the last clearing.
+                    _hasEnded |= isBack || cover.QuietUntil is null || cover.IsRunning(instance);
 
                     if (!isBack && !absence.HasLeft)
                     {

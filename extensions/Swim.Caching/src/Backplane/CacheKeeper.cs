@@ -13,6 +13,7 @@ internal sealed class CacheKeeper : Extension
     private readonly ILogger _logger;
     private readonly CacheInstances _instances;
     private readonly Absences _absences;
+    private readonly WitnessCover _cover;
     private readonly CatchUp _catchUp;
     private readonly RemovalRelay _relay;
     private readonly EventTransport _events;
@@ -37,7 +38,8 @@ internal sealed class CacheKeeper : Extension
         Memory = new TrustedMemory(effects, options, logger);
         _instances = new CacheInstances(effects);
         _absences = new Absences(options, AbsenceEnded);
-        _catchUp = new CatchUp(effects, _instances, Memory, CaughtUp);
+        _cover = new WitnessCover(effects, options, _absences, Trust);
+        _catchUp = new CatchUp(effects, _instances, Memory, _cover.AskWhoIsAbsent, CaughtUp);
         _relay = new RemovalRelay(effects, _instances, Trust, options);
         _events = new EventTransport(effects, _instances, Memory, _absences, options, logger);
         Sender = new RemovalSender(effects, Memory, _events, logger);
@@ -68,6 +70,8 @@ internal sealed class CacheKeeper : Extension
     private Trust Trust => Memory.Trust;
 
     private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
+
+    private bool MayMissInstances => (!_absences.IsEmpty || MayBeCutOff) && _cover.QuietUntil is null;
 
     /// <summary>The host starts.</summary>
     public void Start()
@@ -177,8 +181,9 @@ internal sealed class CacheKeeper : Extension
         PlanStep();
         Trust.Publish();
         _isSoleSurvivor &= snapshot.Members.Count == 0;
+        _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
 
-        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, Trust.Now))
+        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, _cover, Trust.Now))
         {
             _catchUp.Require();
             Memory.Recover(_lastReturn);
@@ -222,7 +227,7 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
-        if (!Sender.IsReady || _catchUp.IsUnderWay || !_absences.IsEmpty || _events.IsInDoubt || MayBeCutOff)
+        if (!Sender.IsReady || _catchUp.IsUnderWay || _events.IsInDoubt || MayMissInstances)
         {
             return;
         }
@@ -232,11 +237,18 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
+        // The last clearing has made up for all that the witness has shown, so no catch-up need reach back further.
+        if (_cover.QuietUntil is { } quietUntil)
+        {
+            Trust.Confirm(Trust.ClearedAt);
+            time = Math.Min(time, quietUntil);
+        }
+
         _catchUp.IsDue |= time - Trust.ConfirmedAt > CacheInstances.StallTime.Ticks;
 
         if (_catchUp.IsDue)
         {
-            _catchUp.Begin(time);
+            _catchUp.Begin(time, _absences.Instances);
         }
         else
         {
@@ -251,7 +263,7 @@ internal sealed class CacheKeeper : Extension
         ReportTrust();
     }
 
-    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && _absences.IsEmpty);
+    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && (_absences.IsEmpty || _cover.QuietUntil is not null));
 
     private string WhyUnconfirmed() =>
         View.Snapshot switch

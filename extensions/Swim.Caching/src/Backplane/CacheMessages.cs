@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using Swim.Host;
 
@@ -18,6 +19,9 @@ internal enum CacheMessageKind : byte
 
     /// <summary>A call that asks for recent removals (R21.4).</summary>
     CatchUp = 4,
+
+    /// <summary>A call that asks which instances are absent (R24.4).</summary>
+    WhoIsAbsent = 5,
 }
 
 /// <summary>Asks an instance for the removals that the caller may not have received.</summary>
@@ -40,7 +44,11 @@ internal static class CacheMessages
     // The kind, and the time of sending.
     private const int HeaderSize = 1 + sizeof(long);
 
+    private const int MaxAbsent = 1024;
+
     public static byte[] Confirm { get; } = [(byte)CacheMessageKind.Confirm];
+
+    public static byte[] WhoIsAbsent { get; } = [(byte)CacheMessageKind.WhoIsAbsent];
 
     /// <summary>Writes the first removals as one batch, and takes them from the span.</summary>
     public static byte[] TakeBatch(ref ReadOnlySpan<Removal> removals, DateTimeOffset now)
@@ -136,6 +144,32 @@ internal static class CacheMessages
         return kind == CacheMessageKind.CatchUp && !reader.HasFailed
             ? new CatchUpRequest(age, Encoding.UTF8.GetString(reader.Rest).Split(' ').ToHashSet())
             : null;
+    }
+
+    /// <summary>The reply to <see cref="WhoIsAbsent"/>: each absent instance, and for how long it has been.</summary>
+    public static byte[] WriteAbsent(IEnumerable<(NodeIdentity Instance, TimeSpan Age)> absent) =>
+        Encoding.UTF8.GetBytes(
+            string.Join('\n', absent.Take(MaxAbsent).Select(one => $"{one.Instance} {one.Age.Ticks}"))
+        );
+
+    /// <summary>Leaves out the lines that are malformed.</summary>
+    public static List<(NodeIdentity Instance, TimeSpan Age)> ReadAbsent(ReadOnlySpan<byte> reply)
+    {
+        var absent = new List<(NodeIdentity, TimeSpan)>();
+
+        foreach (var line in Encoding.UTF8.GetString(reply).Split('\n').Take(MaxAbsent))
+        {
+            if (
+                line.Split(' ') is [var name, var age]
+                && NodeIdentity.TryParse(name, out var instance)
+                && long.TryParse(age, NumberStyles.None, CultureInfo.InvariantCulture, out var ticks)
+            )
+            {
+                absent.Add((instance, TimeSpan.FromTicks(Math.Min(ticks, long.MaxValue / 2))));
+            }
+        }
+
+        return absent;
     }
 
     private static Removal Bounded(in Removal removal) =>

@@ -9,11 +9,13 @@ namespace Swim.Caching;
 /// <param name="effects">The driver.</param>
 /// <param name="instances">The other instances.</param>
 /// <param name="memory">Gets the removals.</param>
+/// <param name="refused">Is called with an instance that has not answered.</param>
 /// <param name="caughtUp">Is called when this instance has all removals from before a time.</param>
 internal sealed class CatchUp(
     IExtensionEffects effects,
     CacheInstances instances,
     TrustedMemory memory,
+    Action<NodeIdentity> refused,
     Action<long> caughtUp
 )
 {
@@ -56,12 +58,15 @@ internal sealed class CatchUp(
     }
 
     /// <summary>Asks all other instances. If each of them answers, this one has all removals from before that time.</summary>
-    public void Begin(long time)
+    /// <param name="time">The time.</param>
+    /// <param name="quiet">The absent instances that have removed nothing until then (R24.4).</param>
+    public void Begin(long time, IEnumerable<NodeIdentity> quiet)
     {
         var others = instances.Others;
         var age = TimeSpan.FromTicks(Trust.Now - Trust.ConfirmedAt) + Timeout;
         var heard = others
             .Union(_ended.Keys)
+            .Union(quiet)
             .Append(instances.Snapshot.Identity)
             .Select(one => $"{one}")
             .ToHashSet();
@@ -111,6 +116,7 @@ internal sealed class CatchUp(
         // The next step asks again, and gets these removals once more.
         if (IsDue)
         {
+            answers.FindAll(answer => answer.Reply is null).ForEach(answer => refused(answer.Other));
             return;
         }
 

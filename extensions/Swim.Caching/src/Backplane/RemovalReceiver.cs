@@ -64,6 +64,10 @@ internal sealed class RemovalReceiver(
             // The call follows the caller's removals in the queue, so those have been applied when it is read.
             effects.When(memory.Cache.Applied, _ => call.Reply(ReadOnlyMemory<byte>.Empty));
         }
+        else if (call.Payload.Span is [(byte)CacheMessageKind.WhoIsAbsent])
+        {
+            call.Reply(CacheMessages.WriteAbsent(absences.Silent(memory.Trust.Now)));
+        }
         else if (CacheMessages.ReadCatchUp(call.Payload.Span) is { } request)
         {
             AnswerCatchUp(call, request);

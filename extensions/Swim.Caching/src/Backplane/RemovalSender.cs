@@ -19,6 +19,7 @@ internal sealed class RemovalSender(
     private const int MaxHeld = 100_000;
 
     private readonly TimeProvider _clock = effects.Member.Clock;
+    private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
 
     // The removals from before the start of the host; null from then on.
     private volatile List<Removal>? _held = [];
@@ -49,6 +50,7 @@ internal sealed class RemovalSender(
     /// <summary>Sends removals without waiting. If too many wait for room, it returns a task that callers should await if they can.</summary>
     public Task? Send(ReadOnlySpan<Removal> removals)
     {
+        _witness.CountRemoval();
         memory.Metrics.Sent(removals.Length);
         memory.History.Sent(removals.Length);
         return TryHold(removals) ? null : Publish(removals);

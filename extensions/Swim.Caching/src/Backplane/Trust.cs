@@ -14,7 +14,6 @@ internal sealed class Trust
 {
     private readonly IExtensionEffects _effects;
     private readonly long _maxStale;
-    private long _clearedAt;
     private long _completeAtTimeOfDay;
     private long _awaitedAtTimeOfDay;
 
@@ -30,6 +29,9 @@ internal sealed class Trust
     /// <summary>All removals that were made before this time have been applied.</summary>
     public long ConfirmedAt { get; private set; }
 
+    /// <summary>The memory has no value that was loaded before this time.</summary>
+    public long ClearedAt { get; private set; }
+
     /// <summary>Since when all other instances wait for this one when they remove (R21.5); null while that is not known.</summary>
     public long? KnownSince
     {
@@ -41,7 +43,7 @@ internal sealed class Trust
         }
     }
 
-    private long CompleteAt => Math.Max(ConfirmedAt, _clearedAt);
+    private long CompleteAt => Math.Max(ConfirmedAt, ClearedAt);
 
     /// <summary>Whether the others still wait for this instance. They stop that once they have not heard it for the same time.</summary>
     public bool IsAwaitedAt(long timeOfDay) =>
@@ -63,7 +65,7 @@ internal sealed class Trust
 
     public void Cleared()
     {
-        _clearedAt = Now;
+        ClearedAt = Now;
         Publish();
     }
 

@@ -198,6 +198,7 @@ internal static class ExchangeCodec
         {
             WriteAll(voters.Members, Write);
             WriteOptional(voters.Tiebreaker, Write);
+            WriteOptional(voters.Seat, Write7BitEncodedInt64);
         }
 
         /// <summary>An identity is written once in a message, and is an index from then on.</summary>
@@ -287,7 +288,7 @@ internal static class ExchangeCodec
         private LeaseElectorate<NodeIdentity> ReadElectorate() =>
             new(Read7BitEncodedInt64(), Read7BitEncodedInt(), ReadVoters(), ReadOptional(ReadVoters));
 
-        private LeaseVoters<NodeIdentity> ReadVoters() => new(ReadMembers(), ReadOptional(ReadIdentity));
+        private LeaseVoters<NodeIdentity> ReadVoters() => new(ReadMembers(), ReadOptional(ReadIdentity), ReadOptional(Read7BitEncodedInt64));
 
         private NodeIdentity[] ReadMembers() => ReadAll(MaxMembers, ReadIdentity);
 

@@ -27,6 +27,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     private readonly Queue<KeptLease> _pollers = [];
     private readonly HashSet<KeptLease> _arePollers = [];
     private readonly LeaseLists _lists;
+    private readonly MemberWitness _witness;
     private LeaseMembers _members;
     private Moment _beatAt;
     private long _sleptAtBeat;
@@ -42,6 +43,8 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         _lists.Follow(View.Snapshot!);
         _members = new LeaseMembers(Member, View, _lists);
         _beatAt = Now;
+        _witness = MemberWitness.Of(Member);
+        _witness.SeatsChanged += () => effects.Post(FollowSeats);
     }
 
     /// <summary>A member that has left has cancelled its runs. If they end in time, a successor need not wait for the settle time.</summary>
@@ -152,6 +155,12 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         }
     }
 
+    private void FollowSeats()
+    {
+        TakeDueSteps();
+        Follow(isNews: false);
+    }
+
     private void Flush()
     {
         while (_pollers.Count > 0 && MayPoll)
@@ -224,6 +233,12 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
                 break;
             case Effect.Founded founded:
                 lease.RaiseFounded(founded.founding);
+                break;
+            case Effect.AskForSeat asked:
+                _witness.AskForSeat(asked.tiebreaker, asked.seat);
+                break;
+            case { IsAskWhoRuns: true }:
+                _witness.Watch();
                 break;
             case Effect.Answer answer:
                 return result with { Reply = answer.reply };

@@ -8,6 +8,8 @@ internal sealed class LeaseMembers
 {
     private readonly IMemberContext _member;
     private readonly LeaseLists _lists;
+    private readonly MemberWitness _witness;
+    private readonly WitnessSeats _seats;
     private readonly Dictionary<string, Chosen> _byFilter = [];
 
     // A step must see the same facts throughout, and all leases must take a step when one of them changes.
@@ -17,6 +19,8 @@ internal sealed class LeaseMembers
     {
         _member = member;
         _lists = lists;
+        _witness = MemberWitness.Of(member);
+        _seats = _witness.Seats;
         Snapshot = view.Snapshot!;
         var self = Snapshot.Identity;
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
@@ -27,6 +31,8 @@ internal sealed class LeaseMembers
             isAlone: Snapshot.Members.Count == 0,
             strangers,
             hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
+            _seats.Open is { } seat ? new(seat) : null,
+            _seats.Won,
             FactsOf
         );
     }
@@ -35,8 +41,8 @@ internal sealed class LeaseMembers
 
     public Surroundings<NodeIdentity> Surroundings { get; }
 
-    /// <summary>Whether the evidence about a process differs from what a step has read. No change of the view tells of that.</summary>
-    public bool IsOutdated => _facts.Any(known => Read(known.Key) != known.Value);
+    /// <summary>Whether the seats, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
+    public bool IsOutdated => _seats != _witness.Seats || _facts.Any(known => Read(known.Key) != known.Value);
 
     /// <summary>The active members that have the job and match its filter, the oldest first. Most leases share one array.</summary>
     public NodeIdentity[] CandidatesOf(LeaseSettings lease)
@@ -94,7 +100,9 @@ internal sealed class LeaseMembers
             | If(LacksMetadata(process), Facts.LacksMetadata)
             | If(state.HasEnded, Facts.Ended)
             | If(state.IsHeard, Facts.Heard)
-            | If(state.Fate == Fate.Rejected, Facts.Rejected);
+            | If(state.Fate == Fate.Rejected, Facts.Rejected)
+            | If(MemberWitness.IsUsedBy(Snapshot.GetMetadata(process)), Facts.HasWitness)
+            | If(_witness.Rows.GetValueOrDefault(process) is { IsRenewed: true }, Facts.RenewsRow);
 
         static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;
     }

@@ -31,6 +31,11 @@ internal static class LeaseReasons
                 $"it may be running at {NamesOf([.. silent], snapshot)}, which this member cannot reach over TCP. {Outlook(settings)}",
                 IsStuck: true
             ),
+            Verdict.VotersCutOff { running: var running } => new(
+                null,
+                $"it may be running at {NamesOf([.. running], snapshot)}, which this member cannot reach. The witness shows that they are running, so it waits until they answer",
+                IsStuck: true
+            ),
             { IsSeedsSilent: true } => new(
                 null,
                 $"it may be running at the seeds or other members, which do not answer. {Outlook(settings)}",

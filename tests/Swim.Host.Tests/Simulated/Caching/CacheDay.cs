@@ -21,9 +21,10 @@ internal sealed class CacheDay
     private double _deployedAt;
     private double _startedAt;
 
-    public CacheDay(int randomSeed)
+    public CacheDay(int randomSeed, bool hasWitness = false)
     {
         _cluster = new VirtualCluster(randomSeed);
+        _cluster.Database = hasWitness ? new VirtualDatabase(_cluster) : null;
         _isStormy = randomSeed % 3 != 0;
         _options = new ClusterCacheOptions
         {
@@ -107,7 +108,10 @@ internal sealed class CacheDay
             Read(cache, $"key:{Random.Next(30)}");
         }
 
-        if (Random.Next(25) == 0)
+        // With a witness the changes come in bursts, because an instance trusts its memory only while the unheard ones change nothing.
+        var mayChange = _cluster.Database is not { } database || (database.Serves(cache.Machine) && Now % 30 < 4);
+
+        if (Random.Next(25) == 0 && mayChange)
         {
             Write(cache);
         }
@@ -200,7 +204,7 @@ internal sealed class CacheDay
     private void Disturb()
     {
         var victim = _cluster.Draw(Available);
-        var seconds = _cluster.Draw([1.5, 4, 8, 15, 40]);
+        var seconds = _cluster.Draw<double>(_cluster.Database is null ? [1.5, 4, 8, 15, 40] : [8, 25, 40, 45]);
         var fault = _cluster.Draw(Enum.GetValues<Fault>());
         var side = Available.Where(_ => Random.Next(2) == 0).ToArray();
         Tell(
@@ -235,6 +239,7 @@ internal sealed class CacheDay
 
         // An instance that has started in this very moment has not sent a packet yet.
         _startedInFault.UnionWith(_startedAt == Now ? [_caches[^1]] : []);
+        _cluster.Database?.Disturb(seconds, Tell);
         _faultUntil = Now + seconds;
         History.TroubleUntil = _faultUntil + RecoverySeconds;
         _cluster.After(seconds, _cluster.Network.Heal);

@@ -5,11 +5,19 @@ public sealed class CacheDayTests
 {
     [Fact]
     public void No_read_of_a_random_day_is_too_old_and_no_entry_is_dropped_without_a_reason() =>
-        RandomRuns.Play(1, 3, Play);
+        RandomRuns.Play(1, 3, seed => Play(seed));
 
     [Fact, Trait("Tier", "Long")]
     public void No_read_of_many_random_days_is_too_old_and_no_entry_is_dropped_without_a_reason() =>
-        RandomRuns.Play(4, 40, Play);
+        RandomRuns.Play(4, 40, seed => Play(seed));
+
+    [Fact]
+    public void R24_4_No_read_of_a_random_day_with_a_witness_is_too_old() =>
+        RandomRuns.Play(1, 2, seed => Play(seed, hasWitness: true));
+
+    [Fact, Trait("Tier", "Long")]
+    public void R24_4_No_read_of_many_random_days_with_a_witness_is_too_old() =>
+        RandomRuns.Play(3, 20, seed => Play(seed, hasWitness: true));
 
     [Theory]
     [InlineData(0, 11, false, "which was removed")]
@@ -41,9 +49,9 @@ public sealed class CacheDayTests
         Assert.Equal(isFound, Record.Exception(() => history.Miss("instance", "key", 20)) is not null);
     }
 
-    private static void Play(int randomSeed)
+    private static void Play(int randomSeed, bool hasWitness = false)
     {
-        var day = new CacheDay(randomSeed);
+        var day = new CacheDay(randomSeed, hasWitness);
 
         if (Record.Exception(day.Play) is { } failure)
         {

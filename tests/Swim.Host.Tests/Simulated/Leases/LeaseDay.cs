@@ -10,13 +10,15 @@ internal sealed class LeaseDay
 {
     private readonly VirtualCluster _cluster;
     private readonly VirtualJob _job;
+    private readonly VirtualDatabase? _database;
     private readonly List<(VirtualProcess, double, double)> _pauses = [];
     private readonly HashSet<VirtualProcess> _stopping = [];
     private readonly List<string> _story = [];
 
-    public LeaseDay(int randomSeed, bool? spreads = null)
+    public LeaseDay(int randomSeed, bool? spreads = null, bool hasWitness = false)
     {
         _cluster = new VirtualCluster(randomSeed);
+        _database = hasWitness ? new VirtualDatabase(_cluster) : null;
         var isScheduled = randomSeed % 2 == 0;
         var options = new ClusterJobOptions
         {
@@ -59,7 +61,7 @@ internal sealed class LeaseDay
     {
         try
         {
-            for (var count = _cluster.Draw([2, 3, 3, 4, 5, 7]); count > 0; count--)
+            for (var count = _cluster.Draw<int>(_database is null ? [2, 3, 3, 4, 5, 7] : [2, 2, 2, 3, 4, 4]); count > 0; count--)
             {
                 Start(_cluster.Add());
                 _cluster.Run(Random.NextDouble());
@@ -92,6 +94,9 @@ internal sealed class LeaseDay
         machine.ResetsAtCrash = Random.Next(3) == 0;
         machine.HasOwnFirewall = machine.Number % 2 == 0;
         machine.Job = _job;
+
+        // A few processes lack the witness, as during the deployment that adds it.
+        _cluster.Database = _database is not null && Random.Next(8) > 0 ? _database : null;
         machine.Start();
         Tell($"{machine.Number} starts");
     }
@@ -107,6 +112,7 @@ internal sealed class LeaseDay
         );
         var began = _cluster.Seconds;
         Begin(fault, holder, side, seconds);
+        _database?.Disturb(seconds, Tell);
 
         // A side on which all members are new cannot know of the lease (R22.7), so only one member changes, unless there is no fault.
         var changes = fault == Fault.None ? 6 : Random.Next(2);

@@ -15,6 +15,14 @@ public sealed class LeaseDayTests
     public void No_runs_of_a_job_that_is_spread_overlap_or_repeat() =>
         RandomRuns.Play(1, 4, seed => new LeaseDay(seed, spreads: true).Play());
 
+    [Fact]
+    public void R24_2_No_runs_of_a_random_day_with_a_witness_overlap_or_repeat() =>
+        RandomRuns.Play(1, 10, seed => new LeaseDay(seed, hasWitness: true).Play());
+
+    [Fact, Trait("Tier", "Long")]
+    public void R24_2_No_runs_of_many_random_days_with_a_witness_overlap_or_repeat() =>
+        RandomRuns.Play(11, 60, seed => new LeaseDay(seed, hasWitness: true).Play());
+
     [Theory]
     [InlineData(4, 2, 5, null)]
     [InlineData(6, 2, 5, "overlap")]

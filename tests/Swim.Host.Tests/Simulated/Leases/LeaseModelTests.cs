@@ -32,10 +32,10 @@ public sealed class LeaseModelTests
     public void Days_of_a_lease_are_traced() =>
         RandomRuns.Play(
             1,
-            4,
+            6,
             randomSeed =>
             {
-                var day = new LeaseDay(randomSeed, spreads: randomSeed > 2);
+                var day = new LeaseDay(randomSeed, spreads: randomSeed is 3 or 4, hasWitness: randomSeed > 4);
                 day.Job.Traces = [];
 
                 try

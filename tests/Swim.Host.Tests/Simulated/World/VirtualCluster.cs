@@ -25,6 +25,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public double LookupSeconds { get; set; } = 0.002;
     public bool BlocksDatagrams { get; set; }
 
+    /// <summary>The witness of the processes that start from now on; null for none.</summary>
+    public VirtualDatabase? Database { get; set; }
+
     /// <summary>Whether each step of the core runs under its checks.</summary>
     public bool ChecksSteps { get; init; }
 

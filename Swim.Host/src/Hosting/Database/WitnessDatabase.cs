@@ -1,0 +1,241 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+
+namespace Swim.Host;
+
+/// <summary>
+/// The table of the witness in a real database. It has a thread and a connection of its own and calls the driver synchronously, because the
+/// row must be renewed while the application has used up its thread pool or its connections. The SQL is the same for all databases.
+/// </summary>
+internal sealed class WitnessDatabase : IWitnessTable, IDisposable
+{
+    private const int TimeoutSeconds = 3;
+
+    private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
+
+    private readonly BlockingCollection<Action> _statements = new(new ConcurrentQueue<Action>());
+    private readonly DbDataSource _source;
+    private DbConnection? _connection;
+
+    public WitnessDatabase(DbDataSource source, string name)
+    {
+        _source = source;
+        Name = name;
+
+        // The thread must not inherit a transaction or a trace of the code that starts the host.
+        new Thread(Work) { IsBackground = true, Name = "Swim witness" }.UnsafeStart();
+    }
+
+    public string Name { get; }
+
+    private string Create =>
+        $"""
+            CREATE TABLE {Name} (
+                member_id VARCHAR(100) NOT NULL PRIMARY KEY,
+                cluster_name VARCHAR(80) NOT NULL,
+                renewals BIGINT NOT NULL,
+                removals BIGINT NOT NULL,
+                renewed_at BIGINT NOT NULL,
+                seat BIGINT NOT NULL,
+                winner VARCHAR(100) NOT NULL,
+                requests BIGINT NOT NULL
+            )
+            """;
+
+    public Task<long> RegisterAsync(string cluster, WitnessRow row, long seat, DateTimeOffset now) =>
+        Begin(() =>
+        {
+            if (FindSeat(row.Member) is { } present)
+            {
+                return present;
+            }
+
+            Execute(
+                $"INSERT INTO {Name} (member_id, cluster_name, renewals, removals, renewed_at, seat, winner, requests) "
+                    + "VALUES (@member, @cluster, @renewals, @removals, @now, @seat, '', 0)",
+                [.. ValuesOf(row, seat, now), ("@cluster", cluster)]
+            );
+            Execute(
+                $"DELETE FROM {Name} WHERE renewed_at < @limit",
+                ("@limit", (now - Retention).ToUnixTimeMilliseconds())
+            );
+            return seat;
+        });
+
+    public Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now) =>
+        Begin(() =>
+            Execute(
+                $"UPDATE {Name} SET renewals = @renewals, removals = @removals, renewed_at = @now "
+                    + "WHERE member_id = @member AND seat = @seat AND renewals <= @renewals",
+                ValuesOf(row, seat, now)
+            )
+        );
+
+    /// <summary>It counts the requests, because some drivers of MySQL report only the rows that have changed.</summary>
+    public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
+        Begin(() =>
+            Execute(
+                $"UPDATE {Name} SET seat = @next, winner = @asker, requests = requests + 1 "
+                    + "WHERE member_id = @member AND (seat = @seat OR (seat = @next AND winner = @asker))",
+                ("@member", $"{owner}"),
+                ("@seat", seat),
+                ("@next", seat + 1),
+                ("@asker", $"{asker}")
+            )
+        );
+
+    public Task<WitnessRow[]> ReadAsync(string cluster) =>
+        Begin<WitnessRow[]>(() =>
+        {
+            using var command = Command(
+                $"SELECT member_id, renewals, removals FROM {Name} WHERE cluster_name = @cluster",
+                ("@cluster", cluster)
+            );
+            using var reader = command.ExecuteReader();
+            var rows = new List<WitnessRow>();
+
+            while (reader.Read())
+            {
+                if (NodeIdentity.TryParse(reader.GetString(0), out var member))
+                {
+                    rows.Add(new WitnessRow(member, reader.GetInt64(1), reader.GetInt64(2)));
+                }
+            }
+
+            return [.. rows];
+        });
+
+    public Task<bool> DeleteAsync(NodeIdentity member) =>
+        Begin(() => Execute($"DELETE FROM {Name} WHERE member_id = @member", ("@member", $"{member}")));
+
+    /// <summary>It does not wait for a statement that is under way. The thread closes the connection after that.</summary>
+    public void Dispose()
+    {
+        lock (_statements)
+        {
+            _statements.CompleteAdding();
+        }
+    }
+
+    private static (string, object)[] ValuesOf(WitnessRow row, long seat, DateTimeOffset now) =>
+        [
+            ("@member", $"{row.Member}"),
+            ("@renewals", row.Renewals),
+            ("@removals", row.Removals),
+            ("@now", now.ToUnixTimeMilliseconds()),
+            ("@seat", seat),
+        ];
+
+    /// <summary>
+    /// Each driver has its own code for a missing table, so it tries to create the table after any error. That fails too if another instance
+    /// has just created it. Only the second read shows whether anything is wrong.
+    /// </summary>
+    private long? FindSeat(NodeIdentity member)
+    {
+        long? seat = null;
+
+        if (Try(Read) is null)
+        {
+            return seat;
+        }
+
+        var creationError = Try(() => Execute(Create));
+        return Try(Read) is { } error
+            ? throw new InvalidOperationException(
+                $"The table must exist, and allow SELECT, INSERT, UPDATE and DELETE. {(creationError ?? error).Message}",
+                error
+            )
+            : seat;
+
+        void Read()
+        {
+            using var command = Command(
+                $"SELECT seat FROM {Name} WHERE member_id = @member",
+                ("@member", $"{member}")
+            );
+            seat = (long?)command.ExecuteScalar();
+        }
+    }
+
+    private DbException? Try(Action statement)
+    {
+        try
+        {
+            statement();
+            return null;
+        }
+        catch (DbException exception) when (_connection?.State == System.Data.ConnectionState.Open)
+        {
+            return exception;
+        }
+    }
+
+    /// <summary>Returns whether a row has matched.</summary>
+    private bool Execute(string sql, params (string, object)[] parameters)
+    {
+        using var command = Command(sql, parameters);
+        return command.ExecuteNonQuery() > 0;
+    }
+
+    private DbCommand Command(string sql, params (string, object)[] parameters)
+    {
+        _connection ??= _source.OpenConnection();
+        var command = Databases.Command(_connection, sql, parameters);
+        command.CommandTimeout = TimeoutSeconds;
+        return command;
+    }
+
+    private Task<T> Begin<T>(Func<T> statement)
+    {
+        var result = new TaskCompletionSource<T>();
+
+        lock (_statements)
+        {
+            if (_statements.IsAddingCompleted)
+            {
+                return Task.FromException<T>(new ObjectDisposedException(nameof(WitnessDatabase)));
+            }
+
+            _statements.Add(Run);
+        }
+
+        return result.Task;
+
+        void Run()
+        {
+            try
+            {
+                result.SetResult(statement());
+            }
+            catch (Exception exception)
+            {
+                Close();
+                result.TrySetException(exception);
+            }
+        }
+    }
+
+    private void Work()
+    {
+        foreach (var statement in _statements.GetConsumingEnumerable())
+        {
+            statement();
+        }
+
+        Close();
+    }
+
+    private void Close()
+    {
+        try
+        {
+            _connection?.Dispose();
+        }
+        catch (Exception)
+        {
+            // A broken connection may fail to close too, and an exception on this thread would end the process.
+        }
+
+        _connection = null;
+    }
+}

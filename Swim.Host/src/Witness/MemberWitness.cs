@@ -1,0 +1,88 @@
+using System.Collections.Frozen;
+
+namespace Swim.Host;
+
+/// <summary>R24.2: the seats of a member. A change makes a new object.</summary>
+/// <param name="Open">Its own seat that is still undecided; null while the witness does not work.</param>
+/// <param name="Won">The seats that the witness has given to it.</param>
+internal sealed record WitnessSeats(long? Open, long[] Won);
+
+/// <summary>R24.4: what the reads of one row have shown. The times are timestamps of the member's clock.</summary>
+/// <param name="IsRenewed">Whether the row has changed within <see cref="WatchedRows.Lifetime"/>.</param>
+/// <param name="ChangedAt">The process may have made removals until this time.</param>
+/// <param name="QuietUntil">It has made none from then until this time; null if that is not known yet.</param>
+internal sealed record WatchedRow(bool IsRenewed, long ChangedAt, long? QuietUntil);
+
+/// <summary>
+/// The witness of a member, as leases and caches see it. Any thread may use it, and no call waits. A member without a witness has one too,
+/// which knows nothing.
+/// </summary>
+internal sealed class MemberWitness
+{
+    private const string Capability = "swim:witness";
+
+    private volatile ExtensionDriver<WitnessKeeper>? _keeper;
+    private volatile WitnessSeats _seats = new(null, []);
+    private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow> _rows = FrozenDictionary<
+        NodeIdentity,
+        WatchedRow
+    >.Empty;
+    private long _removals;
+
+    /// <summary>Is raised in a turn of the witness, so a handler must only post.</summary>
+    public event Action? SeatsChanged;
+
+    public bool IsPresent => _keeper is not null;
+
+    public WitnessSeats Seats => _seats;
+
+    /// <summary>The rows of the other processes. It is empty unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
+    public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows
+    {
+        get => _rows;
+        set => _rows = value;
+    }
+
+    public long Removals => Volatile.Read(ref _removals);
+
+    public static MemberWitness Of(IMemberContext member) => member.GetOrAdd(_ => new MemberWitness());
+
+    public static bool IsUsedBy(MemberMetadata member) => member.Capabilities.Contains(Capability);
+
+    /// <summary>Gives a member its witness, before that member starts.</summary>
+    /// <exception cref="SwimMessageException">The member's offer has no room for the capability.</exception>
+    public static ExtensionDriver<WitnessKeeper> Attach(IMemberContext member, IWitnessTable table)
+    {
+        var witness = Of(member);
+        member.AddCapability(Capability);
+        var keeper = member.Attach(effects => new WitnessKeeper(effects, table, witness));
+        witness._keeper = keeper;
+        return keeper;
+    }
+
+    /// <summary>A cache of this member has removed an entry.</summary>
+    public void CountRemoval() => Interlocked.Increment(ref _removals);
+
+    /// <summary>Has the rows read for the next few seconds.</summary>
+    public void Watch() => Post(keeper => keeper.Watch());
+
+    /// <summary>Has the witness asked for a seat. The caller repeats this while it needs the seat.</summary>
+    public void AskForSeat(NodeIdentity owner, long seat) => Post(keeper => keeper.AskForSeat(owner, seat));
+
+    public void Publish(WitnessSeats seats)
+    {
+        if (seats != _seats)
+        {
+            _seats = seats;
+            SeatsChanged?.Invoke();
+        }
+    }
+
+    private void Post(Action<WitnessKeeper> request)
+    {
+        if (_keeper is { } keeper)
+        {
+            keeper.Post(() => request(keeper.Shared));
+        }
+    }
+}

@@ -1,0 +1,240 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Swim.Host;
+
+/// <summary>The state of a member's witness, for the dashboard.</summary>
+/// <param name="Table">The name of the table.</param>
+/// <param name="RenewedAt">When the row was last renewed; null if it never was.</param>
+/// <param name="StatementSeconds">How long that took.</param>
+/// <param name="TiesWon">The number of seats that this member has won.</param>
+/// <param name="Trouble">Why the witness does not work; null if it does.</param>
+internal sealed record WitnessReport(
+    string Table,
+    DateTimeOffset? RenewedAt,
+    double? StatementSeconds,
+    int TiesWon,
+    string? Trouble
+);
+
+/// <summary>
+/// R24.1: renews this member's row, asks for seats, and reads the other rows on request. It sends one statement at a time, so a slow database
+/// gets no more load.
+/// </summary>
+internal sealed class WitnessKeeper(IExtensionEffects effects, IWitnessTable table, MemberWitness witness)
+    : Extension(effects)
+{
+    public static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(2);
+
+    // The witness counts as failed when statements have led to no renewal for this long.
+    private const long FailureTime = 5 * TimeSpan.TicksPerSecond;
+    private const long ReadPeriod = TimeSpan.TicksPerSecond;
+    private const long RetryTime = TimeSpan.TicksPerSecond;
+    private const long WatchTime = 5 * TimeSpan.TicksPerSecond;
+
+    private readonly SeatRequests _requests = new();
+    private readonly WatchedRows _rows = new(effects.Member.Clock);
+
+    // The identity that may have a row, and the seat of that row if it is known.
+    private NodeIdentity? _registered;
+    private long? _seat;
+    private long _renewals;
+    private Moment? _renewedAt;
+    private double? _statementSeconds;
+    private long? _failsAt;
+    private long _renewAt;
+    private long _readAt;
+    private long _watchUntil;
+    private long _retryAt;
+    private string? _error;
+    private string? _trouble;
+    private bool _isBusy;
+    private bool _isStopped;
+
+    private string Cluster => Member.Options!.ClusterName;
+
+    private NodeIdentity Self => View.Snapshot!.Identity;
+
+    public WitnessReport Report() =>
+        new(table.Name, _renewedAt?.TimeOfDay, _statementSeconds, _requests.Won.Length, _trouble);
+
+    public void Watch()
+    {
+        _watchUntil = Now.Ticks + WatchTime;
+        Proceed();
+    }
+
+    public void AskForSeat(NodeIdentity owner, long seat)
+    {
+        _requests.Add(owner, seat, Now.Ticks);
+        Proceed();
+    }
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Proceed();
+
+    public override void Tick() => Proceed();
+
+    /// <summary>The row stays, because an instance that is cut off from this one learns of its end only by seeing it expire.</summary>
+    public override void Stop() => _isStopped = true;
+
+    /// <summary>Seats of different rows must differ, and a row that is inserted again must not repeat a seat that was decided.</summary>
+    private static long NewSeat(NodeIdentity member, DateTimeOffset now)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{member} {now.UtcTicks}"));
+        return 1 + (BinaryPrimitives.ReadInt64LittleEndian(hash) >>> 2);
+    }
+
+    private void Proceed()
+    {
+        if (_isStopped || View.Snapshot is null)
+        {
+            return;
+        }
+
+        _requests.DropOld(Now.Ticks);
+
+        if (Now.Ticks >= _watchUntil && _rows.Conclusions.Count > 0)
+        {
+            _rows.Forget();
+        }
+
+        if (!_isBusy)
+        {
+            BeginNext();
+        }
+
+        Publish();
+        WakeAfter(TimeSpan.FromTicks(ReadPeriod));
+    }
+
+    private void BeginNext()
+    {
+        var request = _requests.Next;
+        var askAt = request?.DueAt ?? MemberClock.Never;
+        var readAt = Now.Ticks < _watchUntil ? _readAt : MemberClock.Never;
+        var first = Math.Min(_renewAt, Math.Min(askAt, readAt));
+        var dueAt = Math.Max(first, _retryAt);
+
+        if (Now.Ticks < dueAt)
+        {
+            Effects.WakeAt(dueAt);
+        }
+        else if (first == _renewAt)
+        {
+            KeepRow();
+        }
+        else if (first == askAt)
+        {
+            Run(
+                table.TakeSeatAsync(request!.Owner, request.Seat, Self),
+                isTaken => _requests.Answered(request, isTaken, Now.Ticks)
+            );
+        }
+        else
+        {
+            Read();
+        }
+    }
+
+    private void KeepRow()
+    {
+        var self = Self;
+
+        // The row of an earlier identity would expire, and so say that this process changes no data.
+        if (_registered is { } earlier && earlier != self)
+        {
+            _seat = null;
+            Run(table.DeleteAsync(earlier), _ => _registered = null);
+        }
+        else if (_seat is { } seat)
+        {
+            var sentAt = Now;
+            var row = new WitnessRow(self, _renewals + 1, witness.Removals);
+            Run(table.RenewAsync(row, seat, Now.TimeOfDay), isRenewed => Renewed(isRenewed, sentAt));
+        }
+        else
+        {
+            _registered = self;
+            var row = new WitnessRow(self, _renewals, witness.Removals);
+            var first = NewSeat(self, Now.TimeOfDay);
+            Run(table.RegisterAsync(Cluster, row, first, Now.TimeOfDay), present => _seat = present);
+        }
+    }
+
+    private void Renewed(bool isRenewed, Moment sentAt)
+    {
+        // The seat has been decided, or the row was deleted. Registering again finds out which.
+        if (!isRenewed)
+        {
+            _seat = null;
+            _renewAt = Now.Ticks + (RetryTime / 10);
+            return;
+        }
+
+        _renewals++;
+        _renewAt = sentAt.Ticks + RenewPeriod.Ticks;
+        _renewedAt = Now;
+        _statementSeconds = TimeSpan.FromTicks(Now.Ticks - sentAt.Ticks).TotalSeconds;
+        _failsAt = null;
+        _error = null;
+    }
+
+    private void Read()
+    {
+        var self = Self;
+        var beganAt = Member.Clock.GetTimestamp();
+        _readAt = Now.Ticks + ReadPeriod;
+        Run(
+            table.ReadAsync(Cluster),
+            rows => _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp())
+        );
+    }
+
+    private void Run<T>(Task<T> statement, Action<T> take)
+    {
+        _isBusy = true;
+        _failsAt ??= Now.Ticks + FailureTime;
+        Effects.When(statement, Ended);
+
+        void Ended(Exception? failure)
+        {
+            _isBusy = false;
+
+            if (failure is null)
+            {
+                take(statement.Result);
+            }
+            else
+            {
+                // Registering again also creates a table that has been dropped.
+                _seat = null;
+                _renewAt = 0;
+                _error = failure.Message;
+                _rows.Forget();
+                _retryAt = Now.Ticks + RetryTime;
+            }
+
+            Proceed();
+        }
+    }
+
+    private void Publish()
+    {
+        var hasFailed = Now.Ticks >= _failsAt;
+
+        // A seat that is unknown for a moment stays, because each change makes all leases change their voters.
+        var open = hasFailed ? null : _seat ?? witness.Seats.Open;
+        witness.Publish(new WitnessSeats(open, _requests.Won));
+        witness.Rows = _rows.Conclusions;
+
+        if (hasFailed == (_trouble is null))
+        {
+            _trouble = hasFailed ? _error ?? "The database does not answer in time." : null;
+            var hint = hasFailed
+                ? $"This member cannot use its witness, the table {table.Name}, and keeps trying. Until then, jobs and caches work as they do without a witness. {_trouble}"
+                : null;
+            Member.SetHint(SwimHintKind.WitnessFails, table.Name, hint);
+        }
+    }
+}

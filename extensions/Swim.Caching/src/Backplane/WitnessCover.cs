@@ -1,0 +1,92 @@
+using Swim.Host;
+
+namespace Swim.Caching;
+
+/// <summary>R24.4: lets a cache trust its memory during an absence, as far as the witness shows that no unheard instance has removed anything.</summary>
+internal sealed class WitnessCover(
+    IExtensionEffects effects,
+    ClusterCacheOptions options,
+    Absences absences,
+    Trust trust
+)
+{
+    private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
+    private readonly HashSet<NodeIdentity> _asked = [];
+
+    /// <summary>No unheard instance has removed anything between the last clearing and this time; null unless that is known.</summary>
+    public long? QuietUntil { get; private set; }
+
+    /// <summary>A removal that waits for all instances relies on the expiry of the memories that it cannot reach (R21.5).</summary>
+    private bool IsUsed => _witness.IsPresent && !options.WaitForAllInstances;
+
+    /// <summary>Whether the witness shows that an instance still runs.</summary>
+    public bool IsRunning(NodeIdentity instance) =>
+        IsUsed && _witness.Rows.GetValueOrDefault(instance) is { IsRenewed: true };
+
+    /// <param name="isStalled">Whether confirmations are late. The reads begin then, so that a lost instance's row expires soon after it is Down.</param>
+    public void Step(bool isStalled)
+    {
+        if (IsUsed && (isStalled || !absences.IsEmpty))
+        {
+            _witness.Watch();
+        }
+
+        QuietUntil = IsUsed && !absences.IsEmpty ? Conclude(_witness.Rows) : null;
+    }
+
+    /// <summary>
+    /// An instance has refused a catch-up, perhaps because it misses one that this instance has never known. With the name of that one, this
+    /// instance can watch its row, and need not wait until the absence is over.
+    /// </summary>
+    public void AskWhoIsAbsent(NodeIdentity other)
+    {
+        if (IsUsed && MemberWitness.IsUsedBy(effects.View.Snapshot!.GetMetadata(other)) && _asked.Add(other))
+        {
+            effects.Call(other, CacheMessages.WhoIsAbsent, CatchUp.Timeout, Answered);
+        }
+
+        void Answered(CallEnd end)
+        {
+            _asked.Remove(other);
+            var snapshot = effects.View.Snapshot!;
+
+            foreach (var (instance, age) in CacheMessages.ReadAbsent(end.Reply.GetValueOrDefault().Span))
+            {
+                if (!instance.HasSameAddress(snapshot.Identity))
+                {
+                    absences.Adopt(instance, snapshot, trust.Now - age.Ticks);
+                }
+            }
+        }
+    }
+
+    /// <summary>It also considers processes that this member has never known, because they may have joined the other side of a partition.</summary>
+    private long? Conclude(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
+    {
+        if (!absences.Instances.All(rows.ContainsKey))
+        {
+            return null;
+        }
+
+        var until = trust.Now;
+
+        foreach (var (_, row) in rows.Where(row => IsUnheard(row.Key)))
+        {
+            if (!(TimeOf(row.ChangedAt) <= trust.ClearedAt) || TimeOf(row.QuietUntil) is not { } quietUntil)
+            {
+                return null;
+            }
+
+            until = Math.Min(until, quietUntil);
+        }
+
+        return until;
+    }
+
+    private bool IsUnheard(NodeIdentity process) =>
+        absences.Contains(process)
+        || effects.Member.StateOf(process) is { Standing: not Standing.Active, HasEnded: false };
+
+    private long? TimeOf(long? timestamp) =>
+        timestamp is { } known ? trust.TimeOf(effects.Member.Clock.GetElapsedTime(known)) : null;
+}
