@@ -87,6 +87,8 @@ items:
         href: docs/addresses.md
       - name: Seeds from a database
         href: docs/database-seeds.md
+      - name: A database as witness
+        href: docs/witness.md
       - name: Kubernetes and systemd
         href: deploy/README.md
       - name: Stopping and restarting

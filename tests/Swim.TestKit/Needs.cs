@@ -32,6 +32,9 @@ public static class Needs
     /// <summary>The test starts a <see cref="PostgresServer"/>.</summary>
     public static void Postgres() => Assert.SkipUnless(PostgresServer.IsInstalled, PostgresServer.Missing);
 
+    /// <summary>The test starts a <see cref="MariaDbServer"/>.</summary>
+    public static void MariaDb() => Assert.SkipUnless(MariaDbServer.IsInstalled, MariaDbServer.Missing);
+
     /// <summary>Returns the time zone with an IANA id.</summary>
     public static TimeZoneInfo TimeZone(string id)
     {

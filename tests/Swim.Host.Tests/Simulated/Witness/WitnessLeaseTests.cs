@@ -206,6 +206,18 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
+    public void R24_5_A_holder_that_loses_the_other_and_the_witness_at_once_waits_for_the_witness()
+    {
+        Lose(Form(2)[1]);
+        _database.IsDown = true;
+        Cluster.Run(60);
+        Assert.Empty(Job.Holders);
+
+        _database.Heal();
+        UntilRun(2, 8);
+    }
+
+    [Fact]
     public void R24_1_An_idle_member_sends_one_statement_every_two_seconds()
     {
         Form(3);

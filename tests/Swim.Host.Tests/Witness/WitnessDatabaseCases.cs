@@ -1,0 +1,135 @@
+using System.Data.Common;
+
+namespace Swim.Host.Tests.Witness;
+
+/// <summary>What holds for the witness in every kind of database. Each test has a table of its own.</summary>
+public abstract class WitnessDatabaseCases : IAsyncDisposable
+{
+    private const string Cluster = "it's; --";
+
+    private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;
+
+    private readonly List<WitnessDatabase> _tables = [];
+    private readonly List<TestHost> _hosts = [];
+
+    private protected string Table { get; } = $"witness_{Guid.NewGuid():N}";
+
+    private protected abstract DbDataSource Source { get; }
+
+    [Fact]
+    public async Task R24_2_Of_many_members_that_ask_for_a_seat_at_once_exactly_one_gets_it()
+    {
+        var askers = Enumerable.Range(1, 6).Select(number => (Table: Connect(), Member: MemberAt(number))).ToList();
+        await Task.WhenAll(askers.Select(one => one.Table.RegisterAsync(Cluster, new(one.Member, 0, 0), 100, Now))).Within("all register");
+
+        for (long seat = 100; seat < 110; seat++)
+        {
+            var first = await AskAllAsync(seat);
+            Assert.Single(first, isTaken => isTaken);
+            Assert.Equal(first, await AskAllAsync(seat));
+        }
+
+        Assert.DoesNotContain(true, await AskAllAsync(100));
+
+        Task<bool[]> AskAllAsync(long seat) =>
+            Task.WhenAll(askers.Select(one => one.Table.TakeSeatAsync(MemberAt(1), seat, one.Member))).Within("all are answered");
+    }
+
+    [Fact]
+    public async Task R24_1_A_row_is_renewed_only_forwards_and_only_with_its_present_seat()
+    {
+        var table = Connect();
+        var own = new NodeIdentity(IPEndPoint.Parse("[2001:db8:1111:2222:3333:4444:5555:6666]:65535"), ulong.MaxValue);
+        const long Seat = long.MaxValue / 2;
+        Assert.Equal(Seat, await table.RegisterAsync(Cluster, new(own, 0, 0), Seat, Now).Within("it registers"));
+        Assert.True(await RenewAsync(2, Seat));
+        Assert.False(await RenewAsync(1, Seat));
+
+        Assert.True(await table.TakeSeatAsync(own, Seat, own).Within("it asks"));
+        Assert.False(await RenewAsync(3, Seat));
+        Assert.Equal(Seat + 1, await table.RegisterAsync(Cluster, new(own, 0, 0), 1, Now).Within("it registers again"));
+        Assert.Equal([new(own, 2, 7)], await table.ReadAsync(Cluster).Within("it reads"));
+        Assert.Empty(await table.ReadAsync("another").Within("it reads"));
+
+        Assert.True(await table.DeleteAsync(own).Within("it deletes"));
+        Assert.False(await table.TakeSeatAsync(own, Seat + 1, own).Within("it asks"));
+
+        Task<bool> RenewAsync(long renewals, long seat) =>
+            table.RenewAsync(new(own, renewals, 7), seat, Now.AddSeconds(renewals)).Within("it renews");
+    }
+
+    [Fact]
+    public async Task A_new_member_deletes_the_rows_that_are_an_hour_old_in_the_table_of_the_manual()
+    {
+        var sql = RepositoryFiles.Read("docs", "witness.md").Split("```sql")[1].Split("```")[0];
+        Execute(sql.Replace("swim_witness", Table));
+        var table = Connect();
+
+        foreach (var (number, minutes) in new[] { (1, 0), (2, 2), (3, 61) })
+        {
+            await table.RegisterAsync(Cluster, new(MemberAt(number), 0, 0), 1, Now.AddMinutes(minutes)).Within("it registers");
+        }
+
+        var rows = await table.ReadAsync(Cluster).Within("it reads");
+        Assert.Equal([2ul, 3ul], rows.Select(row => row.Member.Generation).Order());
+    }
+
+    [Fact]
+    public async Task Members_renew_their_rows_and_create_a_table_that_was_dropped_again()
+    {
+        var first = await StartAsync();
+        var second = await StartAsync(first.Cluster);
+        var witness = MemberWitness.Of(first.Cluster.GetContext());
+        await UntilWatchedAsync();
+        var seat = witness.Seats.Open;
+
+        Execute($"DROP TABLE {Table}");
+        await Deadline.UntilAsync(() => witness.Seats.Open is { } open && open != seat, () => "it has a new seat");
+        await UntilWatchedAsync();
+
+        Task UntilWatchedAsync() =>
+            Deadline.UntilAsync(
+                () =>
+                {
+                    witness.Watch();
+                    return witness.Rows.GetValueOrDefault(second.Cluster.Identity) is { IsRenewed: true };
+                },
+                () => "it sees the other renew its row"
+            );
+    }
+
+    public virtual async ValueTask DisposeAsync()
+    {
+        _tables.ForEach(table => table.Dispose());
+
+        foreach (var host in _hosts)
+        {
+            await host.DisposeAsync();
+        }
+
+        GC.SuppressFinalize(this);
+    }
+
+    private protected async Task<TestHost> StartAsync(ISwimCluster? seed = null, Action<ISwimBuilder>? add = null)
+    {
+        var host = TestHost.Create(add ?? (swim => swim.AddDatabaseWitness(_ => Source, Name)), seed);
+        _hosts.Add(host);
+        return await host.StartedAsync();
+    }
+
+    private protected void Name(SwimWitnessOptions options) => options.TableName = Table;
+
+    private protected void Execute(string sql)
+    {
+        using var command = Source.CreateCommand(sql);
+        command.ExecuteNonQuery();
+    }
+
+    private static NodeIdentity MemberAt(int number) => new(new(IPAddress.Loopback, 7946), (ulong)number);
+
+    private WitnessDatabase Connect()
+    {
+        _tables.Add(new WitnessDatabase(Source, Table));
+        return _tables[^1];
+    }
+}
