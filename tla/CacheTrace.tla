@@ -41,16 +41,20 @@ AfterAnswers(r, given) ==
 
 AreAnswersWhole(r, given) == r.catchUp.open = {} /\ (r.catchUp.hasRemoval => given.hasRemoval)
 
+(* R21.2: the model's memory has one key, so its expiry is a clearing.  It may come early, at the key's own moment. *)
+MayExpire(r) == Absent(r) # {} \/ r.confirmed >= MaxStale
+
 ReaderCan(r, op, given) ==
     CASE op = "EndCatchUp" -> r.catchUp # NoCatchUp /\ (given.hasFailed \/ AreAnswersWhole(r, given))
       [] op = "BeginLoad"  -> r.value = None /\ r.load = None
-      [] OTHER             -> op \in {"Step", "Handle", "Read", "EndLoad", "Rest"}
+      [] op = "Read"       -> given.expires => MayExpire(r)
+      [] OTHER             -> op \in {"Step", "Handle", "EndLoad", "Rest"}
 
 ReaderAfter(r, op, given) ==
     CASE op = "Step"       -> AfterStep(r, given)
       [] op = "Handle"     -> Receive(r, Item(given.kind, given.from, None))
       [] op = "EndCatchUp" -> AfterAnswers(r, given)
-      [] op = "Read"       -> ClearIfExpired(r)
+      [] op = "Read"       -> IF given.expires THEN Clear(r) ELSE ClearIfExpired(r)
       [] op = "BeginLoad"  -> [r EXCEPT !.load = Len(removals)]
       [] op = "EndLoad"    -> [r EXCEPT !.value = r.load, !.load = None]
       [] OTHER             -> r

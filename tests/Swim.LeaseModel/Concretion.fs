@@ -21,7 +21,12 @@ type internal Concretion(transition: Value) =
     let idOrNone (value: Value) : int64 option = Some(numberOf value) |> Option.filter (fun id -> id > 0L)
 
     let side (value: Value) : LeaseVoters<int64> option =
-        Some { Members = ids value?voters; Tiebreaker = idOrNone value?tiebreaker; Seat = idOrNone value?seat }
+        Some
+            {
+                Members = ids value?voters
+                Tiebreaker = idOrNone value?tiebreaker
+                Seat = idOrNone value?seat
+            }
         |> Option.filter (fun voters -> voters.Members.Length > 0)
 
     /// A grant and a claim remember only the version. They need the same object only if it is the present electorate.

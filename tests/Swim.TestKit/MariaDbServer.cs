@@ -22,13 +22,22 @@ public sealed class MariaDbServer : IAsyncDisposable
 
     public string ConnectionString => $"Server=127.0.0.1;Port={_port};User ID=root;Database=test";
 
-    private string[] CommonArguments => ["--no-defaults", $"--datadir={_data}", $"--user={Environment.UserName}", "--innodb-log-file-size=4M"];
+    private string[] CommonArguments =>
+        [
+            "--no-defaults",
+            $"--datadir={_data}",
+            $"--user={Environment.UserName}",
+            "--innodb-log-file-size=4M",
+        ];
 
     /// <summary>Completes when the server accepts connections.</summary>
     public static async Task<MariaDbServer> StartAsync()
     {
         var server = new MariaDbServer();
-        using var setup = Start("mariadb-install-db", [.. server.CommonArguments, "--auth-root-authentication-method=normal"]);
+        using var setup = Start(
+            "mariadb-install-db",
+            [.. server.CommonArguments, "--auth-root-authentication-method=normal"]
+        );
         var errors = setup.StandardError.ReadToEndAsync();
         await setup.WaitForExitAsync().Within("mariadb-install-db ends", Deadline.Longest);
         Assert.True(setup.ExitCode == 0, $"mariadb-install-db has failed: {await errors}");
@@ -85,7 +94,10 @@ public sealed class MariaDbServer : IAsyncDisposable
     {
         _port = RedisServer.FreePort();
         _process?.Dispose();
-        _process = Start("mariadbd", [.. CommonArguments, "--bind-address=127.0.0.1", $"--port={_port}", "--socket=server.sock"]);
+        _process = Start(
+            "mariadbd",
+            [.. CommonArguments, "--bind-address=127.0.0.1", $"--port={_port}", "--socket=server.sock"]
+        );
         var log = "";
 
         while (await _process.StandardError.ReadLineAsync() is { } line)

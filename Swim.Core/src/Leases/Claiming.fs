@@ -18,7 +18,12 @@ let private PollPatience = LeaseState.Second / 2L
 /// R22.2: a voter that has just gone may have promised itself to a holder of which this member knows nothing, so it still counts.
 /// That is needless if all other voters grant, because such a holder would be one of them. Only those that were gone by `goneBy` are
 /// discounted, because a voter that has gone after a claim was sent may have held the lease meanwhile, with a higher number.
-let private hasQuorumWith (wonSeats: int64[]) (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
+let private hasQuorumWith
+    (wonSeats: int64[])
+    (step: LeaseContext<'Id>)
+    (round: Round<'Id>)
+    (goneBy: int64)
+    : bool =
     let wasGone (voter: 'Id) : bool = goneAt step voter <= goneBy
     let grants (voter: 'Id) : bool = hasGranted round voter && not (isGone step voter)
 
@@ -27,7 +32,8 @@ let private hasQuorumWith (wonSeats: int64[]) (step: LeaseContext<'Id>) (round: 
 
     let isWon (voters: LeaseVoters<'Id>) : bool =
         voters.Members |> Array.forall (fun voter -> wasGone voter || hasGranted round voter)
-        || (Array.contains step.Self voters.Members && Electorate.hasQuorum wonSeats grants counts voters)
+        || (Array.contains step.Self voters.Members
+            && Electorate.hasQuorum wonSeats grants counts voters)
 
     match step.State.Electorate with
     | Some electorate when not (needsFirstElectorate step) ->

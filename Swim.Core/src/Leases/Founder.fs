@@ -150,7 +150,8 @@ let mayRunElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     let voters = step.Voters |> Array.filter (isGone step >> not)
 
     let running =
-        voters |> Array.filter (fun voter -> (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
+        voters
+        |> Array.filter (fun voter -> (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
 
     running.Length > 0 && 2 * running.Length >= voters.Length
 
@@ -167,7 +168,10 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     if Array.exists isSilent (Array.append older lastHolder) || mayRunElsewhere step poll then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
 
-    if step.Is(Facts.HasWitness, step.Self) && step.Voters |> Array.exists (fun voter -> isSilent voter && not (isGone step voter)) then
+    if
+        step.Is(Facts.HasWitness, step.Self)
+        && step.Voters |> Array.exists (fun voter -> isSilent voter && not (isGone step voter))
+    then
         step.Emit LeaseEffect.AskWhoRuns
 
     if isRefused step poll then

@@ -34,7 +34,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
     public bool TryGetValue(object key, out object? value)
     {
         var name = (string)key;
-        backplane.ClearIfExpired();
+        ExpireIfDue(name);
 
         // The entry is dropped and not only hidden, because FusionCache also looks here for the entries that it must expire.
         if (_updates.ContainsKey(name) || (backplane.IsMemoryOff && !IsOnlyRecord(name)))
@@ -57,7 +57,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
     public ICacheEntry CreateEntry(object key)
     {
-        backplane.ClearIfExpired();
+        ExpireIfDue((string)key);
         return _guarded.CreateEntry((string)key, entry => !TryStore((string)key, entry));
     }
 
@@ -97,6 +97,15 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
     /// <summary>Without a second level, the memory has the only record that a tag was removed.</summary>
     private bool IsOnlyRecord(string key) => IsTag(key) && !HasSecondLevel();
+
+    /// <summary>The only record of a tag's removal must outlast the entries with that tag.</summary>
+    private void ExpireIfDue(string key)
+    {
+        if (!IsOnlyRecord(key))
+        {
+            backplane.ExpireIfDue(key);
+        }
+    }
 
     private bool TryStore(string key, ICacheEntry entry)
     {

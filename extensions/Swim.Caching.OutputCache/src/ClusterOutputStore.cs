@@ -18,7 +18,7 @@ internal sealed class ClusterOutputStore(Backplane backplane, Func<IOutputCacheS
     public ValueTask<byte[]?> GetAsync(string key, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(key);
-        backplane.ClearIfExpired();
+        backplane.ExpireIfDue(key: null);
         return backplane.IsMemoryOff ? default : _memory.GetAsync(key, cancellationToken);
     }
 

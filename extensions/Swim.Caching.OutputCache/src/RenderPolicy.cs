@@ -25,7 +25,7 @@ internal sealed class RenderPolicy(Backplane backplane) : IOutputCachePolicy
     /// <summary>This method is not async, because its caller must pass <see cref="RenderBegan"/> on to the store.</summary>
     public ValueTask ServeResponseAsync(OutputCacheContext context, CancellationToken cancellation)
     {
-        backplane.ClearIfExpired();
+        backplane.ExpireIfDue(key: null);
         var render = context.HttpContext.Features.Get<Render>();
         Finished.Value = render;
 

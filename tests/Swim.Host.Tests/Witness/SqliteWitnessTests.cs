@@ -8,23 +8,38 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
 {
     private readonly Folder _folder = new();
 
-    private protected override DbDataSource Source => SqliteFactory.Instance.CreateDataSource(ConnectionString);
+    private protected override DbDataSource Source =>
+        SqliteFactory.Instance.CreateDataSource(ConnectionString);
 
     private string ConnectionString => $"Data Source={_folder["witness.db"]};Pooling=False";
 
     [Fact]
     public async Task The_page_shows_a_witness_that_works_one_that_fails_and_a_member_without_one()
     {
-        var first = await StartAsync(add: swim => swim.AddDatabaseWitness(Name).Services.AddSingleton(Source));
+        var first = await StartAsync(add: swim =>
+            swim.AddDatabaseWitness(Name).Services.AddSingleton(Source)
+        );
         var missing = $"Data Source={_folder["missing"]}/witness.db;Pooling=False";
-        var failing = await StartAsync(first.Cluster, swim => swim.AddDatabaseWitness(SqliteFactory.Instance, missing));
+        var failing = await StartAsync(
+            first.Cluster,
+            swim => swim.AddDatabaseWitness(SqliteFactory.Instance, missing)
+        );
         await StartAsync(first.Cluster, _ => { });
         var page = first.Services.GetKeyedServices<IDashboardPage>("").Single(one => one.Name == "witness");
         await first.Cluster.SeesAsync(2);
-        await Deadline.UntilAsync(() => failing.Cluster.Hints.Any(hint => hint.Kind == SwimHintKind.WitnessFails), () => "it gives a hint");
+        await Deadline.UntilAsync(
+            () => failing.Cluster.Hints.Any(hint => hint.Kind == SwimHintKind.WitnessFails),
+            () => "it gives a hint"
+        );
 
-        var content = await page.ReadAsync(new(first.Cluster.Snapshot, DateTimeOffset.UtcNow, [ReportOf(first), ReportOf(failing)]), Deadline.Token);
-        Assert.Equal(["failing", "none", "ok"], content!.Tables[0].Rows.Select(row => $"{row["status"]}").Order());
+        var content = await page.ReadAsync(
+            new(first.Cluster.Snapshot, DateTimeOffset.UtcNow, [ReportOf(first), ReportOf(failing)]),
+            Deadline.Token
+        );
+        Assert.Equal(
+            ["failing", "none", "ok"],
+            content!.Tables[0].Rows.Select(row => $"{row["status"]}").Order()
+        );
         Assert.Contains("unable to open database file", Assert.Single(content.Troubles).Text);
 
         static PageReport ReportOf(TestHost host)
@@ -38,19 +53,33 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
     [Fact]
     public async Task A_mistake_in_the_call_says_what_to_write()
     {
-        await AssertRefusedAsync("AddDatabaseWitness found no DbDataSource", swim => swim.AddDatabaseWitness());
-        await AssertRefusedAsync("ConnectionStrings", swim => swim.AddDatabaseWitness(SqliteFactory.Instance, " "));
-        await AssertRefusedAsync("as in swim_witness", swim => swim.AddDatabaseWitness(options => options.TableName = "a; DROP TABLE b"));
+        await AssertRefusedAsync(
+            "AddDatabaseWitness found no DbDataSource",
+            swim => swim.AddDatabaseWitness()
+        );
+        await AssertRefusedAsync(
+            "ConnectionStrings",
+            swim => swim.AddDatabaseWitness(SqliteFactory.Instance, " ")
+        );
+        await AssertRefusedAsync(
+            "as in swim_witness",
+            swim => swim.AddDatabaseWitness(options => options.TableName = "a; DROP TABLE b")
+        );
         await AssertRefusedAsync("only one witness", swim => swim.AddDatabaseWitness().AddDatabaseWitness());
 
         async Task AssertRefusedAsync(string text, Action<ISwimBuilder> add) =>
-            Assert.Contains(text, (await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(add: add))).Message);
+            Assert.Contains(
+                text,
+                (await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(add: add))).Message
+            );
     }
 
     [Fact]
     public async Task An_isolated_test_host_uses_no_witness()
     {
-        var host = await StartAsync(add: swim => swim.AddDatabaseWitness(SqliteFactory.Instance, connectionString: null).Services.IsolateSwim());
+        var host = await StartAsync(add: swim =>
+            swim.AddDatabaseWitness(SqliteFactory.Instance, connectionString: null).Services.IsolateSwim()
+        );
 
         Assert.False(MemberWitness.Of(host.Cluster.GetContext()).IsPresent);
     }

@@ -19,8 +19,14 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
     [Fact]
     public async Task R24_2_Of_many_members_that_ask_for_a_seat_at_once_exactly_one_gets_it()
     {
-        var askers = Enumerable.Range(1, 6).Select(number => (Table: Connect(), Member: MemberAt(number))).ToList();
-        await Task.WhenAll(askers.Select(one => one.Table.RegisterAsync(Cluster, new(one.Member, 0, 0), 100, Now))).Within("all register");
+        var askers = Enumerable
+            .Range(1, 6)
+            .Select(number => (Table: Connect(), Member: MemberAt(number)))
+            .ToList();
+        await Task.WhenAll(
+                askers.Select(one => one.Table.RegisterAsync(Cluster, new(one.Member, 0, 0), 100, Now))
+            )
+            .Within("all register");
 
         for (long seat = 100; seat < 110; seat++)
         {
@@ -32,22 +38,32 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         Assert.DoesNotContain(true, await AskAllAsync(100));
 
         Task<bool[]> AskAllAsync(long seat) =>
-            Task.WhenAll(askers.Select(one => one.Table.TakeSeatAsync(MemberAt(1), seat, one.Member))).Within("all are answered");
+            Task.WhenAll(askers.Select(one => one.Table.TakeSeatAsync(MemberAt(1), seat, one.Member)))
+                .Within("all are answered");
     }
 
     [Fact]
     public async Task R24_1_A_row_is_renewed_only_forwards_and_only_with_its_present_seat()
     {
         var table = Connect();
-        var own = new NodeIdentity(IPEndPoint.Parse("[2001:db8:1111:2222:3333:4444:5555:6666]:65535"), ulong.MaxValue);
+        var own = new NodeIdentity(
+            IPEndPoint.Parse("[2001:db8:1111:2222:3333:4444:5555:6666]:65535"),
+            ulong.MaxValue
+        );
         const long Seat = long.MaxValue / 2;
-        Assert.Equal(Seat, await table.RegisterAsync(Cluster, new(own, 0, 0), Seat, Now).Within("it registers"));
+        Assert.Equal(
+            Seat,
+            await table.RegisterAsync(Cluster, new(own, 0, 0), Seat, Now).Within("it registers")
+        );
         Assert.True(await RenewAsync(2, Seat));
         Assert.False(await RenewAsync(1, Seat));
 
         Assert.True(await table.TakeSeatAsync(own, Seat, own).Within("it asks"));
         Assert.False(await RenewAsync(3, Seat));
-        Assert.Equal(Seat + 1, await table.RegisterAsync(Cluster, new(own, 0, 0), 1, Now).Within("it registers again"));
+        Assert.Equal(
+            Seat + 1,
+            await table.RegisterAsync(Cluster, new(own, 0, 0), 1, Now).Within("it registers again")
+        );
         Assert.Equal([new(own, 2, 7)], await table.ReadAsync(Cluster).Within("it reads"));
         Assert.Empty(await table.ReadAsync("another").Within("it reads"));
 
@@ -67,7 +83,9 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
 
         foreach (var (number, minutes) in new[] { (1, 0), (2, 2), (3, 61) })
         {
-            await table.RegisterAsync(Cluster, new(MemberAt(number), 0, 0), 1, Now.AddMinutes(minutes)).Within("it registers");
+            await table
+                .RegisterAsync(Cluster, new(MemberAt(number), 0, 0), 1, Now.AddMinutes(minutes))
+                .Within("it registers");
         }
 
         var rows = await table.ReadAsync(Cluster).Within("it reads");
@@ -84,7 +102,10 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         var seat = witness.Seats.Open;
 
         Execute($"DROP TABLE {Table}");
-        await Deadline.UntilAsync(() => witness.Seats.Open is { } open && open != seat, () => "it has a new seat");
+        await Deadline.UntilAsync(
+            () => witness.Seats.Open is { } open && open != seat,
+            () => "it has a new seat"
+        );
         await UntilWatchedAsync();
 
         Task UntilWatchedAsync() =>
@@ -110,7 +131,10 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    private protected async Task<TestHost> StartAsync(ISwimCluster? seed = null, Action<ISwimBuilder>? add = null)
+    private protected async Task<TestHost> StartAsync(
+        ISwimCluster? seed = null,
+        Action<ISwimBuilder>? add = null
+    )
     {
         var host = TestHost.Create(add ?? (swim => swim.AddDatabaseWitness(_ => Source, Name)), seed);
         _hosts.Add(host);

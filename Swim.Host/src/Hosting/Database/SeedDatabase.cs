@@ -71,7 +71,11 @@ internal sealed class SeedDatabase
             .ToArray();
         var connection = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using var _ = connection.ConfigureAwait(false);
-        using var command = Databases.Command(connection, _sql.Select(values.Select(value => value.Name)), values);
+        using var command = Databases.Command(
+            connection,
+            _sql.Select(values.Select(value => value.Name)),
+            values
+        );
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await using var reading = reader.ConfigureAwait(false);
         var rows = new List<SeedRow>();

@@ -62,7 +62,8 @@ internal sealed class WitnessPage : IDashboardPage
                 ? null
                 : new PageContent("Witness", [new("members", "Members", Columns, all.ConvertAll(RowOf))])
                 {
-                    Summary = "The witness tells a lost machine from a partition, if all members of a job or a cache can use it.",
+                    Summary =
+                        "The witness tells a lost machine from a partition, if all members of a job or a cache can use it.",
                     Troubles = failing.Count == 0 ? [] : [TroubleOf(failing)],
                 }
         );

@@ -58,7 +58,8 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
             foreach (var (instance, absence) in _absent)
             {
                 var isBack = IsBack(instance, snapshot);
-                var isOutwaited = IsOver(absence, isMinority, now) && (absence.HasLeft || !cover.IsRunning(instance));
+                var isOutwaited =
+                    IsOver(absence, isMinority, now) && (absence.HasLeft || !cover.IsRunning(instance));
 
                 if (isBack || snapshot.IsRemoved(instance) || isOutwaited)
                 {

@@ -70,16 +70,16 @@ internal sealed class Backplane
         turn.Extension.Start();
     }
 
-    /// <summary>R21.2: must be called before each use of the memory.</summary>
+    /// <summary>R21.2: must be called before each use of a key of the memory.</summary>
+    /// <param name="key">The key; null for a memory that can only be cleared.</param>
     /// <returns>The time of day of the check, in ticks.</returns>
-    public long ClearIfExpired()
+    public long ExpireIfDue(string? key)
     {
         var timeOfDay = Clock.GetUtcNow().UtcTicks;
 
-        if (_trust.HasExpiredAt(timeOfDay))
+        if (_trust.IsAnyAbsent || _trust.HasExpiredAt(timeOfDay))
         {
-            using var turn = Driver.Enter();
-            turn.Extension.ClearIfExpired();
+            ExpireInDoubt(_keeper.Memory.Cache.ExpiresByKey ? key : null, timeOfDay);
         }
 
         return timeOfDay;
@@ -115,6 +115,15 @@ internal sealed class Backplane
     {
         using var turn = Driver.Enter();
         return turn.Extension.Report();
+    }
+
+    private void ExpireInDoubt(string? key, long timeOfDay)
+    {
+        if (_trust.IsDueAt(key, timeOfDay))
+        {
+            using var turn = Driver.Enter();
+            turn.Extension.ExpireIfDue(key);
+        }
     }
 
     private async ValueTask<bool> WaitAsync(Task? room, CancellationToken cancellationToken)

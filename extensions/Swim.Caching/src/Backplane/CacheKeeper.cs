@@ -38,7 +38,7 @@ internal sealed class CacheKeeper : Extension
         Memory = new TrustedMemory(effects, options, logger);
         _instances = new CacheInstances(effects);
         _absences = new Absences(options, AbsenceEnded);
-        _cover = new WitnessCover(effects, options, _absences, Trust);
+        _cover = new WitnessCover(effects, options, _absences, Memory);
         _catchUp = new CatchUp(effects, _instances, Memory, _cover.AskWhoIsAbsent, CaughtUp);
         _relay = new RemovalRelay(effects, _instances, Trust, options);
         _events = new EventTransport(effects, _instances, Memory, _absences, options, logger);
@@ -71,7 +71,10 @@ internal sealed class CacheKeeper : Extension
 
     private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
 
-    private bool MayMissInstances => (!_absences.IsEmpty || MayBeCutOff) && _cover.QuietUntil is null;
+    /// <summary>An absence for which the witness vouches does not count.</summary>
+    private bool IsAnyAbsent => !_absences.IsEmpty && _cover.QuietUntil is null;
+
+    private bool MayMissInstances => IsAnyAbsent || (MayBeCutOff && _cover.QuietUntil is null);
 
     /// <summary>The host starts.</summary>
     public void Start()
@@ -81,13 +84,23 @@ internal sealed class CacheKeeper : Extension
         Sender.Start();
     }
 
-    public void ClearIfExpired()
+    /// <summary>R21.2: drops a key if its time has come, or the whole memory if the key is null.</summary>
+    public void ExpireIfDue(string? key)
     {
-        Trust.Publish();
+        PublishTrust();
 
-        if (Trust.HasExpiredAt(Now.TimeOfDay.UtcTicks))
+        if (!Trust.IsDueAt(key, Now.TimeOfDay.UtcTicks))
+        {
+            return;
+        }
+
+        if (key is null)
         {
             Memory.Clear(ClearReason.Unconfirmed, $"{WhyUnconfirmed()} (MaxStaleTime)");
+        }
+        else
+        {
+            Memory.Expire(key);
         }
     }
 
@@ -179,11 +192,19 @@ internal sealed class CacheKeeper : Extension
     {
         var snapshot = _instances.Snapshot;
         PlanStep();
-        Trust.Publish();
+        Trust.Keys.Seed = (uint)snapshot.Identity.Generation ^ (uint)snapshot.Identity.EndPoint.Port;
+        Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor &= snapshot.Members.Count == 0;
         _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
 
-        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, _cover, Trust.Now))
+        if (
+            _absences.Review(
+                snapshot,
+                () => _instances.Others.Count + _events.PeerCount + 1,
+                _cover,
+                Trust.Now
+            )
+        )
         {
             _catchUp.Require();
             Memory.Recover(_lastReturn);
@@ -200,11 +221,18 @@ internal sealed class CacheKeeper : Extension
 
         _events.Step(unconfirmed, Sender.IsReady);
         TakeConfirmation(unconfirmed);
+        PublishTrust();
         ReportTrust();
         Sender.ResendIfLost();
         _relay.DropOld();
         _catchUp.DropOld();
         _waits.CheckAll();
+    }
+
+    private void PublishTrust()
+    {
+        Trust.IsAnyAbsent = IsAnyAbsent;
+        Trust.Publish();
     }
 
     private void PlanStep()
@@ -237,13 +265,7 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
-        // The last clearing has made up for all that the witness has shown, so no catch-up need reach back further.
-        if (_cover.QuietUntil is { } quietUntil)
-        {
-            Trust.Confirm(Trust.ClearedAt);
-            time = Math.Min(time, quietUntil);
-        }
-
+        time = Math.Min(time, _cover.QuietUntil ?? time);
         _catchUp.IsDue |= time - Trust.ConfirmedAt > CacheInstances.StallTime.Ticks;
 
         if (_catchUp.IsDue)
@@ -263,7 +285,7 @@ internal sealed class CacheKeeper : Extension
         ReportTrust();
     }
 
-    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && (_absences.IsEmpty || _cover.QuietUntil is not null));
+    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && !IsAnyAbsent);
 
     private string WhyUnconfirmed() =>
         View.Snapshot switch

@@ -19,8 +19,8 @@ public sealed class ClusterCacheOptions
     /// one second to one day. The default is 10 seconds.
     /// </summary>
     /// <remarks>
-    /// While an instance cannot be sure that it receives all removals, it clears its in-memory cache at this
-    /// interval.
+    /// While an instance cannot be sure that it receives all removals, each entry of its in-memory cache
+    /// expires after at most this time.
     /// </remarks>
     public TimeSpan MaxStaleTime { get; set; } = TimeSpan.FromSeconds(10);
 
@@ -30,7 +30,7 @@ public sealed class ClusterCacheOptions
     /// </summary>
     /// <remarks>
     /// The value is from zero to one day, or <see cref="Timeout.InfiniteTimeSpan"/>. During this time the
-    /// in-memory cache is cleared every <see cref="MaxStaleTime"/>. The smaller side of a partition keeps the
+    /// in-memory entries expire after <see cref="MaxStaleTime"/>. The smaller side of a partition keeps the
     /// assumption until the partition ends.
     /// </remarks>
     public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.FromMinutes(2);

@@ -28,11 +28,20 @@ internal interface ILocalCache
     /// <summary>Completes when the work that earlier calls of <see cref="Apply"/> have left running is done. It never fails.</summary>
     Task Applied => Task.CompletedTask;
 
+    /// <summary>
+    /// Whether <see cref="Expire"/> is all that a key needs if removals may have been missed. It is not with a second level, whose repair and
+    /// whose tags need a clearing (R21.6). Any thread may read it.
+    /// </summary>
+    bool ExpiresByKey => false;
+
     /// <summary>Is called when the host starts, so that a mistake in the cache's options fails the start.</summary>
     void Start() { }
 
     /// <summary>Applies a removal of another instance, which is never of the kind <see cref="RemovalKind.All"/>.</summary>
     void Apply(in Removal removal);
+
+    /// <summary>Removes a key from the memory, because a removal of it may have been missed.</summary>
+    void Expire(string key) => Apply(Removal.OfKey(key));
 
     /// <summary>Removes all entries from the memory. Returns false if it is known that there were none.</summary>
     bool Clear(ClearReason reason);

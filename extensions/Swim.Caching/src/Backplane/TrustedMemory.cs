@@ -37,6 +37,14 @@ internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptio
         History.Applied += removals.Count;
     }
 
+    /// <summary>A load of the key that is under way may have begun too long ago, so it is outdated too.</summary>
+    public void Expire(string key)
+    {
+        Removals.Note(Removal.OfKey(key));
+        Cache.Expire(key);
+        Trust.Keys.Expired(key, Trust.Now);
+    }
+
     public void Confirm(long time)
     {
         Trust.Confirm(time);

@@ -7,7 +7,7 @@ internal sealed class WitnessCover(
     IExtensionEffects effects,
     ClusterCacheOptions options,
     Absences absences,
-    Trust trust
+    TrustedMemory memory
 )
 {
     private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
@@ -15,6 +15,8 @@ internal sealed class WitnessCover(
 
     /// <summary>No unheard instance has removed anything between the last clearing and this time; null unless that is known.</summary>
     public long? QuietUntil { get; private set; }
+
+    private Trust Trust => memory.Trust;
 
     /// <summary>A removal that waits for all instances relies on the expiry of the memories that it cannot reach (R21.5).</summary>
     private bool IsUsed => _witness.IsPresent && !options.WaitForAllInstances;
@@ -54,13 +56,13 @@ internal sealed class WitnessCover(
             {
                 if (!instance.HasSameAddress(snapshot.Identity))
                 {
-                    absences.Adopt(instance, snapshot, trust.Now - age.Ticks);
+                    absences.Adopt(instance, snapshot, Trust.Now - age.Ticks);
                 }
             }
         }
     }
 
-    /// <summary>It also considers processes that this member has never known, because they may have joined the other side of a partition.</summary>
+    /// <summary>Clears the memory if that is all that it takes. It also considers processes that this member has never known, because they may have joined the other side of a partition.</summary>
     private long? Conclude(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
     {
         if (!absences.Instances.All(rows.ContainsKey))
@@ -68,19 +70,36 @@ internal sealed class WitnessCover(
             return null;
         }
 
-        var until = trust.Now;
+        var unheard = rows.Where(row => IsUnheard(row.Key)).Select(row => row.Value).ToList();
 
-        foreach (var (_, row) in rows.Where(row => IsUnheard(row.Key)))
+        if (unheard.Exists(row => TimeOf(row.QuietUntil) is null))
         {
-            if (!(TimeOf(row.ChangedAt) <= trust.ClearedAt) || TimeOf(row.QuietUntil) is not { } quietUntil)
-            {
-                return null;
-            }
-
-            until = Math.Min(until, quietUntil);
+            return null;
         }
 
-        return until;
+        var changed = unheard.FindAll(row => !(TimeOf(row.ChangedAt) <= Trust.ClearedAt));
+
+        // While an instance keeps removing entries, a clearing for each change would cost more than the expiry of the keys.
+        if (
+            changed.Exists(row =>
+                row.IsRenewed && Trust.Now - TimeOf(row.ChangedAt) < options.MaxStaleTime.Ticks
+            )
+        )
+        {
+            return null;
+        }
+
+        if (changed.Count > 0)
+        {
+            memory.Clear(
+                ClearReason.Recovered,
+                "the witness shows that the silent instances change no more data, and their last removals may have been missed"
+            );
+        }
+
+        // The last clearing has made up for all that the rows have shown, so no catch-up need reach back further.
+        Trust.Confirm(Trust.ClearedAt);
+        return unheard.Min(row => TimeOf(row.QuietUntil));
     }
 
     private bool IsUnheard(NodeIdentity process) =>
@@ -88,5 +107,5 @@ internal sealed class WitnessCover(
         || effects.Member.StateOf(process) is { Standing: not Standing.Active, HasEnded: false };
 
     private long? TimeOf(long? timestamp) =>
-        timestamp is { } known ? trust.TimeOf(effects.Member.Clock.GetElapsedTime(known)) : null;
+        timestamp is { } known ? Trust.TimeOf(effects.Member.Clock.GetElapsedTime(known)) : null;
 }

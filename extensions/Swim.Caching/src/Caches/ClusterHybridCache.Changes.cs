@@ -27,7 +27,7 @@ internal sealed partial class ClusterHybridCache
             return;
         }
 
-        _backplane.ClearIfExpired();
+        _backplane.ExpireIfDue(key);
         Removal[] removals = [Removal.OfKey(key)];
         var levels = BeginChange(removals);
         var operation = new CacheOperation(_backplane.Removals, ValueSource.Caller, key, tags);

@@ -32,6 +32,8 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
     /// </summary>
     public CacheLevels Levels => _levels ?? CreateFirstLevels();
 
+    public bool ExpiresByKey => !Levels.HasSecondLevel;
+
     public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
         TState state,
@@ -42,7 +44,7 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
     )
     {
         var thread = ReadingThread.Current;
-        var cache = BeginRead(thread);
+        var cache = BeginRead(thread, key);
         var ticket = thread.SpareTicket ?? new LoadTicket();
         thread.SpareTicket = null;
 
@@ -76,9 +78,9 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
     }
 
     /// <summary>Returns the cache that a read may use (R21.2). The read must follow at once, on the same thread.</summary>
-    private HybridCache BeginRead(ReadingThread thread)
+    private HybridCache BeginRead(ReadingThread thread, string key)
     {
-        thread.Begin(_backplane.Clock, _backplane.ClearIfExpired());
+        thread.Begin(_backplane.Clock, _backplane.ExpireIfDue(key));
         return Levels.Cache;
     }
 
@@ -100,7 +102,7 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
 
         return read.Ticket.HasLoaded || !isInDoubt
             ? value
-            : await BeginRead(ReadingThread.Current)
+            : await BeginRead(ReadingThread.Current, read.Key)
                 .GetOrCreateAsync(
                     read.Key,
                     read,

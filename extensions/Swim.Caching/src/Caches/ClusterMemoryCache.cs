@@ -9,9 +9,15 @@ internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory
 {
     private readonly GuardedMemory _guarded = new(memory);
 
+    public bool ExpiresByKey => true;
+
     public bool TryGetValue(object key, out object? value)
     {
-        backplane.ClearIfExpired();
+        if (key is string name && IsShared(name))
+        {
+            backplane.ExpireIfDue(name);
+        }
+
         return memory.TryGetValue(key, out value);
     }
 
@@ -23,7 +29,7 @@ internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory
         }
 
         // GetOrCreate loads the value between creating the entry and storing it.
-        backplane.ClearIfExpired();
+        backplane.ExpireIfDue(name);
         var began = backplane.Removals.Now;
         return _guarded.CreateEntry(name, _ => backplane.Removals.WasRemovedSince(began, name, tags: null));
     }

@@ -288,7 +288,8 @@ internal static class ExchangeCodec
         private LeaseElectorate<NodeIdentity> ReadElectorate() =>
             new(Read7BitEncodedInt64(), Read7BitEncodedInt(), ReadVoters(), ReadOptional(ReadVoters));
 
-        private LeaseVoters<NodeIdentity> ReadVoters() => new(ReadMembers(), ReadOptional(ReadIdentity), ReadOptional(Read7BitEncodedInt64));
+        private LeaseVoters<NodeIdentity> ReadVoters() =>
+            new(ReadMembers(), ReadOptional(ReadIdentity), ReadOptional(Read7BitEncodedInt64));
 
         private NodeIdentity[] ReadMembers() => ReadAll(MaxMembers, ReadIdentity);
 

@@ -109,7 +109,8 @@ internal sealed class CacheDay
         }
 
         // With a witness the changes come in bursts, because an instance trusts its memory only while the unheard ones change nothing.
-        var mayChange = _cluster.Database is not { } database || (database.Serves(cache.Machine) && Now % 30 < 4);
+        var mayChange =
+            _cluster.Database is not { } database || (database.Serves(cache.Machine) && Now % 30 < 4);
 
         if (Random.Next(25) == 0 && mayChange)
         {
@@ -204,7 +205,9 @@ internal sealed class CacheDay
     private void Disturb()
     {
         var victim = _cluster.Draw(Available);
-        var seconds = _cluster.Draw<double>(_cluster.Database is null ? [1.5, 4, 8, 15, 40] : [8, 25, 40, 45]);
+        var seconds = _cluster.Draw<double>(
+            _cluster.Database is null ? [1.5, 4, 8, 15, 40] : [8, 25, 40, 45]
+        );
         var fault = _cluster.Draw(Enum.GetValues<Fault>());
         var side = Available.Where(_ => Random.Next(2) == 0).ToArray();
         Tell(

@@ -61,7 +61,11 @@ internal sealed class LeaseDay
     {
         try
         {
-            for (var count = _cluster.Draw<int>(_database is null ? [2, 3, 3, 4, 5, 7] : [2, 2, 2, 3, 4, 4]); count > 0; count--)
+            for (
+                var count = _cluster.Draw<int>(_database is null ? [2, 3, 3, 4, 5, 7] : [2, 2, 2, 3, 4, 4]);
+                count > 0;
+                count--
+            )
             {
                 Start(_cluster.Add());
                 _cluster.Run(Random.NextDouble());

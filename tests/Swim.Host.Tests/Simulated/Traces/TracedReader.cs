@@ -19,6 +19,7 @@ internal sealed class TracedReader
     private SwimMessage? _taken;
     private Signs _before;
     private string _seen = "";
+    private long _keyExpiredAt;
     private bool _isLoading;
 
     public TracedReader(VirtualCache cache, TracedSenders senders, StepTrace trace)
@@ -40,7 +41,7 @@ internal sealed class TracedReader
 
     private Trust Trust => _keeper.Memory.Trust;
 
-    private long CompleteAt => Math.Max(Trust.ConfirmedAt, Private.Read<long>(Trust, "_clearedAt"));
+    private long CompleteAt => Math.Max(Math.Max(Trust.ConfirmedAt, Trust.ClearedAt), _keyExpiredAt);
 
     private int[] Value => _memory.TryGetValue(TracedSenders.Key, out var value) ? [(int)value!] : [];
 
@@ -83,8 +84,11 @@ internal sealed class TracedReader
     /// <summary>Reads the key. After a miss it loads the value, which takes that long. The model has one load at a time.</summary>
     public void Read(double loadSeconds)
     {
+        var expiries = _cache.Expiries;
         var isHit = _cache.Has(TracedSenders.Key);
-        Add("Read");
+        var expires = _cache.Expiries > expiries;
+        _keyExpiredAt = expires ? _now() : _keyExpiredAt;
+        Add("Read", new { expires });
 
         if (!isHit && !_isLoading)
         {

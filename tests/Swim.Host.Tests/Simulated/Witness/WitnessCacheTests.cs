@@ -20,7 +20,7 @@ public sealed class WitnessCacheTests : CacheTest
         Read(200);
 
         Assert.All(all[1..], one => Assert.True(one.Has(Price), ClearingsOf(one)));
-        Assert.All(all[1..], one => Assert.InRange(one.Clearings.Count, 1, 2));
+        Assert.All(all[1..], one => Assert.Matches("^Vanished (Unconfirmed )?Recovered$", ClearingsOf(one)));
     }
 
     [Fact]

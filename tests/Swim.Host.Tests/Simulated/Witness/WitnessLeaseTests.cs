@@ -44,7 +44,11 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Lose(Form(2)[1]);
         Cluster.Run(30);
 
-        Assert.InRange(Job.History.Zip(Job.History.Skip(1), (one, next) => next.BeganAt - one.BeganAt).Max(), 1, 6);
+        Assert.InRange(
+            Job.History.Zip(Job.History.Skip(1), (one, next) => next.BeganAt - one.BeganAt).Max(),
+            1,
+            6
+        );
     }
 
     [Theory]
@@ -229,7 +233,14 @@ public sealed class WitnessLeaseTests : LeasedCluster
 
     private NodeIdentity? TiebreakerAt(VirtualMachine voter, VirtualMachine asker)
     {
-        var poll = new LeaseRequest(LeaseRequestKind.Poll, 0, TimeSpan.Zero, new(null, [], [], null, false), null, 0);
+        var poll = new LeaseRequest(
+            LeaseRequestKind.Poll,
+            0,
+            TimeSpan.Zero,
+            new(null, [], [], null, false),
+            null,
+            0
+        );
         return Ask(asker, voter, poll)!.News.Electorate!.Voters.Tiebreaker;
     }
 

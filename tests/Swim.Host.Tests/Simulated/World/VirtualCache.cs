@@ -9,6 +9,7 @@ internal sealed class VirtualCache : ILocalCache
     public const string Topic = "memory-cache.default";
 
     private readonly VirtualCluster _cluster;
+    private readonly MemoryCache _inner = new(new MemoryCacheOptions());
     private ClusterMemoryCache _memory = null!;
 
     public VirtualCache(VirtualCluster cluster, VirtualMachine machine, ClusterCacheOptions options)
@@ -24,7 +25,7 @@ internal sealed class VirtualCache : ILocalCache
         void Attach(VirtualProcess process)
         {
             Backplane = new Backplane(process.Context, Topic, options, Log);
-            _memory = new ClusterMemoryCache(Backplane, new MemoryCache(new MemoryCacheOptions()), "");
+            _memory = new ClusterMemoryCache(Backplane, _inner, "");
             Backplane.Attach(this);
             Backplane.Start();
         }
@@ -36,8 +37,14 @@ internal sealed class VirtualCache : ILocalCache
     public TestLog Log { get; } = new();
     public IMemoryCache Memory => _memory;
 
-    /// <summary>The clearings that have dropped entries.</summary>
+    /// <summary>The clearings that have dropped entries. It also counts as one when the key <c>stays</c> expires by itself.</summary>
     public List<ClearReason> Clearings { get; } = [];
+
+    /// <summary>False for a cache that can only be cleared, as one with a second level.</summary>
+    public bool ExpiresByKey { get; set; } = true;
+
+    /// <summary>How often a key has expired by itself.</summary>
+    public int Expiries { get; private set; }
 
     /// <summary>The age of the last confirmation that the backplane has reported to the cache.</summary>
     public TimeSpan? ConfirmedAge { get; private set; }
@@ -84,6 +91,16 @@ internal sealed class VirtualCache : ILocalCache
     {
         using var turn = Backplane.Driver.Enter();
         receive(turn.Extension);
+    }
+
+    bool ILocalCache.ExpiresByKey => ExpiresByKey;
+
+    void ILocalCache.Expire(string key)
+    {
+        var wasCached = _inner.TryGetValue(key, out _);
+        Clearings.AddRange(wasCached && key == "stays" ? [ClearReason.Unconfirmed] : []);
+        Expiries++;
+        _memory.Apply(Removal.OfKey(key));
     }
 
     void ILocalCache.Apply(in Removal removal) => _memory.Apply(removal);

@@ -85,7 +85,10 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
     {
         var result = new TaskCompletionSource<T>();
         Statements++;
-        cluster.After(TimeoutSeconds, () => End(() => result.TrySetException(new TimeoutException("It timed out."))));
+        cluster.After(
+            TimeoutSeconds,
+            () => End(() => result.TrySetException(new TimeoutException("It timed out.")))
+        );
         Travel(() =>
         {
             var value = statement();
@@ -131,7 +134,10 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
         public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
             Run(() =>
             {
-                if (Find(owner) is not { } old || !(old.Seat == seat || (old.Seat == seat + 1 && old.Winner == asker)))
+                if (
+                    Find(owner) is not { } old
+                    || !(old.Seat == seat || (old.Seat == seat + 1 && old.Winner == asker))
+                )
                 {
                     return false;
                 }
@@ -142,7 +148,9 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
             });
 
         public Task<WitnessRow[]> ReadAsync(string cluster) =>
-            Run(() => database._rows.Values.Where(row => row.Cluster == cluster).Select(row => row.Counts).ToArray());
+            Run(() =>
+                database._rows.Values.Where(row => row.Cluster == cluster).Select(row => row.Counts).ToArray()
+            );
 
         public Task<bool> DeleteAsync(NodeIdentity member) =>
             Run(() => Find(member) is not null && database.Write(member, null));
