@@ -109,7 +109,7 @@ let private sizes: Test =
                 """{ "columns": [ { "field": "size", "title": "Size", "kind": "bytes" } ],
                      "rows": [ { "size": 1023 }, { "size": 1024 }, { "size": 1536 }, { "size": 1048576 } ] }"""
 
-        let lines = Pages.PageText.lines true [ table ] table |> List.map _.Trim()
+        let lines = Pages.PageText.lines "a name" true [ table ] table |> List.map _.Trim()
         Expect.equal lines [ "SIZE"; "1023 B"; "1 KiB"; "1.5 KiB"; "1 MiB" ] "the lines"
 
 let tests: Test =

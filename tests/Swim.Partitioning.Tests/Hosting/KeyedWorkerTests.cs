@@ -67,6 +67,18 @@ public sealed class KeyedWorkerTests
         Assert.Equal(option, failure.ParamName);
     }
 
+    [Theory]
+    [InlineData(" ", 1000, "Name")]
+    [InlineData("a\nb", 1000, "Name")]
+    [InlineData("a b", 99, "MaxRestartDelay")]
+    public void An_odd_option_is_refused(string name, int milliseconds, string option) =>
+        Assert.Throws<ArgumentException>(option, () =>
+            Add(
+                new ServiceCollection().AddSwim(),
+                options => (options.Name, options.MaxRestartDelay) = (name, TimeSpan.FromMilliseconds(milliseconds))
+            )
+        );
+
     [Fact]
     public void Workers_need_a_name_of_their_own_and_there_are_at_most_sixteen_kinds()
     {

@@ -6,7 +6,10 @@ namespace Swim.Partitioning;
 /// <summary>What the health check needs to know of a job.</summary>
 internal sealed record CheckedJob(string Name, string KeyName, JobSchedule? Schedule, TimeZoneInfo TimeZone);
 
-/// <summary>The health of the jobs that this service has, wherever they run. All instances therefore report the same.</summary>
+/// <summary>
+/// The health of the jobs that this service has, wherever they run. All instances therefore report the same, except
+/// for their own waits and keyed workers.
+/// </summary>
 internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock) : IHealthCheck
 {
     // The state with the end of a run may take this long to arrive.
@@ -21,13 +24,10 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
             MemberJobs.Of(member).Runners,
             runner => new CheckedJob(runner.Job.Name, runner.KeyName, runner.Schedule, runner.TimeZone)
         );
-        var waits =
-            jobs.Length == 0
-                ? []
-                : member
-                    .FindCluster()!
-                    .Hints.Where(hint => hint.Kind == SwimHintKind.JobWaits)
-                    .Select(hint => hint.Text);
+        var hints = jobs.Length + WorkersPage.Of(member).Kinds == 0 ? [] : member.FindCluster()!.Hints;
+        var waits = hints
+            .Where(hint => hint.Kind is SwimHintKind.JobWaits or SwimHintKind.WorkerTrouble)
+            .Select(hint => hint.Text);
         return Task.FromResult(Check(jobs, waits, context.Registration.FailureStatus));
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -127,7 +128,7 @@ public static class PartitioningBuilderExtensions
             );
         }
 
-        AddRunner<TJob>(builder, job, own, provider => stop => RunAsync<TJob>(provider, stop));
+        AddRunner<TJob>(builder, job, own, provider => WorkOf<TJob>(provider, builder.Name, job.Name));
         return builder;
     }
 
@@ -213,10 +214,11 @@ public static class PartitioningBuilderExtensions
             provider.GetRequiredKeyedService<ClusterLeader>(name);
     }
 
-    /// <summary>Registers a health check for the cluster jobs of this service.</summary>
+    /// <summary>Registers a health check for the cluster jobs and the keyed workers of this service.</summary>
     /// <remarks>
     /// The check is Degraded on every instance while the last run of a job has failed, a run has lasted past
-    /// its next scheduled time, or a job cannot run anywhere.
+    /// its next scheduled time, or a job cannot run anywhere. For keyed workers, it is Degraded on the instance
+    /// that has the trouble.
     /// </remarks>
     /// <param name="checks">The health checks.</param>
     /// <param name="cluster">The name that was given to <c>AddSwim</c>; empty for none.</param>
@@ -276,11 +278,22 @@ public static class PartitioningBuilderExtensions
     private static ClusterOwnership Ownership(IServiceProvider services, string name) =>
         services.GetRequiredKeyedService<ClusterOwnership>(name);
 
-    private static async Task RunAsync<TJob>(IServiceProvider services, CancellationToken stop)
+    /// <summary>A service may save the work of a run when it is disposed, so a run has not succeeded if that fails.</summary>
+    private static Func<CancellationToken, Task> WorkOf<TJob>(IServiceProvider services, string cluster, string name)
         where TJob : class, IClusterJob
     {
-        var scope = services.CreateAsyncScope();
-        await using var _ = scope.ConfigureAwait(false);
-        await scope.ServiceProvider.GetRequiredService<TJob>().RunAsync(stop).ConfigureAwait(false);
+        var logger = services.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance;
+        var member = services.GetMemberContext(cluster);
+        return stop => ApplicationCode.RunInScopeAsync(services, scope => scope.GetRequiredService<TJob>().RunAsync(stop), NotDisposed);
+
+        void NotDisposed(Exception exception, bool hasSucceeded)
+        {
+            if (hasSucceeded)
+            {
+                ExceptionDispatchInfo.Throw(exception);
+            }
+
+            JobLog.NotDisposed(member.CreateLogger(logger), exception, name);
+        }
     }
 }

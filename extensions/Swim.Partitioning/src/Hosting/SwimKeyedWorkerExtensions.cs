@@ -16,7 +16,8 @@ public static class SwimKeyedWorkerExtensions
     /// </summary>
     /// <remarks>
     /// A list has at most 100,000 keys of 1 to 256 characters, which are case-sensitive. If the callback throws, takes
-    /// over a minute or returns too many keys, the member reports that and keeps the keys that it has read last.
+    /// over a minute or returns too many keys, the member reports that and keeps the keys that it has read last. If
+    /// that lasts while other members can read the keys, they take its workers over.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="readKeys">
@@ -62,42 +63,46 @@ public static class SwimKeyedWorkerExtensions
         builder.AddExtension(Attach);
         return builder;
 
-        void Attach(IServiceProvider services, IMemberContext member) =>
+        void Attach(IServiceProvider services, IMemberContext member)
+        {
+            var logger = services.GetService<ILogger<TWorker>>() ?? NullLogger<TWorker>.Instance;
+            var queued = member.CreateLogger(logger);
+            var registered = builder.Services.LastOrDefault(one => one.ServiceType == typeof(TWorker) && !one.IsKeyedService);
+
+            if (registered?.Lifetime == ServiceLifetime.Singleton)
+            {
+                WorkerLog.IsSingleton(queued, own.Name!, typeof(TWorker).Name);
+            }
+
             WorkerRunner.Attach(
                 member,
                 new WorkerSetup(
                     member.IsTestHost ? own.ForTestHost() : own,
-                    stop => ReadAsync(services, readKeys, stop),
-                    (run, stop) => RunAsync<TWorker>(services, run, stop),
+                    ReadAsync,
+                    (run, stop) => InScopeAsync(scope => RunAsync<TWorker>(scope, run, stop)),
                     member.Clock,
-                    services.GetService<ILogger<TWorker>>() ?? NullLogger<TWorker>.Instance
+                    logger
                 )
             );
+
+            // The keys may be a query that runs only when it is enumerated, so that happens within the scope.
+            async Task<KeyList> ReadAsync(CancellationToken stop)
+            {
+                var keys = KeyList.Empty;
+                await InScopeAsync(async scope => keys = KeyList.Of(await readKeys(scope, stop).ConfigureAwait(false))).ConfigureAwait(false);
+                return keys;
+            }
+
+            Task InScopeAsync(Func<IServiceProvider, Task> work) =>
+                ApplicationCode.RunInScopeAsync(services, work, (exception, _) => WorkerLog.NotDisposed(queued, exception, own.Name!));
+        }
     }
 
-    /// <summary>The keys may be a query that runs only when it is enumerated, so that happens within the scope.</summary>
-    private static async Task<KeyList> ReadAsync(
-        IServiceProvider services,
-        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> readKeys,
-        CancellationToken stop
-    )
-    {
-        var scope = services.CreateAsyncScope();
-        await using var _ = scope.ConfigureAwait(false);
-        return KeyList.Of(await readKeys(scope.ServiceProvider, stop).ConfigureAwait(false));
-    }
-
-    private static async Task RunAsync<TWorker>(
-        IServiceProvider services,
-        SwimKeyedWorkerRun run,
-        CancellationToken stop
-    )
+    private static Task RunAsync<TWorker>(IServiceProvider scope, SwimKeyedWorkerRun run, CancellationToken stop)
         where TWorker : class, ISwimKeyedWorker
     {
-        var scope = services.CreateAsyncScope();
-        await using var _ = scope.ConfigureAwait(false);
-        scope.ServiceProvider.GetRequiredService<RunOfScope>().Run = run;
-        await scope.ServiceProvider.GetRequiredService<TWorker>().RunAsync(run, stop).ConfigureAwait(false);
+        scope.GetRequiredService<RunOfScope>().Run = run;
+        return scope.GetRequiredService<TWorker>().RunAsync(run, stop);
     }
 
     private sealed class RunOfScope

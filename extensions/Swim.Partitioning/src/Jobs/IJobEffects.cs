@@ -19,6 +19,12 @@ internal interface IJobEffects
     /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
     void Hint(SwimHintKind kind, string? text);
 
+    /// <summary>Logs why the job waits. Without a warning, that is left out if the reason soon changes.</summary>
+    void LogWait(string reason, bool isWarning);
+
+    /// <summary>That reason no longer holds.</summary>
+    void EndWait(string reason);
+
     /// <summary>Tells all members of a run, of this member or of another.</summary>
     void Share(string key, RunMark mark, bool isOwn);
 

@@ -7,7 +7,7 @@ namespace Swim.Partitioning;
 /// <param name="job">The job.</param>
 /// <param name="options">Its options.</param>
 /// <param name="ownLease">Its lease; null if the oldest member runs it.</param>
-/// <param name="effects">Gets the hint.</param>
+/// <param name="effects">Gets the hint, and the reasons for the log.</param>
 /// <param name="logger">The log.</param>
 internal sealed class JobElection(
     JobIdentity job,
@@ -31,7 +31,19 @@ internal sealed class JobElection(
     public int Candidates { get; private set; }
 
     /// <summary>Why the job does not run here, as it was said last.</summary>
-    public string? Reason { get; private set; }
+    public string? Reason
+    {
+        get;
+        private set
+        {
+            if (field is not null && field != value)
+            {
+                effects.EndWait(field);
+            }
+
+            field = value;
+        }
+    }
 
     /// <summary>The name of the job in the keys of its states.</summary>
     public string KeyName => _hasNamesake ? job.OwnKeyName : JobIdentity.KeyNameOf(job.Name);
@@ -177,13 +189,9 @@ internal sealed class JobElection(
         {
             effects.Hint(SwimHintKind.JobWaits, isStuck ? $"The job {job.Name} waits: {reason}." : null);
 
-            if (!isStuck && isLogged)
+            if (isStuck ? !_isStuck : isLogged)
             {
-                JobLog.Waits(logger, job.Name, reason);
-            }
-            else if (isStuck && !_isStuck)
-            {
-                JobLog.LacksMembers(logger, job.Name, reason);
+                effects.LogWait(reason, isWarning: isStuck);
             }
         }
 

@@ -10,7 +10,7 @@ namespace Swim.Partitioning;
 /// One job at one member. It steps the <see cref="JobTurns"/> and carries out their effects. At its end it waits for the run, tells the others
 /// of it, and hands the lease over, so that the next member begins after it.
 /// </summary>
-internal sealed class JobRunner : Extension, IJobEffects
+internal sealed class JobRunner : LeasedExtension, IJobEffects
 {
     private readonly JobSetup _setup;
     private readonly ILogger _logger;
@@ -20,7 +20,7 @@ internal sealed class JobRunner : Extension, IJobEffects
     private readonly TaskCompletionSource _ended = new();
     private readonly TaskCompletionSource _stopped = new();
     private JobMetrics? _metrics;
-    private Stage _stage;
+    private bool _hasMember;
     private string? _obstacle;
     private RunMark? _sharing;
     private long _eventAt;
@@ -35,20 +35,6 @@ internal sealed class JobRunner : Extension, IJobEffects
         _work = new JobWork(effects, setup, _logger);
         var file = setup.Options.LastRunFile is { } path ? new LastRunFile(Job.Name, path, _logger) : null;
         _saver = new LastRunSaver(effects, setup.File ?? file, EndIfDone);
-    }
-
-    private enum Stage
-    {
-        WaitingForMember,
-        Loading,
-        Stepping,
-
-        /// <summary>It begins no run, and waits for the last one and for its writes.</summary>
-        Stopping,
-
-        /// <summary>It waits until the successor has been told of the release.</summary>
-        Releasing,
-        Ended,
     }
 
     /// <summary>Any thread may read it, and the properties that follow.</summary>
@@ -67,9 +53,11 @@ internal sealed class JobRunner : Extension, IJobEffects
     /// <summary>Null if the job has no lease.</summary>
     public Lease? Lease { get; private set; }
 
-    public override bool HasUnfinishedWork => _stage is Stage.Stopping or Stage.Releasing;
-
     public override TimeSpan? FinishTime => _setup.FinishTime;
+
+    protected override bool IsBusy => _work.IsRunning || _saver.IsBusy;
+
+    protected override bool IsReleasing => _writes > 0 || Lease?.IsReleasing == true;
 
     private MemberJobs Jobs => MemberJobs.Of(Member);
 
@@ -152,9 +140,9 @@ internal sealed class JobRunner : Extension, IJobEffects
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        if (_stage == Stage.WaitingForMember)
+        if (!_hasMember && Stage == StopStage.NotStopping)
         {
-            _stage = Stage.Loading;
+            _hasMember = true;
             _saver.Load(Start);
         }
         else
@@ -165,12 +153,11 @@ internal sealed class JobRunner : Extension, IJobEffects
 
     public override void Tick() => Advance();
 
-    /// <summary>A process that exits does not wait for a run, because the run itself may have called for the exit.</summary>
-    public override void Finish(Ending ending)
+    public override void RanOutOfTime()
     {
-        if (ending == Ending.Stop)
+        if (_work.IsRunning)
         {
-            End();
+            JobLog.OutlivesMember(_logger, Job.Name);
         }
     }
 
@@ -180,10 +167,8 @@ internal sealed class JobRunner : Extension, IJobEffects
         End();
     }
 
-    /// <summary>Begins no further run, and cancels the one under way.</summary>
-    public void End()
+    protected override void Withdraw()
     {
-        _stage = _stage < Stage.Stopping ? Stage.Stopping : _stage;
         Turns?.Stop();
         Step();
     }
@@ -206,6 +191,10 @@ internal sealed class JobRunner : Extension, IJobEffects
         _hints[kind] = text;
         Member.SetHint(kind, Job.Name, text);
     }
+
+    void IJobEffects.LogWait(string reason, bool isWarning) => Jobs.WaitLog.Add(Job, _logger, reason, isWarning);
+
+    void IJobEffects.EndWait(string reason) => Jobs.WaitLog.Withdraw(Job, reason);
 
     /// <summary>If it fails, a later step tries again.</summary>
     void IJobEffects.Share(string key, RunMark mark, bool isOwn)
@@ -236,12 +225,11 @@ internal sealed class JobRunner : Extension, IJobEffects
 
     private void Start(SavedRun saved)
     {
-        if (_stage != Stage.Loading)
+        if (Stage != StopStage.NotStopping)
         {
             return;
         }
 
-        _stage = Stage.Stepping;
         _metrics = new JobMetrics(Member.Meter, Job.Name);
         var options = _setup.Options;
 
@@ -280,7 +268,7 @@ internal sealed class JobRunner : Extension, IJobEffects
 
     private void Advance()
     {
-        if (Turns is not null && _stage <= Stage.Stopping)
+        if (Turns is not null && Stage <= StopStage.Stopping)
         {
             var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
             _metrics!.HasTurn = Turns.HasTurn;
@@ -316,33 +304,8 @@ internal sealed class JobRunner : Extension, IJobEffects
         );
     }
 
-    /// <summary>A member that has stopped writes nothing and releases nothing, so only the run and the file are waited for then.</summary>
-    private void EndIfDone()
+    protected override void Close()
     {
-        if (!HasUnfinishedWork || _work.IsRunning || _saver.IsBusy)
-        {
-            return;
-        }
-
-        if (View.Phase == MemberPhase.Stopped || (_writes == 0 && Lease?.IsReleasing != true))
-        {
-            Conclude();
-        }
-        else if (_stage == Stage.Stopping)
-        {
-            _stage = Stage.Releasing;
-            Effects.When(Task.Delay(Lease.MaxReleaseTime, Member.StopClock), _ => Conclude());
-        }
-    }
-
-    private void Conclude()
-    {
-        if (_stage == Stage.Ended)
-        {
-            return;
-        }
-
-        _stage = Stage.Ended;
         Lease?.Changed -= LeaseChanged;
         Lease?.Founded -= Founded;
         Lease?.Close();

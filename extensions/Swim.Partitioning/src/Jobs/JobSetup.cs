@@ -21,4 +21,7 @@ internal sealed record JobSetup(
 
     /// <summary>Takes the place of the file of the options, in the virtual cluster.</summary>
     public ILastRunFile? File { get; init; }
+
+    /// <summary>The threads on which the application's code begins; null in the virtual cluster, which has only one.</summary>
+    public WorkThreads? Threads { get; init; } = WorkThreads.Shared;
 }

@@ -22,7 +22,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     {
         var running = new Running(run, lease, new CancellationTokenSource());
         _run = running;
-        effects.Begin(() => RunAsync(running), Ended);
+        effects.BeginWork(() => RunAsync(running), Ended);
 
         void Ended(Exception? fault)
         {
@@ -58,6 +58,11 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             .Member.FlushLogAsync()
             .WaitAsync(MaxLogWait, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (setup.Threads is { } threads)
+        {
+            await threads;
+        }
 
         if (_context is not null)
         {

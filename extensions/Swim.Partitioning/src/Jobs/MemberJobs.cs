@@ -18,6 +18,8 @@ internal sealed class MemberJobs(IMemberContext member)
 
     public SpreadHint SpreadHint { get; } = new(member);
 
+    public WaitLog WaitLog { get; } = new(member.StopClock);
+
     public JobRunner[] Runners
     {
         get

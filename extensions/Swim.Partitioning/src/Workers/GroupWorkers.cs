@@ -29,6 +29,14 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
     public int Running => _runs.Count;
 
+    public IEnumerable<string> RunningKeys => _runs.Select(run => run.Occasion.Key);
+
+    /// <summary>Whether a worker that was cancelled has yet to end.</summary>
+    public bool IsEnding => _runs.Any(run => run.IsCancelled);
+
+    /// <summary>How long a key that has no worker stays without one. It is zero unless the group is to move.</summary>
+    public TimeSpan RestTime { get; private set; }
+
     /// <summary>The keys whose workers ignore their cancellation, as of the last step.</summary>
     public KeyNote[] Stuck { get; private set; } = [];
 
@@ -51,6 +59,24 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         }
     }
 
+    /// <summary>Cancels all workers for a move. Those that have returned or failed are remembered, because the group may stay after all.</summary>
+    public void Rest(TimeSpan time)
+    {
+        RestTime = time;
+
+        foreach (var worker in _workers.Values)
+        {
+            worker.IdleSince = Now;
+
+            if (worker.Run is { } run)
+            {
+                Cancel(run);
+            }
+        }
+    }
+
+    public void Resume() => RestTime = TimeSpan.Zero;
+
     /// <summary>Gives each of these keys a worker, and ends all others. Returns the time of the next step.</summary>
     public long Step(IReadOnlySet<string> keys, long number)
     {
@@ -70,7 +96,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
         foreach (var key in keys.Where(key => !_workers.ContainsKey(key)))
         {
-            _workers[key] = new Worker(key, number);
+            _workers[key] = new Worker(key, number) { IdleSince = Now };
         }
 
         var dueAt = _workers.Values.Select(Advance).Append(long.MaxValue).Min();
@@ -91,9 +117,11 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <summary>Begins a run if it is time. Returns when the worker must be looked at again.</summary>
     private long Advance(Worker worker)
     {
+        var startAt = Math.Max(worker.StartAt, worker.IdleSince + RestTime.Ticks);
+
         if (
             worker is { Run: null, HasReturned: false }
-            && Now >= worker.StartAt
+            && Now >= startAt
             && lease.TryBeginRun(worker.Number)
         )
         {
@@ -102,7 +130,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
         var dueAt = worker.Run switch
         {
-            null => worker.StartAt,
+            null => startAt,
             { IsCancelled: true } run => (run.CancelledAt ??= Now) + Options.SettleTime.Ticks,
             var run when worker.Failures > 0 => run.BeganAt + Options.MaxRestartDelay.Ticks,
             _ => long.MaxValue,
@@ -138,46 +166,54 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         var run = new Run(occasion, Now);
         worker.Run = run;
         _runs = _runs.Add(run);
-        WorkerLog.Begins(world.Logger, world.Setup.Name, worker.Key, worker.Number);
-        world.Effects.Begin(() => RunAsync(run), fault => Ended(worker, run, fault));
+        WorkerLog.Begins(world.Logger, world.Setup.Name, KeyList.TextOf(worker.Key), worker.Number);
+        world.Effects.BeginWork(() => RunAsync(run), fault => Ended(worker, run, fault));
     }
 
-    // On a busy machine the lease may have ended while this call was queued.
-    private Task RunAsync(Run run)
+    private async Task RunAsync(Run run)
     {
+        if (world.Setup.Threads is { } threads)
+        {
+            await threads;
+        }
+
+        // On a busy machine the lease may have ended while this call was queued.
         if (lease.Refresh().Number != run.Occasion.HolderNumber)
         {
             Cancel(run);
         }
 
-        return run.IsCancelled ? Task.CompletedTask : world.Setup.Work(run.Occasion, run.Cancellation.Token);
+        if (!run.IsCancelled)
+        {
+            await world.Setup.Work(run.Occasion, run.Cancellation.Token).ConfigureAwait(false);
+        }
     }
 
     private void Ended(Worker worker, Run run, Exception? fault)
     {
-        var name = world.Setup.Name;
+        var (name, key) = (world.Setup.Name, KeyList.TextOf(worker.Key));
 
         if (run.IsCancelled)
         {
             _workers.Remove(worker.Key);
             var failure = fault is OperationCanceledException ? null : fault;
-            WorkerLog.Cancelled(world.Logger, name, worker.Key);
+            WorkerLog.Cancelled(world.Logger, name, key);
 
             if (failure is not null)
             {
-                WorkerLog.FailedToEnd(world.Logger, failure, name, worker.Key);
+                WorkerLog.FailedToEnd(world.Logger, failure, name, key);
             }
         }
         else if (fault is null)
         {
             (worker.HasReturned, worker.Failures) = (true, 0);
-            WorkerLog.Returned(world.Logger, name, worker.Key);
+            WorkerLog.Returned(world.Logger, name, key);
         }
         else
         {
             var delay = RestartDelayOf(worker.Key, ++worker.Failures);
             (worker.StartAt, worker.Error) = (Now + delay.Ticks, ActiveRun.TextOf(fault));
-            WorkerLog.Failed(world.Logger, fault, name, worker.Key, delay.TotalSeconds);
+            WorkerLog.Failed(world.Logger, fault, name, key, delay.TotalSeconds);
             world.Metrics.Failed();
         }
 
@@ -203,6 +239,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         public long Number => number;
         public Run? Run { get; set; }
         public long StartAt { get; set; }
+        public long IdleSince { get; set; }
         public int Failures { get; set; }
         public string? Error { get; set; }
         public bool HasReturned { get; set; }

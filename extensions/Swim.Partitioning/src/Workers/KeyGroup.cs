@@ -5,6 +5,8 @@ namespace Swim.Partitioning;
 /// <summary>R22.14: one group of keys and its lease. While this member holds that, the group decides whether its workers run here or move.</summary>
 internal sealed class KeyGroup
 {
+    private static readonly TimeSpan ShortestRest = TimeSpan.FromSeconds(1);
+
     private readonly WorkerWorld _world;
     private long? _number;
     private long _since;
@@ -50,20 +52,25 @@ internal sealed class KeyGroup
     /// <summary>Whether this member holds it, and has not begun to pass it on.</summary>
     public bool IsHere => _number is not null && _stage == Stage.Working;
 
+    /// <summary>Whether this member answers for its workers, which it does until a move is complete.</summary>
+    public bool IsHeld => _number is not null && _stage != Stage.Placing;
+
     /// <summary>The member that has it, or is about to; null if none is known.</summary>
     public NodeIdentity? Owner(NodeIdentity self) =>
         IsHere ? self
         : Lease.LastHolder == self ? _target
         : Lease.LastHolder;
 
-    /// <summary>Begins to move the group. A worker that ignores its cancellation would only make the others end in vain.</summary>
+    /// <summary>Begins to move the group, unless that member cannot take it.</summary>
     public bool TryLeaveFor(NodeIdentity member)
     {
-        var mayLeave = IsHere && Workers.Stuck is [] && Lease.MayMoveTo(member);
+        var mayLeave = IsHere && Lease.MayMoveTo(member);
 
         if (mayLeave)
         {
-            (_stage, _target, _since, DueAt) = (Stage.Leaving, member, _world.Effects.Now.Ticks, 0);
+            var settleTime = _world.Setup.Options.SettleTime;
+            (_stage, _target, DueAt) = (Stage.Leaving, member, 0);
+            Workers.Rest(settleTime > ShortestRest ? settleTime : ShortestRest);
         }
 
         return mayLeave;
@@ -81,22 +88,15 @@ internal sealed class KeyGroup
             _target = number is null ? _target : null;
         }
 
-        var waited = TimeSpan.FromTicks(now - _since);
-        var wait = _number is null
-            ? null
-            : _stage switch
-            {
-                Stage.Placing => Place(place, waited),
-                Stage.Leaving => Leave(waited),
-                _ => null,
-            };
+        var wait = _number is not null && _stage == Stage.Placing ? Place(place, TimeSpan.FromTicks(now - _since)) : null;
 
-        if (_number is not null && wait is null)
+        if (_number is not null && (_stage == Stage.Leaving ? !KeepsLeaving() : wait is null))
         {
             (_stage, _target) = (Stage.Working, null);
+            Workers.Resume();
         }
 
-        var dueAt = Workers.Step(IsHere ? Keys : FrozenSet<string>.Empty, _number ?? 0);
+        var dueAt = Workers.Step(IsHeld ? Keys : FrozenSet<string>.Empty, _number ?? 0);
         DueAt = Math.Min(dueAt, now + wait?.Ticks ?? long.MaxValue);
     }
 
@@ -113,13 +113,29 @@ internal sealed class KeyGroup
             : Successions.WaitAfter(waited);
     }
 
-    /// <summary>The lease is kept until all workers have ended. So if one does not, the others can begin here again.</summary>
-    private TimeSpan? Leave(TimeSpan waited)
+    /// <summary>
+    /// The lease moves when all workers have ended. One may never end, so the others begin here again after a rest, and are cancelled once
+    /// more when it has ended after all. The rest doubles each time, so workers of any speed are all at rest at some point.
+    /// </summary>
+    private bool KeepsLeaving()
     {
-        var left = _world.Setup.Options.SettleTime - waited;
+        if (Workers.Running == 0)
+        {
+            return Lease.TryMoveTo(_target!.Value);
+        }
 
-        return Workers.Running > 0 ? (left > TimeSpan.Zero ? left : null)
-            : Lease.TryMoveTo(_target!.Value) ? Successions.Patience
-            : null;
+        if (Workers.IsEnding)
+        {
+            return true;
+        }
+
+        var mayMove = Lease.MayMoveTo(_target!.Value);
+
+        if (mayMove)
+        {
+            Workers.Rest(2 * Workers.RestTime);
+        }
+
+        return mayMove;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -36,6 +37,9 @@ internal sealed class KeyList
     public IReadOnlySet<string> this[int group] => _groups[group];
 
     public static int GroupOf(string key) => (int)(KeyHash.Of(key).Value % Groups);
+
+    /// <summary>Puts a key in quotes if it could otherwise look like another.</summary>
+    public static string TextOf(string key) => key != key.Trim() || key.StartsWith('\'') ? $"'{key}'" : key;
 
     /// <summary>A bad key is left out, so that one row of a table cannot stop the workers of all others.</summary>
     /// <exception cref="InvalidOperationException">The list is null or too long.</exception>
@@ -83,7 +87,9 @@ internal sealed class KeyList
         }
 
         Count++;
-        Digest += KeyHash.Of(key).Value;
+
+        // UTF-8 has the same bytes for all lone surrogates.
+        Digest += KeyHash.Of(MemoryMarshal.AsBytes(key.AsSpan())).Value;
         return null;
     }
 }

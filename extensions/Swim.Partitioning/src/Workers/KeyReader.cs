@@ -15,9 +15,12 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
     // A member takes no keys before its first reading, and a database that starts beside it may need a moment.
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(2);
 
+    // The text of an error can differ each time, for example by the id of a request.
+    private static readonly TimeSpan ReportPause = TimeSpan.FromMinutes(1);
+
     private CancellationTokenSource? _reading;
     private long _changedAt;
-    private bool _hasFailed;
+    private long _reportedAt;
 
     /// <summary>Null until a reading has succeeded. Any thread may read it.</summary>
     public KeyList? Keys { get; private set; }
@@ -25,12 +28,15 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
     /// <summary>What was wrong with the last reading; null if nothing was.</summary>
     public string? Trouble { get; private set; }
 
+    /// <summary>Whether the last reading has failed.</summary>
+    public bool HasFailed { get; private set; }
+
     /// <summary>When the next reading begins, or the present one is given up.</summary>
     public long DueAt { get; private set; }
 
     /// <summary>Whether the keys have been the same for so long that all other members must have read them too.</summary>
     public bool IsSteady =>
-        Keys is not null && effects.Now.Ticks - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
+        Keys is not null && !HasFailed && effects.Now.Ticks - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
 
     public void Step()
     {
@@ -50,7 +56,17 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         KeyList? keys = null;
         _reading = reading;
         DueAt = effects.Now.Ticks + TimeLimit.Ticks;
-        effects.Begin(async () => keys = await setup.ReadKeys(reading.Token).ConfigureAwait(false), Ended);
+        effects.BeginWork(ReadAsync, Ended);
+
+        async Task ReadAsync()
+        {
+            if (setup.Threads is { } threads)
+            {
+                await threads;
+            }
+
+            keys = await setup.ReadKeys(reading.Token).ConfigureAwait(false);
+        }
 
         void Ended(Exception? failure)
         {
@@ -78,20 +94,29 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         {
             Take(keys!);
         }
-        else if (!_hasFailed)
+        else if (!HasFailed || effects.Now.Ticks - _reportedAt >= ReportPause.Ticks)
         {
-            WorkerLog.KeysFailed(logger, failure, setup.Name);
-            var outlook = Keys is null
-                ? "so this member takes none"
-                : "so this member keeps those that it has read last";
-            Trouble =
-                $"The keys of the workers {setup.Name} cannot be read, {outlook}. {ActiveRun.TextOf(failure)}";
+            Report(failure);
         }
 
-        _hasFailed = failure is not null;
+        HasFailed = failure is not null;
         var wait = setup.Options.RefreshInterval;
         DueAt = effects.Now.Ticks + (Keys is null && FirstRetry < wait ? FirstRetry : wait).Ticks;
         read();
+    }
+
+    private void Report(Exception failure)
+    {
+        var outlook = Keys is null
+            ? "so this member takes none"
+            : "so this member keeps those that it has read last, or leaves them to members that can read them";
+        var trouble = $"The keys of the workers {setup.Name} cannot be read, {outlook}. {ActiveRun.TextOf(failure)}";
+
+        if (trouble != Trouble)
+        {
+            (Trouble, _reportedAt) = (trouble, effects.Now.Ticks);
+            WorkerLog.KeysFailed(logger, failure, setup.Name);
+        }
     }
 
     private void Take(KeyList keys)
@@ -104,6 +129,11 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         {
             Keys = keys;
             _changedAt = effects.Now.Ticks;
+
+            if (keys.Count == 0)
+            {
+                WorkerLog.NoKeys(logger, setup.Name);
+            }
         }
     }
 }

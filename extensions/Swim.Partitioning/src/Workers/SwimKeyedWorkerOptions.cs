@@ -8,8 +8,8 @@ public sealed class SwimKeyedWorkerOptions
     private const int MaxNameLength = 76;
 
     /// <summary>
-    /// The name that identifies these workers across the cluster and in logs, of 1 to 76 characters. With null, the
-    /// default, the name of the worker's class is used.
+    /// The name that identifies these workers across the cluster and in logs, of 1 to 76 printable characters
+    /// without blanks at the ends. With null, the default, the name of the worker's class is used.
     /// </summary>
     /// <remarks>Members that use the same name share the keys, even if they belong to different services.</remarks>
     public string? Name { get; set; }
@@ -28,7 +28,7 @@ public sealed class SwimKeyedWorkerOptions
     public TimeSpan BalanceDelay { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The longest wait before a worker that has failed starts again: more than zero and at most one day. The default
+    /// The longest wait before a worker that has failed starts again: from 100 milliseconds to one day. The default
     /// is 1 minute.
     /// </summary>
     /// <remarks>The wait begins at about a second and doubles. It is reset when a worker has run for this long.</remarks>
@@ -72,7 +72,7 @@ public sealed class SwimKeyedWorkerOptions
             MaxPartitionTime = MaxPartitionTime,
         };
 
-    /// <summary>R22.14: the settings of the lease of one group of keys.</summary>
+    /// <summary>R22.14: the settings of the lease of one group of keys. The number after the last group is that of the readers.</summary>
     internal LeaseSettings LeaseSettingsOf(int group) =>
         OfJob.LeaseSettingsOf(
             new JobIdentity(Name!, JobIdentity.HashOf($"swim:workers/{Name}"), $"{group:x16}")
@@ -96,14 +96,15 @@ public sealed class SwimKeyedWorkerOptions
         if (Name is not null)
         {
             Bounds.RequireLength(Name, MaxNameLength, nameof(Name));
+            Bounds.Require(
+                Name == PrintableText.Of(Name.Trim()),
+                nameof(Name),
+                "must have no control characters, and no blanks at its ends",
+                PrintableText.Quoted(Name)
+            );
         }
 
-        Bounds.Require(
-            Bounds.IsDuration(RefreshInterval) && RefreshInterval >= TimeSpan.FromMilliseconds(100),
-            nameof(RefreshInterval),
-            "must be from 100 milliseconds to a day",
-            RefreshInterval
-        );
+        RequirePause(RefreshInterval, nameof(RefreshInterval));
         Bounds.Require(
             BalanceDelay == Timeout.InfiniteTimeSpan
                 || (Bounds.IsDuration(BalanceDelay) && BalanceDelay >= TimeSpan.FromSeconds(1)),
@@ -111,8 +112,16 @@ public sealed class SwimKeyedWorkerOptions
             "must be from a second to a day, or Timeout.InfiniteTimeSpan",
             BalanceDelay
         );
-        Bounds.RequireDuration(MaxRestartDelay, nameof(MaxRestartDelay));
+        RequirePause(MaxRestartDelay, nameof(MaxRestartDelay));
         OfJob.Checked();
         return (SwimKeyedWorkerOptions)MemberwiseClone();
     }
+
+    private static void RequirePause(TimeSpan value, string option) =>
+        Bounds.Require(
+            Bounds.IsDuration(value) && value >= TimeSpan.FromMilliseconds(100),
+            option,
+            "must be from 100 milliseconds to a day",
+            value
+        );
 }

@@ -8,7 +8,7 @@ internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
     private readonly Dictionary<string, string> _texts = [];
 
     /// <summary>Returns the trouble that concerns no single key; null if there is none.</summary>
-    public string? Follow(string? obstacle, KeyReader reader, KeyGroup[] groups)
+    public string? Follow(MemberView view, string? obstacle, KeyReader reader, KeyGroup[] groups)
     {
         var name = setup.Name;
         var stuck = groups.SelectMany(group => group.Workers.Stuck).FirstOrDefault();
@@ -20,6 +20,12 @@ internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
             obstacle is null
                 ? null
                 : $"The workers {name} cannot run at this member. {obstacle.TrimEnd('.')}."
+        );
+        Keep(
+            "filter",
+            !view.IsJoining && groups is [{ Lease.Candidates: [] }, ..]
+                ? $"The workers {name} run nowhere, because their Filter chooses no member. Give a member the name or the tags that it asks for."
+                : null
         );
         Keep("lease", waiting is null ? null : $"A worker {name} waits: {waiting.Reason}.");
         Keep(
@@ -40,7 +46,7 @@ internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
             Set("keys", reader.Trouble);
         }
 
-        return _texts.GetValueOrDefault("obstacle") ?? _texts.GetValueOrDefault("lease") ?? reader.Trouble;
+        return _texts.GetValueOrDefault("obstacle") ?? _texts.GetValueOrDefault("filter") ?? _texts.GetValueOrDefault("lease") ?? reader.Trouble;
     }
 
     public void Clear() => _texts.Keys.ToList().ForEach(subject => Set(subject, null));

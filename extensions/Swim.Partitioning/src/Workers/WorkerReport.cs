@@ -17,6 +17,7 @@ internal sealed record KeyNote(string Key, string Status, int Failures, string? 
 /// <param name="Name">The name of the workers.</param>
 /// <param name="Keys">The number of keys that the member has read.</param>
 /// <param name="Digest">Their digest, once all members must have read the same; otherwise null.</param>
+/// <param name="Groups">The groups that are at this member.</param>
 /// <param name="Held">The keys that are at this member.</param>
 /// <param name="Running">The workers that run here.</param>
 /// <param name="Failing">The workers that have failed lately, or ignore their cancellation.</param>
@@ -27,6 +28,7 @@ internal sealed record WorkerReport(
     string Name,
     int Keys,
     string? Digest,
+    int Groups,
     int Held,
     int Running,
     int Failing,
@@ -47,7 +49,8 @@ internal sealed record WorkerReport(
             name,
             reader.Keys?.Count ?? 0,
             reader.IsSteady ? $"{reader.Keys!.Digest:x16}" : null,
-            groups.Where(group => group.IsHere).Sum(group => group.Keys.Count),
+            groups.Count(group => group.IsHeld),
+            groups.Where(group => group.IsHeld).Sum(group => group.Keys.Count),
             groups.Sum(group => group.Workers.Running),
             groups.Sum(group => group.Workers.Stuck.Length + group.Workers.Failing.Length),
             groups.Sum(group => group.Workers.Finished),

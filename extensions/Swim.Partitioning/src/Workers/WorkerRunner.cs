@@ -7,16 +7,20 @@ namespace Swim.Partitioning;
 /// R22.14: one kind of keyed workers at one member. Its leases are those of a fixed number of groups, and not of the keys. So a key that
 /// comes or goes needs no election, and nothing has to be remembered of it.
 /// </summary>
-internal sealed class WorkerRunner : Extension
+internal sealed class WorkerRunner : LeasedExtension
 {
+    private const int MaxNamedKeys = 20;
+
     private readonly WorkerWorld _world;
     private readonly KeyReader _reader;
     private readonly WorkerHints _hints;
+    private readonly ShareLog _shareLog;
     private volatile KeyGroup[] _groups = [];
     private volatile WorkerReport _report;
     private GroupBalancer? _balancer;
+    private ReaderLease? _readers;
     private string? _refusal;
-    private Stage _stage;
+    private bool _isOpen;
     private bool _isCompeting;
     private bool _isTickPosted;
     private long _foundedAt = long.MinValue / 2;
@@ -28,20 +32,8 @@ internal sealed class WorkerRunner : Extension
         _world = new WorkerWorld(effects, setup, logger, new WorkerMetrics(Member.Meter, setup.Name));
         _reader = new KeyReader(effects, setup, logger, TakeKeys);
         _hints = new WorkerHints(Member, setup);
+        _shareLog = new ShareLog(_world);
         _report = WorkerReport.Of(setup.Name, _reader, [], trouble: null);
-    }
-
-    private enum Stage
-    {
-        WaitingForMember,
-        Working,
-
-        /// <summary>It begins no run, and waits for those under way.</summary>
-        Stopping,
-
-        /// <summary>It waits until the successors have been told of the releases.</summary>
-        Releasing,
-        Ended,
     }
 
     /// <summary>Any thread may read it, and the keys.</summary>
@@ -49,10 +41,15 @@ internal sealed class WorkerRunner : Extension
 
     public KeyList Keys => _reader.Keys ?? KeyList.Empty;
 
-    public override bool HasUnfinishedWork => _stage is Stage.Stopping or Stage.Releasing;
-
     /// <summary>A worker that does not end is waited for as long as the host waits for its services.</summary>
     public override TimeSpan? FinishTime => Timeout.InfiniteTimeSpan;
+
+    protected override bool IsBusy => _report.Running > 0;
+
+    protected override bool IsReleasing => Leases.Any(lease => lease.IsReleasing);
+
+    private IEnumerable<Lease> Leases =>
+        _readers is null ? [] : _groups.Select(group => group.Lease).Append(_readers.Lease);
 
     /// <summary>Runs the workers until their member stops.</summary>
     public static ExtensionDriver<WorkerRunner> Attach(IMemberContext member, WorkerSetup setup) =>
@@ -66,9 +63,9 @@ internal sealed class WorkerRunner : Extension
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        if (_stage == Stage.WaitingForMember)
+        if (!_isOpen && Stage == StopStage.NotStopping)
         {
-            _stage = Stage.Working;
+            _isOpen = true;
             Open();
             WorkersPage.List(Member, this);
         }
@@ -78,15 +75,18 @@ internal sealed class WorkerRunner : Extension
 
     public override void Tick()
     {
-        if (_stage == Stage.Ended)
+        if (Stage == StopStage.Ended)
         {
             return;
         }
 
-        var obstacle = _stage == Stage.Working ? FindObstacle() : null;
-        Compete(_stage == Stage.Working && obstacle is null && _reader.Keys is not null);
+        var isWorking = _isOpen && Stage == StopStage.NotStopping;
+        var obstacle = isWorking ? FindObstacle() : null;
+        var mayWork = isWorking && obstacle is null;
+        _readers?.Step(_reader, mayWork);
+        Compete(mayWork && _reader.Keys is not null && _readers?.StandsBack == false);
 
-        if (_stage == Stage.Working)
+        if (isWorking)
         {
             _reader.Step();
             _balancer?.Step();
@@ -103,31 +103,42 @@ internal sealed class WorkerRunner : Extension
             Effects.WakeAt(group.DueAt);
         }
 
-        var trouble = _stage == Stage.Working ? _hints.Follow(obstacle, _reader, _groups) : null;
+        var trouble = isWorking ? _hints.Follow(View, obstacle, _reader, _groups) : null;
         _report = WorkerReport.Of(_world.Setup.Name, _reader, _groups, trouble);
         _world.Metrics.Running = _report.Running;
+
+        if (isWorking)
+        {
+            _shareLog.Follow(_report);
+        }
+
         EndIfDone();
     }
 
-    /// <summary>A process that exits does not wait for its workers, because one of them may have called for the exit.</summary>
-    public override void Finish(Ending ending)
+    /// <summary>R22.7: the leases of these workers are not released, but they end with the member.</summary>
+    public override void RanOutOfTime()
     {
-        if (ending == Ending.Stop)
+        var keys = _groups.SelectMany(group => group.Workers.RunningKeys).Order(StringComparer.Ordinal).ToList();
+
+        if (keys.Count > 0)
         {
-            Stop();
+            var named = string.Join(", ", keys.Take(MaxNamedKeys).Select(KeyList.TextOf));
+            var more = keys.Count > MaxNamedKeys ? $" and {keys.Count - MaxNamedKeys} more" : "";
+            WorkerLog.OutliveMember(_world.Logger, keys.Count, _world.Setup.Name, named + more);
         }
     }
 
-    public override void Stop()
+    protected override void Withdraw()
     {
-        if (_stage < Stage.Stopping)
-        {
-            _stage = Stage.Stopping;
-            _reader.Cancel();
-            _hints.Clear();
-        }
-
+        _reader.Cancel();
+        _hints.Clear();
         Tick();
+    }
+
+    protected override void Close()
+    {
+        Leases.ToList().ForEach(lease => lease.Close());
+        _world.Metrics.Stop();
     }
 
     private void Open()
@@ -142,6 +153,9 @@ internal sealed class WorkerRunner : Extension
         {
             _groups = [.. Enumerable.Range(0, KeyList.Groups).Select(Open)];
             _balancer = new GroupBalancer(_world, _groups);
+            var readers = OpenLease(KeyList.Groups);
+            readers.Changed += _ => Effects.Post(TickSoon);
+            _readers = new ReaderLease(_world, readers, _groups);
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {
@@ -149,10 +163,12 @@ internal sealed class WorkerRunner : Extension
         }
     }
 
+    private Lease OpenLease(int number) =>
+        MemberLeases.Of(Member).Open(_world.Setup.Options.LeaseSettingsOf(number), _world.Setup.Clock);
+
     private KeyGroup Open(int group)
     {
-        var setup = _world.Setup;
-        var lease = MemberLeases.Of(Member).Open(setup.Options.LeaseSettingsOf(group), setup.Clock);
+        var lease = OpenLease(group);
         lease.Founded += founding => Effects.Post(() => Founded(founding));
         return new KeyGroup(_world, lease, changed => Effects.Post(() => StepSoon(changed)));
     }
@@ -207,35 +223,6 @@ internal sealed class WorkerRunner : Extension
                 _isTickPosted = false;
                 Tick();
             });
-        }
-    }
-
-    /// <summary>A member that has stopped releases nothing, so only the workers are waited for then.</summary>
-    private void EndIfDone()
-    {
-        if (!HasUnfinishedWork || _report.Running > 0)
-        {
-            return;
-        }
-
-        if (View.Phase == MemberPhase.Stopped || !_groups.Any(group => group.Lease.IsReleasing))
-        {
-            Conclude();
-        }
-        else if (_stage == Stage.Stopping)
-        {
-            _stage = Stage.Releasing;
-            Effects.When(Task.Delay(Lease.MaxReleaseTime, Member.StopClock), _ => Conclude());
-        }
-    }
-
-    private void Conclude()
-    {
-        if (_stage != Stage.Ended)
-        {
-            _stage = Stage.Ended;
-            Array.ForEach(_groups, group => group.Lease.Close());
-            _world.Metrics.Stop();
         }
     }
 

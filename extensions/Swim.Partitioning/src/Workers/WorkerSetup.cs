@@ -17,4 +17,7 @@ internal sealed record WorkerSetup(
 )
 {
     public string Name => Options.Name!;
+
+    /// <summary>The threads on which the application's code begins; null in the virtual cluster, which has only one.</summary>
+    public WorkThreads? Threads { get; init; } = WorkThreads.Shared;
 }

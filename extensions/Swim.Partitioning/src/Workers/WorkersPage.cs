@@ -12,12 +12,15 @@ internal sealed class WorkersPage : IDashboardPage
     public const int MaxRows = 50;
 
     private const int MaxTroubles = 10;
+    private const string Unassigned = "unassigned";
 
     private static readonly Dictionary<string, PageTone> Tones = new()
     {
         ["ok"] = PageTone.Good,
         ["held"] = PageTone.Good,
-        ["waiting"] = PageTone.Warning,
+        [Unassigned] = PageTone.Warning,
+        ["unreachable"] = PageTone.Warning,
+        ["degraded"] = PageTone.Warning,
         [KeyNote.Failing] = PageTone.Bad,
         [KeyNote.Stuck] = PageTone.Bad,
     };
@@ -40,6 +43,9 @@ internal sealed class WorkersPage : IDashboardPage
     private ImmutableList<WorkerRunner> _runners = [];
 
     public string Name => PageName;
+
+    /// <summary>The number of kinds of workers at this member.</summary>
+    public int Kinds => _runners.Count;
 
     public static WorkersPage Of(IMemberContext member) => member.GetOrAdd(_ => new WorkersPage());
 
@@ -94,24 +100,32 @@ internal sealed class WorkersPage : IDashboardPage
     private static JsonObject KindRow(IGrouping<string, Share> kind)
     {
         var reports = kind.Select(share => share.Report).ToList();
-        var keys = reports.Max(report => report.Keys);
         var failing = reports.Sum(report => report.Failing);
-        var waits =
-            reports.Sum(report => report.Held) < keys || reports.Exists(report => report.Trouble is not null);
 
         return new()
         {
             ["name"] = kind.Key,
             ["status"] =
                 failing > 0 ? KeyNote.Failing
-                : waits ? "waiting"
+                : UnassignedOf(kind) > 0 ? Unassigned
+                : reports.Exists(report => report.Trouble is not null) ? "degraded"
                 : "ok",
-            ["keys"] = keys,
+            ["keys"] = KeyCountOf(kind),
             ["running"] = reports.Sum(report => report.Running),
             ["failing"] = failing,
             ["finished"] = reports.Sum(report => report.Finished),
         };
     }
+
+    /// <summary>A member without groups may have an old list.</summary>
+    private static int KeyCountOf(IEnumerable<Share> kind) =>
+        kind.Select(share => share.Report).Max(report => (report.Groups > 0, report.Keys)).Keys;
+
+    /// <summary>While all groups have a member, the counts differ only because the members read the keys at different times.</summary>
+    private static int UnassignedOf(IGrouping<string, Share> kind) =>
+        kind.Sum(share => share.Report.Groups) < KeyList.Groups
+            ? KeyCountOf(kind) - kind.Sum(share => share.Report.Held)
+            : 0;
 
     private static JsonObject ShareRow(Share share) =>
         new()
@@ -131,6 +145,14 @@ internal sealed class WorkersPage : IDashboardPage
             yield return new(
                 PageTone.Bad,
                 $"Of the workers {kind.Key}, {failing} fail or ignore their cancellation."
+            );
+        }
+
+        if (UnassignedOf(kind) is > 0 and var unassigned)
+        {
+            yield return new(
+                PageTone.Warning,
+                $"Of the keys of the workers {kind.Key}, {unassigned} are at no member that answers. That is normal for some seconds after a start, and after the loss of a member."
             );
         }
 
@@ -161,7 +183,7 @@ internal sealed class WorkersPage : IDashboardPage
             .. from share in shares
             from note in share.Report.Notes
             where Matches(note.Key)
-            select new KeyRow(share.Report.Name, note.Key, share.Member, note),
+            select new KeyRow(share.Report.Name, note.Key, share.Member, note.Status, note),
         ];
         var known = noted.Select(row => (row.Name, row.Key)).ToHashSet();
         var others = (
@@ -182,7 +204,7 @@ internal sealed class WorkersPage : IDashboardPage
         return new(
             "keys",
             "Keys",
-            [new("key", "Key"), Kind, Status, Holder, new("error", "Last error", PageColumnKind.Detail)],
+            [new("keyText", "Key"), Kind, Status, Holder, new("error", "Last error", PageColumnKind.Detail)],
             rows
         )
         {
@@ -192,25 +214,28 @@ internal sealed class WorkersPage : IDashboardPage
 
         bool Matches(string key) => key.Contains(text, StringComparison.OrdinalIgnoreCase);
 
-        KeyRow RowOf(WorkerRunner runner, string key) =>
-            new(
-                runner.Report.Name,
-                key,
-                runner.HolderOf(key) is { } holder ? PageMember.Of(request.Snapshot, holder) : null,
-                null
-            );
+        KeyRow RowOf(WorkerRunner runner, string key)
+        {
+            var holder = runner.HolderOf(key) is { } identity ? PageMember.Of(request.Snapshot, identity) : null;
+            var status =
+                holder is null ? Unassigned
+                : shares.Exists(share => share.Member.EndPoint.Equals(holder.EndPoint)) ? "held"
+                : "unreachable";
+            return new(runner.Report.Name, key, holder, status, null);
+        }
     }
 
     private sealed record Share(PageMember Member, WorkerReport Report);
 
-    private sealed record KeyRow(string Name, string Key, PageMember? Member, KeyNote? Note)
+    private sealed record KeyRow(string Name, string Key, PageMember? Member, string State, KeyNote? Note)
     {
         public JsonObject ToJson() =>
             new()
             {
                 ["key"] = Key,
+                ["keyText"] = KeyList.TextOf(Key),
                 ["name"] = Name,
-                ["status"] = Note?.Status ?? (Member is null ? "waiting" : "held"),
+                ["status"] = State,
                 ["member"] = Member?.ToJson(),
                 ["failures"] = Note?.Failures,
                 ["error"] = Note?.Error,

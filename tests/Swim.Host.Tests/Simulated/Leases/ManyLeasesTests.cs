@@ -27,6 +27,21 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    public void Jobs_that_wait_for_the_same_reason_share_an_entry_of_the_log()
+    {
+        var all = Form(3, 60);
+        _cluster.Run(30);
+        var waits = _jobs.SelectMany(job => job.Log.Entries(5)).Select(entry => entry.Message).ToList();
+        Assert.InRange(waits.Count, 2, 6);
+        Assert.All(waits, text => Assert.Matches("(SettleTime\\)|which holds its lease). The same holds for 59 more jobs", text));
+
+        _cluster.Split(all[2]);
+        _cluster.Run(60);
+
+        Assert.Contains("59 more jobs", Assert.Single(_jobs.SelectMany(job => job.Log.Entries(6))).Message);
+    }
+
+    [Fact]
     public void The_names_of_leases_yield_to_the_tags()
     {
         var all = Form(2, 200);

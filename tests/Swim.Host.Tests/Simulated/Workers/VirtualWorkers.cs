@@ -72,7 +72,10 @@ internal sealed class VirtualWorkers(VirtualCluster cluster, int keys)
                 (occasion, stop) => RunAsync(new(machine, process, occasion, cluster.Seconds), stop),
                 new VirtualScheduler(cluster, process) { RingsEarly = true },
                 Log
-            );
+            )
+            {
+                Threads = null,
+            };
             _runners[machine] = WorkerRunner.Attach(process.Context, setup).Shared;
             process.Killed += () =>
                 Running

@@ -121,6 +121,70 @@ public sealed class WorkerKeyTests
         Assert.Contains("read different keys", Assert.Single((await ReadAsync(all, null)).Troubles).Text);
     }
 
+    [Fact]
+    public void A_key_that_differs_only_in_a_lone_surrogate_is_a_change()
+    {
+        _workers.Keys.Add("a\ud800");
+        _workers.Form(1);
+        _workers.Keys[^1] = "a\ud801";
+
+        _cluster.Within(11, () => _workers.AreAllRunning);
+    }
+
+    [Fact]
+    public async Task The_page_warns_of_the_keys_of_a_member_that_does_not_answer()
+    {
+        var all = _workers.Form(3);
+        var key = _workers.Running.First(run => run.Machine == all[2]).Occasion.Key;
+        var page = await ReadAsync(all[..2], key);
+
+        Assert.Equal("unreachable", (string?)RowsOf(page, "keys")[0]["status"]);
+        Assert.Equal("unassigned", (string?)RowsOf(page, "workers")[0]["status"]);
+        Assert.Contains($"{_workers.CountAt(all[2])} are at no member", Assert.Single(page.Troubles).Text);
+    }
+
+    [Fact]
+    public async Task The_page_quotes_a_key_with_blanks_and_calls_running_workers_with_a_trouble_degraded()
+    {
+        _workers.Keys.Add("tenant-7 ");
+        _workers.Read = _ => Listed([.. _workers.Keys, ""]);
+        var page = await ReadAsync(_workers.Form(1), "tenant-7");
+
+        Assert.Equal(["tenant-7", "'tenant-7 '"], RowsOf(page, "keys").Select(row => (string?)row["keyText"]));
+        Assert.Equal("degraded", (string?)RowsOf(page, "workers")[0]["status"]);
+    }
+
+    [Fact]
+    public void The_log_sums_up_the_keys_that_come_and_go()
+    {
+        _workers.Form(1);
+        _cluster.Run(5);
+        _workers.Keys.Clear();
+        _cluster.Run(40);
+
+        Assert.Equal(
+            [
+                "This member now has 60 of the 60 keys of the workers sync, and had 0 before",
+                "This member now has 0 of the 0 keys of the workers sync, and had 60 before",
+            ],
+            _workers.Log.Entries(49).Select(entry => entry.Message)
+        );
+        Assert.Single(_workers.Log.Entries(50));
+    }
+
+    [Fact]
+    public void A_filter_that_chooses_no_member_gives_a_hint_until_it_does()
+    {
+        _workers.Options.Filter = new() { Tags = new Dictionary<string, string> { ["role"] = "sync" } };
+        var all = _cluster.Form(2, prepare: _workers.Prepare);
+        _cluster.Run(15);
+        Assert.Contains("Filter chooses no member", all[0].Hint(SwimHintKind.WorkerTrouble)!.Text);
+
+        all[1].Tag(("role", "sync"));
+        _cluster.Within(40, () => _workers.AreAllRunning);
+        Assert.Null(all[0].Hint(SwimHintKind.WorkerTrouble));
+    }
+
     private static Task<IEnumerable<string?>?> Listed(IEnumerable<string?>? keys) => Task.FromResult(keys);
 
     private static IReadOnlyList<JsonObject> RowsOf(PageContent page, string table) =>

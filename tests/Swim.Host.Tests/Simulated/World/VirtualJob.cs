@@ -94,6 +94,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             {
                 FinishTime = Timeout.InfiniteTimeSpan,
                 File = this,
+                Threads = null,
             };
             _driver = JobRunner.Attach(process.Context, setup);
             process.Killed += Killed;

@@ -19,6 +19,8 @@ type private PageQuery =
         /// What is printed then. Without it, that is an error.
         Unused: string option
         LookUp: string option
+        /// How the user gives that text to the command.
+        Narrowing: string
         /// The only table that is printed as text, if the others do not answer the question.
         Only: string option
         Reveals: bool
@@ -35,6 +37,7 @@ module PageCommands =
             Tables = []
             Unused = None
             LookUp = lookUp
+            Narrowing = "a name"
             Only = None
             Reveals = false
             IsJson = isJson
@@ -80,7 +83,7 @@ module PageCommands =
         | _ when query.IsJson -> Console.Out.WriteLine(json query.Tables page)
         | Some text when not isUsed -> Prose.print text
         | _ ->
-            PageText.lines query.LookUp.IsSome (List.filter isChosen tables) page
+            PageText.lines query.Narrowing query.LookUp.IsSome (List.filter isChosen tables) page
             |> List.iter Console.Out.WriteLine
 
         // A page that could not be read has only the trouble that says so, and a script must not take it for an empty one.

@@ -1,0 +1,81 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>An extension that runs code of the application under leases. At its end it waits for that code, and then for the releases.</summary>
+internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(effects)
+{
+    protected enum StopStage
+    {
+        NotStopping,
+
+        /// <summary>It begins no run, and waits for those under way.</summary>
+        Stopping,
+
+        /// <summary>It waits until the successors have been told of the releases.</summary>
+        Releasing,
+        Ended,
+    }
+
+    public sealed override bool HasUnfinishedWork => Stage is StopStage.Stopping or StopStage.Releasing;
+
+    protected StopStage Stage { get; private set; }
+
+    /// <summary>Whether work is under way that is waited for even after the member has stopped.</summary>
+    protected abstract bool IsBusy { get; }
+
+    /// <summary>Whether the other members have yet to be told of something.</summary>
+    protected abstract bool IsReleasing { get; }
+
+    /// <summary>A process that exits does not wait for a run, because the run itself may have called for the exit.</summary>
+    public sealed override void Finish(Ending ending)
+    {
+        if (ending == Ending.Stop)
+        {
+            End();
+        }
+    }
+
+    public override void Stop() => End();
+
+    /// <summary>Begins no further run, and cancels those under way.</summary>
+    public void End()
+    {
+        Stage = Stage == StopStage.NotStopping ? StopStage.Stopping : Stage;
+        Withdraw();
+    }
+
+    /// <summary>Cancels the runs and gives the leases up. It can be called more than once.</summary>
+    protected abstract void Withdraw();
+
+    /// <summary>Is called once, when nothing is waited for any more.</summary>
+    protected abstract void Close();
+
+    /// <summary>A member that has stopped writes nothing and releases nothing, so only the work is waited for then.</summary>
+    protected void EndIfDone()
+    {
+        if (!HasUnfinishedWork || IsBusy)
+        {
+            return;
+        }
+
+        if (View.Phase == MemberPhase.Stopped || !IsReleasing)
+        {
+            Conclude();
+        }
+        else if (Stage == StopStage.Stopping)
+        {
+            Stage = StopStage.Releasing;
+            Effects.When(Task.Delay(Lease.MaxReleaseTime, Member.StopClock), _ => Conclude());
+        }
+    }
+
+    private void Conclude()
+    {
+        if (Stage != StopStage.Ended)
+        {
+            Stage = StopStage.Ended;
+            Close();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+namespace Swim.Partitioning;
+
+/// <summary>Logs how many keys this member has. Groups come and go one by one, so the changes of a few seconds share one entry.</summary>
+internal sealed class ShareLog(WorkerWorld world)
+{
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(3);
+
+    private int _logged;
+    private long? _dueAt;
+
+    public void Follow(WorkerReport report)
+    {
+        var now = world.Effects.Now.Ticks;
+        _dueAt = report.Held == _logged ? null : _dueAt ?? now + Delay.Ticks;
+
+        if (now >= _dueAt)
+        {
+            WorkerLog.Share(world.Logger, report.Held, report.Keys, report.Name, _logged);
+            (_logged, _dueAt) = (report.Held, null);
+        }
+
+        world.Effects.WakeAt(_dueAt ?? long.MaxValue);
+    }
+}
