@@ -112,11 +112,22 @@ let private sizes: Test =
         let lines = Pages.PageText.lines "a name" true [ table ] table |> List.map _.Trim()
         Expect.equal lines [ "SIZE"; "1023 B"; "1 KiB"; "1.5 KiB"; "1 MiB" ] "the lines"
 
+let private narrowing: Test =
+    testCase "a page that leaves rows out says how to narrow it"
+    <| fun () ->
+        let table =
+            Json.JsonElement.Parse
+                """{ "columns": [ { "field": "key" } ], "rows": [ { "key": "a" } ], "omitted": 7 }"""
+
+        let last = Pages.PageText.lines "--find TEXT" false [ table ] table |> List.last
+        Expect.equal last "7 more are not listed. Narrow the list with --find TEXT." "the last line"
+
 let tests: Test =
     testList
         "output"
         [
             sizes
+            narrowing
             yield! queue
             if OperatingSystem.IsLinux() then
                 long testList "of processes" processes

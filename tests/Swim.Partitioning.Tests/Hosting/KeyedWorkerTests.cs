@@ -72,11 +72,17 @@ public sealed class KeyedWorkerTests
     [InlineData("a\nb", 1000, "Name")]
     [InlineData("a b", 99, "MaxRestartDelay")]
     public void An_odd_option_is_refused(string name, int milliseconds, string option) =>
-        Assert.Throws<ArgumentException>(option, () =>
-            Add(
-                new ServiceCollection().AddSwim(),
-                options => (options.Name, options.MaxRestartDelay) = (name, TimeSpan.FromMilliseconds(milliseconds))
-            )
+        Assert.Throws<ArgumentException>(
+            option,
+            () =>
+                Add(
+                    new ServiceCollection().AddSwim(),
+                    options =>
+                        (options.Name, options.MaxRestartDelay) = (
+                            name,
+                            TimeSpan.FromMilliseconds(milliseconds)
+                        )
+                )
         );
 
     [Fact]

@@ -19,7 +19,9 @@ public sealed class UnrulyCodeTests
             Interlocked.Increment(ref begun);
 
             // A blocked pool would hold up the other tests too.
-            _ = Thread.CurrentThread.IsThreadPoolThread ? Interlocked.Increment(ref onPool) > 0 : stop.WaitHandle.WaitOne();
+            _ = Thread.CurrentThread.IsThreadPoolThread
+                ? Interlocked.Increment(ref onPool) > 0
+                : stop.WaitHandle.WaitOne();
         };
         await using var host = await StartAsync(areJobs, count: 300);
 
@@ -32,7 +34,8 @@ public sealed class UnrulyCodeTests
     {
         var threads = new WorkThreads();
 
-        var used = await Task.WhenAll(Enumerable.Range(0, 10_000).Select(_ => RunAsync())).WaitAsync(Deadline.Token);
+        var used = await Task.WhenAll(Enumerable.Range(0, 10_000).Select(_ => RunAsync()))
+            .WaitAsync(Deadline.Token);
 
         Assert.InRange(used.Distinct().Count(), 1, 200);
 
@@ -89,7 +92,10 @@ public sealed class UnrulyCodeTests
     [InlineData(true, "The job job-0 still runs, but this member stops")]
     public async Task One_that_outlasts_the_stop_of_its_host_is_named(bool isJob, string text)
     {
-        var (begun, released) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        var (begun, released) = (
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously),
+            new TaskCompletionSource()
+        );
         using var shutdown = new CancellationTokenSource();
         _script.Work = stop =>
         {
@@ -138,7 +144,11 @@ public sealed class UnrulyCodeTests
 
             if (areJobs)
             {
-                numbers.ForEach(number => swim.AddClusterJob<Unruly>(job => (job.Name, job.SettleTime) = ($"job-{number}", settleTime)));
+                numbers.ForEach(number =>
+                    swim.AddClusterJob<Unruly>(job =>
+                        (job.Name, job.SettleTime) = ($"job-{number}", settleTime)
+                    )
+                );
             }
             else
             {
@@ -162,7 +172,8 @@ public sealed class UnrulyCodeTests
 
     private sealed class Unruly(Script script) : ISwimKeyedWorker, IClusterJob, IDisposable
     {
-        public Task RunAsync(SwimKeyedWorkerRun run, CancellationToken cancellationToken) => RunAsync(cancellationToken);
+        public Task RunAsync(SwimKeyedWorkerRun run, CancellationToken cancellationToken) =>
+            RunAsync(cancellationToken);
 
         public Task RunAsync(CancellationToken cancellationToken)
         {

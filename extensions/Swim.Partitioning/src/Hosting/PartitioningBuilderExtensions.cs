@@ -279,12 +279,21 @@ public static class PartitioningBuilderExtensions
         services.GetRequiredKeyedService<ClusterOwnership>(name);
 
     /// <summary>A service may save the work of a run when it is disposed, so a run has not succeeded if that fails.</summary>
-    private static Func<CancellationToken, Task> WorkOf<TJob>(IServiceProvider services, string cluster, string name)
+    private static Func<CancellationToken, Task> WorkOf<TJob>(
+        IServiceProvider services,
+        string cluster,
+        string name
+    )
         where TJob : class, IClusterJob
     {
         var logger = services.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance;
         var member = services.GetMemberContext(cluster);
-        return stop => ApplicationCode.RunInScopeAsync(services, scope => scope.GetRequiredService<TJob>().RunAsync(stop), NotDisposed);
+        return stop =>
+            ApplicationCode.RunInScopeAsync(
+                services,
+                scope => scope.GetRequiredService<TJob>().RunAsync(stop),
+                NotDisposed
+            );
 
         void NotDisposed(Exception exception, bool hasSucceeded)
         {

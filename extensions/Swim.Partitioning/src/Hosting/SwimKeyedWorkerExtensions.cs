@@ -67,7 +67,9 @@ public static class SwimKeyedWorkerExtensions
         {
             var logger = services.GetService<ILogger<TWorker>>() ?? NullLogger<TWorker>.Instance;
             var queued = member.CreateLogger(logger);
-            var registered = builder.Services.LastOrDefault(one => one.ServiceType == typeof(TWorker) && !one.IsKeyedService);
+            var registered = builder.Services.LastOrDefault(one =>
+                one.ServiceType == typeof(TWorker) && !one.IsKeyedService
+            );
 
             if (registered?.Lifetime == ServiceLifetime.Singleton)
             {
@@ -89,16 +91,27 @@ public static class SwimKeyedWorkerExtensions
             async Task<KeyList> ReadAsync(CancellationToken stop)
             {
                 var keys = KeyList.Empty;
-                await InScopeAsync(async scope => keys = KeyList.Of(await readKeys(scope, stop).ConfigureAwait(false))).ConfigureAwait(false);
+                await InScopeAsync(async scope =>
+                        keys = KeyList.Of(await readKeys(scope, stop).ConfigureAwait(false))
+                    )
+                    .ConfigureAwait(false);
                 return keys;
             }
 
             Task InScopeAsync(Func<IServiceProvider, Task> work) =>
-                ApplicationCode.RunInScopeAsync(services, work, (exception, _) => WorkerLog.NotDisposed(queued, exception, own.Name!));
+                ApplicationCode.RunInScopeAsync(
+                    services,
+                    work,
+                    (exception, _) => WorkerLog.NotDisposed(queued, exception, own.Name!)
+                );
         }
     }
 
-    private static Task RunAsync<TWorker>(IServiceProvider scope, SwimKeyedWorkerRun run, CancellationToken stop)
+    private static Task RunAsync<TWorker>(
+        IServiceProvider scope,
+        SwimKeyedWorkerRun run,
+        CancellationToken stop
+    )
         where TWorker : class, ISwimKeyedWorker
     {
         scope.GetRequiredService<RunOfScope>().Run = run;

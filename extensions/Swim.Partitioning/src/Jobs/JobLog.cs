@@ -133,9 +133,17 @@ internal static partial class JobLog
     [LoggerMessage(22, LogLevel.Information, "This member is no longer the leader {Leader}: {Reason}")]
     public static partial void NoLongerLeads(ILogger logger, string leader, string reason);
 
-    [LoggerMessage(33, LogLevel.Warning, "The job {Job} still runs, but this member stops and cannot wait any longer. Unless this process ends now, the job may run at two members. Pass its CancellationToken on, or raise HostOptions.ShutdownTimeout")]
+    [LoggerMessage(
+        33,
+        LogLevel.Warning,
+        "The job {Job} still runs, but this member stops and cannot wait any longer. Unless this process ends now, the job may run at two members. Pass its CancellationToken on, or raise HostOptions.ShutdownTimeout"
+    )]
     public static partial void OutlivesMember(ILogger logger, string job);
 
-    [LoggerMessage(34, LogLevel.Warning, "A service of the job {Job} has thrown an exception when it was disposed")]
+    [LoggerMessage(
+        34,
+        LogLevel.Warning,
+        "A service of the job {Job} has thrown an exception when it was disposed"
+    )]
     public static partial void NotDisposed(ILogger logger, Exception exception, string job);
 }

@@ -192,7 +192,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Member.SetHint(kind, Job.Name, text);
     }
 
-    void IJobEffects.LogWait(string reason, bool isWarning) => Jobs.WaitLog.Add(Job, _logger, reason, isWarning);
+    void IJobEffects.LogWait(string reason, bool isWarning) =>
+        Jobs.WaitLog.Add(Job, _logger, reason, isWarning);
 
     void IJobEffects.EndWait(string reason) => Jobs.WaitLog.Withdraw(Job, reason);
 

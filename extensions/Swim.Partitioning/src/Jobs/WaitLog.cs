@@ -24,7 +24,9 @@ internal sealed class WaitLog(TimeProvider clock)
         {
             if (!_entries.TryGetValue(cause, out var entry))
             {
-                entry = new Entry(clock.CreateTimer(_ => Write(cause), null, Delay, Timeout.InfiniteTimeSpan));
+                entry = new Entry(
+                    clock.CreateTimer(_ => Write(cause), null, Delay, Timeout.InfiniteTimeSpan)
+                );
                 _entries[cause] = entry;
             }
 

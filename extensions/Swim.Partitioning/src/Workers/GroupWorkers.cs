@@ -25,6 +25,9 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     private static readonly TimeSpan FirstRestartDelay = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Worker> _workers = [];
+
+    // How long a key that has no worker stays without one. It is zero unless the group is to move.
+    private TimeSpan _restTime;
     private volatile ImmutableHashSet<Run> _runs = [];
 
     public int Running => _runs.Count;
@@ -33,9 +36,6 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
     /// <summary>Whether a worker that was cancelled has yet to end.</summary>
     public bool IsEnding => _runs.Any(run => run.IsCancelled);
-
-    /// <summary>How long a key that has no worker stays without one. It is zero unless the group is to move.</summary>
-    public TimeSpan RestTime { get; private set; }
 
     /// <summary>The keys whose workers ignore their cancellation, as of the last step.</summary>
     public KeyNote[] Stuck { get; private set; } = [];
@@ -62,7 +62,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <summary>Cancels all workers for a move. Those that have returned or failed are remembered, because the group may stay after all.</summary>
     public void Rest(TimeSpan time)
     {
-        RestTime = time;
+        _restTime = time;
 
         foreach (var worker in _workers.Values)
         {
@@ -75,7 +75,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         }
     }
 
-    public void Resume() => RestTime = TimeSpan.Zero;
+    public void Resume() => _restTime = TimeSpan.Zero;
 
     /// <summary>Gives each of these keys a worker, and ends all others. Returns the time of the next step.</summary>
     public long Step(IReadOnlySet<string> keys, long number)
@@ -117,13 +117,9 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <summary>Begins a run if it is time. Returns when the worker must be looked at again.</summary>
     private long Advance(Worker worker)
     {
-        var startAt = Math.Max(worker.StartAt, worker.IdleSince + RestTime.Ticks);
+        var startAt = Math.Max(worker.StartAt, worker.IdleSince + _restTime.Ticks);
 
-        if (
-            worker is { Run: null, HasReturned: false }
-            && Now >= startAt
-            && lease.TryBeginRun(worker.Number)
-        )
+        if (worker is { Run: null, HasReturned: false } && Now >= startAt && lease.TryBeginRun(worker.Number))
         {
             Begin(worker);
         }

@@ -69,7 +69,7 @@ internal sealed class KeyGroup
         if (mayLeave)
         {
             var settleTime = _world.Setup.Options.SettleTime;
-            (_stage, _target, DueAt) = (Stage.Leaving, member, 0);
+            (_stage, _target, _since, DueAt) = (Stage.Leaving, member, _world.Effects.Now.Ticks, 0);
             Workers.Rest(settleTime > ShortestRest ? settleTime : ShortestRest);
         }
 
@@ -88,9 +88,10 @@ internal sealed class KeyGroup
             _target = number is null ? _target : null;
         }
 
-        var wait = _number is not null && _stage == Stage.Placing ? Place(place, TimeSpan.FromTicks(now - _since)) : null;
+        var waited = TimeSpan.FromTicks(now - _since);
+        var wait = _number is not null && _stage == Stage.Placing ? Place(place, waited) : null;
 
-        if (_number is not null && (_stage == Stage.Leaving ? !KeepsLeaving() : wait is null))
+        if (_number is not null && (_stage == Stage.Leaving ? !KeepsLeaving(waited) : wait is null))
         {
             (_stage, _target) = (Stage.Working, null);
             Workers.Resume();
@@ -115,9 +116,9 @@ internal sealed class KeyGroup
 
     /// <summary>
     /// The lease moves when all workers have ended. One may never end, so the others begin here again after a rest, and are cancelled once
-    /// more when it has ended after all. The rest doubles each time, so workers of any speed are all at rest at some point.
+    /// more when it has ended after all. The next rest is as long as the move has taken so far, which has been enough for each of them.
     /// </summary>
-    private bool KeepsLeaving()
+    private bool KeepsLeaving(TimeSpan waited)
     {
         if (Workers.Running == 0)
         {
@@ -133,7 +134,7 @@ internal sealed class KeyGroup
 
         if (mayMove)
         {
-            Workers.Rest(2 * Workers.RestTime);
+            Workers.Rest(waited);
         }
 
         return mayMove;

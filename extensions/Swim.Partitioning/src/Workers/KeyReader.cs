@@ -36,7 +36,9 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
 
     /// <summary>Whether the keys have been the same for so long that all other members must have read them too.</summary>
     public bool IsSteady =>
-        Keys is not null && !HasFailed && effects.Now.Ticks - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
+        Keys is not null
+        && !HasFailed
+        && effects.Now.Ticks - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
 
     public void Step()
     {
@@ -110,7 +112,8 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         var outlook = Keys is null
             ? "so this member takes none"
             : "so this member keeps those that it has read last, or leaves them to members that can read them";
-        var trouble = $"The keys of the workers {setup.Name} cannot be read, {outlook}. {ActiveRun.TextOf(failure)}";
+        var trouble =
+            $"The keys of the workers {setup.Name} cannot be read, {outlook}. {ActiveRun.TextOf(failure)}";
 
         if (trouble != Trouble)
         {

@@ -46,7 +46,10 @@ internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
             Set("keys", reader.Trouble);
         }
 
-        return _texts.GetValueOrDefault("obstacle") ?? _texts.GetValueOrDefault("filter") ?? _texts.GetValueOrDefault("lease") ?? reader.Trouble;
+        return _texts.GetValueOrDefault("obstacle")
+            ?? _texts.GetValueOrDefault("filter")
+            ?? _texts.GetValueOrDefault("lease")
+            ?? reader.Trouble;
     }
 
     public void Clear() => _texts.Keys.ToList().ForEach(subject => Set(subject, null));

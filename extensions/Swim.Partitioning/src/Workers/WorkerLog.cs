@@ -34,11 +34,7 @@ internal static partial class WorkerLog
     [LoggerMessage(44, LogLevel.Warning, "The worker {Worker} for {Key} failed after its cancellation")]
     public static partial void FailedToEnd(ILogger logger, Exception exception, string worker, string key);
 
-    [LoggerMessage(
-        45,
-        LogLevel.Error,
-        "The keys of the workers {Worker} cannot be read. No worker ends because of that"
-    )]
+    [LoggerMessage(45, LogLevel.Error, "The keys of the workers {Worker} cannot be read")]
     public static partial void KeysFailed(ILogger logger, Exception exception, string worker);
 
     [LoggerMessage(
@@ -55,21 +51,45 @@ internal static partial class WorkerLog
     )]
     public static partial void ContinuesAlone(ILogger logger, string worker, int count);
 
-    [LoggerMessage(48, LogLevel.Warning, "This member leaves the workers {Worker} to the others until it can read their keys again, as the others can")]
+    [LoggerMessage(
+        48,
+        LogLevel.Warning,
+        "This member leaves the workers {Worker} to the others until it can read their keys again, as the others can"
+    )]
     public static partial void StandsBack(ILogger logger, string worker);
 
-    [LoggerMessage(49, LogLevel.Information, "This member now has {Count} of the {Keys} keys of the workers {Worker}, and had {Before} before")]
+    [LoggerMessage(
+        49,
+        LogLevel.Information,
+        "This member now has {Count} of the {Keys} keys of the workers {Worker}, and had {Before} before"
+    )]
     public static partial void Share(ILogger logger, int count, int keys, string worker, int before);
 
-    [LoggerMessage(50, LogLevel.Information, "The list of keys of the workers {Worker} is empty, so none of them runs")]
+    [LoggerMessage(
+        50,
+        LogLevel.Information,
+        "The list of keys of the workers {Worker} is empty, so none of them runs"
+    )]
     public static partial void NoKeys(ILogger logger, string worker);
 
-    [LoggerMessage(51, LogLevel.Warning, "{Count} of the workers {Worker} still run, but this member stops and cannot wait any longer. Unless this process ends now, these keys get a second worker: {Keys}. Pass the CancellationToken on, or raise HostOptions.ShutdownTimeout")]
+    [LoggerMessage(
+        51,
+        LogLevel.Warning,
+        "{Count} of the workers {Worker} still run, but this member stops and cannot wait any longer. Unless this process ends now, these keys get a second worker: {Keys}. Pass the CancellationToken on, or raise HostOptions.ShutdownTimeout"
+    )]
     public static partial void OutliveMember(ILogger logger, int count, string worker, string keys);
 
-    [LoggerMessage(52, LogLevel.Warning, "A service of the workers {Worker} has thrown an exception when it was disposed")]
+    [LoggerMessage(
+        52,
+        LogLevel.Warning,
+        "A service of the workers {Worker} has thrown an exception when it was disposed"
+    )]
     public static partial void NotDisposed(ILogger logger, Exception exception, string worker);
 
-    [LoggerMessage(53, LogLevel.Warning, "All keys of the workers {Worker} share one object and its fields, because {Class} is registered as a singleton. Remove that registration, or use AddScoped")]
+    [LoggerMessage(
+        53,
+        LogLevel.Warning,
+        "All keys of the workers {Worker} share one object and its fields, because {Class} is registered as a singleton. Remove that registration, or use AddScoped"
+    )]
     public static partial void IsSingleton(ILogger logger, string worker, string @class);
 }

@@ -118,7 +118,10 @@ internal sealed class WorkerRunner : LeasedExtension
     /// <summary>R22.7: the leases of these workers are not released, but they end with the member.</summary>
     public override void RanOutOfTime()
     {
-        var keys = _groups.SelectMany(group => group.Workers.RunningKeys).Order(StringComparer.Ordinal).ToList();
+        var keys = _groups
+            .SelectMany(group => group.Workers.RunningKeys)
+            .Order(StringComparer.Ordinal)
+            .ToList();
 
         if (keys.Count > 0)
         {

@@ -216,7 +216,9 @@ internal sealed class WorkersPage : IDashboardPage
 
         KeyRow RowOf(WorkerRunner runner, string key)
         {
-            var holder = runner.HolderOf(key) is { } identity ? PageMember.Of(request.Snapshot, identity) : null;
+            var holder = runner.HolderOf(key) is { } identity
+                ? PageMember.Of(request.Snapshot, identity)
+                : null;
             var status =
                 holder is null ? Unassigned
                 : shares.Exists(share => share.Member.EndPoint.Equals(holder.EndPoint)) ? "held"

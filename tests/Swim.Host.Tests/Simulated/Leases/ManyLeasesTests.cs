@@ -33,7 +33,11 @@ public sealed class ManyLeasesTests
         _cluster.Run(30);
         var waits = _jobs.SelectMany(job => job.Log.Entries(5)).Select(entry => entry.Message).ToList();
         Assert.InRange(waits.Count, 2, 6);
-        Assert.All(waits, text => Assert.Matches("(SettleTime\\)|which holds its lease). The same holds for 59 more jobs", text));
+        Assert.All(
+            waits,
+            text =>
+                Assert.Matches("(SettleTime\\)|which holds its lease). The same holds for 59 more jobs", text)
+        );
 
         _cluster.Split(all[2]);
         _cluster.Run(60);

@@ -12,7 +12,10 @@ public sealed class KeyOutageTests
     [InlineData(2, 1)]
     [InlineData(3, 1)]
     [InlineData(3, 2)]
-    public void Members_that_cannot_read_leave_their_keys_to_one_that_can_until_they_can_again(int size, int failing)
+    public void Members_that_cannot_read_leave_their_keys_to_one_that_can_until_they_can_again(
+        int size,
+        int failing
+    )
     {
         var all = _workers.Form(size);
         _workers.Read = machine => machine.Number <= failing ? throw new IOException("No database") : null;
@@ -71,7 +74,10 @@ public sealed class KeyOutageTests
         _workers.Read = _ => throw new IOException($"Error {Math.Min(++readings, 5)}");
         _cluster.Run(200);
 
-        Assert.Equal(["Error 1", "Error 5"], _workers.Log.Entries(45).Select(entry => entry.Exception!.Message));
+        Assert.Equal(
+            ["Error 1", "Error 5"],
+            _workers.Log.Entries(45).Select(entry => entry.Exception!.Message)
+        );
         Assert.EndsWith("Error 5", member.Hint(SwimHintKind.WorkerTrouble)!.Text);
     }
 }

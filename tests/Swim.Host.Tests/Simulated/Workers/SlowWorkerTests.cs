@@ -23,7 +23,10 @@ public sealed class SlowWorkerTests
     [Fact]
     public void A_group_moves_although_its_workers_end_far_apart_and_none_that_has_returned_runs_again_here()
     {
-        var places = _workers.Keys.GroupBy(KeyList.GroupOf).SelectMany(group => group.Index()).ToDictionary(one => one.Item, one => one.Index);
+        var places = _workers
+            .Keys.GroupBy(KeyList.GroupOf)
+            .SelectMany(group => group.Index())
+            .ToDictionary(one => one.Item, one => one.Index);
         _workers.CancelSeconds = key => places[key] == 0 ? 45 : 15;
         var first = _workers.Form(1)[0];
         var returned = _workers.Keys.FindAll(key => places[key] == 2);
@@ -32,7 +35,10 @@ public sealed class SlowWorkerTests
         _cluster.Run(125);
 
         Assert.InRange(_workers.CountAt(second), 280, 320);
-        Assert.All(returned, key => Assert.Single(_workers.History, run => run.Machine == first && run.Occasion.Key == key));
+        Assert.All(
+            returned,
+            key => Assert.Single(_workers.History, run => run.Machine == first && run.Occasion.Key == key)
+        );
     }
 
     [Fact]
@@ -41,7 +47,7 @@ public sealed class SlowWorkerTests
         var firsts = _workers.Keys.DistinctBy(KeyList.GroupOf).ToHashSet();
         _workers.CancelSeconds = key => firsts.Contains(key) ? 50 : 35;
         var second = _workers.Add(_workers.Form(1));
-        _cluster.Run(220);
+        _cluster.Run(150);
 
         Assert.True(_workers.AreAllRunning);
         Assert.InRange(_workers.CountAt(second), 280, 320);
@@ -53,8 +59,8 @@ public sealed class SlowWorkerTests
         _workers.Form(3);
         var run = _workers["tenant-7"];
         _workers.CancelSeconds = key => key == "tenant-7" ? 1e6 : 0;
-        run.Process.Stop();
-        _cluster.Within(60, () => !run.Machine.IsRunning);
+        run.Process.DisposeNode();
+        _cluster.Within(10, () => !run.Machine.IsRunning);
         var endedAt = _cluster.Seconds;
 
         Assert.Contains("second worker: tenant-7.", Assert.Single(_workers.Log.Entries(51)).Message);

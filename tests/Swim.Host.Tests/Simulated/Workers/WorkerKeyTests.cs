@@ -150,7 +150,10 @@ public sealed class WorkerKeyTests
         _workers.Read = _ => Listed([.. _workers.Keys, ""]);
         var page = await ReadAsync(_workers.Form(1), "tenant-7");
 
-        Assert.Equal(["tenant-7", "'tenant-7 '"], RowsOf(page, "keys").Select(row => (string?)row["keyText"]));
+        Assert.Equal(
+            ["tenant-7", "'tenant-7 '"],
+            RowsOf(page, "keys").Select(row => (string?)row["keyText"])
+        );
         Assert.Equal("degraded", (string?)RowsOf(page, "workers")[0]["status"]);
     }
 

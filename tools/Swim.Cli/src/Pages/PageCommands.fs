@@ -231,4 +231,6 @@ module PageCommands =
         | None -> listAsync agent isJson stop
         | Some name when name = "" || name.Contains '.' ->
             Fail.usage $"'{name}' is not the name of a page; type swim page to list the pages"
-        | Some name -> showAsync agent { query name lookUp isJson with Reveals = reveals } stop
+        | Some name ->
+            let page = { query name lookUp isJson with Narrowing = "--find TEXT"; Reveals = reveals }
+            showAsync agent page stop

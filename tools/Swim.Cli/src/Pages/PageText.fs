@@ -119,7 +119,12 @@ module PageText =
     let private sentence (text: string) : string list =
         if text = "" then [] else Prose.wrapIn (Prose.width ()) 2 (Printable.text text)
 
-    let private table (narrowing: string) (isFirst: bool) (showsAll: bool) (table: JsonElement) : string list =
+    let private table
+        (narrowing: string)
+        (isFirst: bool)
+        (showsAll: bool)
+        (table: JsonElement)
+        : string list =
         match PageField.items "rows" table with
         | [] -> sentence (PageField.text "emptyText" table)
         | rows ->
@@ -137,7 +142,8 @@ module PageText =
                 yield! grid table shown
 
                 if missing > 0 then
-                    yield! sentence $"{missing} more are not listed. Narrow the list with {narrowing}{advice}."
+                    yield!
+                        sentence $"{missing} more are not listed. Narrow the list with {narrowing}{advice}."
             ]
 
     /// The troubles of a page, or of its entry in the list of pages.
@@ -160,12 +166,19 @@ module PageText =
 
     /// The lines of a page: its troubles first, and then the chosen tables, with an empty line between the parts.
     /// `narrowing` is what the user can add to the command to get fewer rows.
-    let lines (narrowing: string) (showsAll: bool) (tables: JsonElement list) (page: JsonElement) : string list =
+    let lines
+        (narrowing: string)
+        (showsAll: bool)
+        (tables: JsonElement list)
+        (page: JsonElement)
+        : string list =
         let isShown (one: JsonElement) =
             not (PageField.items "rows" one).IsEmpty || PageField.text "emptyText" one <> ""
 
         let parts =
-            tables |> List.filter isShown |> List.mapi (fun index -> table narrowing (index = 0) showsAll)
+            tables
+            |> List.filter isShown
+            |> List.mapi (fun index -> table narrowing (index = 0) showsAll)
 
         (troubles page @ gaps page) :: parts
         |> List.filter (List.isEmpty >> not)
