@@ -27,6 +27,10 @@ public sealed class UnrulyCodeTests
 
         await Deadline.UntilAsync(() => begun == 300, () => $"{begun} have begun");
         Assert.Equal(0, onPool);
+        Assert.Equal(
+            areJobs ? "300 jobs" : "0 jobs, and 1 kind of workers",
+            (await host.HealthAsync("swim-jobs")).Description
+        );
     }
 
     [Fact]

@@ -62,10 +62,12 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
         }
 
         troubles.AddRange(waits);
+        var kinds = WorkersPage.Of(member).Kinds;
+        var workers = kinds == 0 ? "" : $", and {PageDocument.Counted(kinds, "kind")} of workers";
 
         return troubles.Count > 0
             ? new HealthCheckResult(failureStatus, PrintableText.Of(Describe(troubles)), data: data)
-            : HealthCheckResult.Healthy(PageDocument.Counted(jobs.Length, "job"), data);
+            : HealthCheckResult.Healthy(PageDocument.Counted(jobs.Length, "job") + workers, data);
     }
 
     private static string Describe(List<string> troubles) =>

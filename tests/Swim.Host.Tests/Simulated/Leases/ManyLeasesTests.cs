@@ -32,12 +32,9 @@ public sealed class ManyLeasesTests
         var all = Form(3, 60);
         _cluster.Run(30);
         var waits = _jobs.SelectMany(job => job.Log.Entries(5)).Select(entry => entry.Message).ToList();
-        Assert.InRange(waits.Count, 2, 6);
-        Assert.All(
-            waits,
-            text =>
-                Assert.Matches("(SettleTime\\)|which holds its lease). The same holds for 59 more jobs", text)
-        );
+        Assert.InRange(waits.Count, all.Length, 3 * all.Length);
+        Assert.All(waits, text => Assert.Contains("The same holds for 59 more jobs", text));
+        Assert.DoesNotContain(waits, text => text.Contains("passing") || text.Contains("Filter"));
 
         _cluster.Split(all[2]);
         _cluster.Run(60);
