@@ -71,6 +71,12 @@ public sealed class BoundTests
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.
         "JobLock.cs: Handle.DisposeAsync()",
         "JobWork.cs: work",
+        "ApplicationCode.cs: work()",
+        "ApplicationCode.cs: work(scope.ServiceProvider)",
+        // A further thread starts whenever none is free.
+        "GroupWorkers.cs: threads",
+        "JobWork.cs: threads",
+        "KeyReader.cs: threads",
     ];
 
     [Fact]
