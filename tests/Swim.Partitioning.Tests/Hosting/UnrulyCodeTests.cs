@@ -34,6 +34,23 @@ public sealed class UnrulyCodeTests
     }
 
     [Fact]
+    public async Task Each_run_that_blocks_gets_a_thread_of_its_own()
+    {
+        var threads = new WorkThreads();
+        using var all = new Barrier(50);
+
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => RunAsync())).WaitAsync(Deadline.Token);
+
+        Assert.Equal(1, all.CurrentPhaseNumber);
+
+        async Task RunAsync()
+        {
+            await threads;
+            all.SignalAndWait(Deadline.Token);
+        }
+    }
+
+    [Fact]
     public async Task Quick_runs_share_a_few_threads()
     {
         var threads = new WorkThreads();
