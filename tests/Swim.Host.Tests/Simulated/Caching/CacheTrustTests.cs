@@ -87,7 +87,7 @@ public sealed class CacheTrustTests : CacheTest
         caches[2].Process.Pause(100);
         Cluster.Network.HasStreams = true;
         Read(60);
-        Assert.Contains("cannot be heard", caches[0].Log.Entries(1)[^1].Message);
+        Assert.Contains("cannot be heard", caches[0].Backplane.Report().Doubt);
     }
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class CacheTrustTests : CacheTest
         caches[2].Machine.KillSidecar();
         Read(15);
         Assert.NotEqual(Fate.Ended, caches[0].Process.Messages.Logic.FateOf(caches[2].Machine.Identity));
-        Assert.NotEmpty(caches[0].Log.Entries(1));
+        Assert.NotEmpty(caches[0].Clearings);
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class CacheTrustTests : CacheTest
             Cluster.Run(10);
             Assert.False(reader.Has(Price));
             Assert.Single(reader.Log.Entries(3));
-            Assert.Contains("cannot be heard", reader.Log.Entries(1)[^1].Message);
+            Assert.Contains("cannot be heard", reader.Backplane.Report().Doubt);
         }
 
         Cluster.Network.Heal();
@@ -258,7 +258,7 @@ public sealed class CacheTrustTests : CacheTest
 
     [Theory]
     [InlineData(true, 0)]
-    [InlineData(false, 5)]
+    [InlineData(false, 6)]
     public void An_only_instance_trusts_its_memory_unless_its_seed_is_silent(bool isRefused, int clearings)
     {
         var seed = Cluster.Add();

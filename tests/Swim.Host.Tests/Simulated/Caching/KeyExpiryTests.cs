@@ -11,11 +11,9 @@ public sealed class KeyExpiryTests : CacheTest
     public void R21_2_Each_key_is_loaded_once_in_MaxStaleTime_and_each_second_has_about_the_same_load()
     {
         var (one, other) = LoseOneOfThree();
-        var loads = Enumerable
-            .Range(0, 31)
-            .Select(_ => (One: LoadAll(one), Other: LoadAll(other, 1)))
-            .Skip(1)
-            .ToList();
+        LoadAll(one);
+        LoadAll(other, 1);
+        var loads = Enumerable.Range(0, 30).Select(_ => (One: LoadAll(one), Other: LoadAll(other, 1))).ToList();
 
         Assert.Equal(3 * Keys, loads.Sum(second => second.One.Count));
         Assert.All(loads, second => Assert.InRange(second.One.Count, Keys / 25, Keys / 5));
