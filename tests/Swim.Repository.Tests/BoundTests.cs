@@ -34,7 +34,6 @@ public sealed class BoundTests
         "JobRunner.cs: driver.Shared._ended.Task",
         "SwimNode.cs: _readers.FirstActive",
         "SwimService.Sharing.cs: _started.Task",
-        "ChannelSocket.cs: _socket!.ReceiveAsync(_connection.Frames.Room)",
         "ServiceDirectory.cs: _started.Task",
         // The loop answers each request that it took, also when it stops.
         "NodeLoop.cs: result.Task",
@@ -43,9 +42,7 @@ public sealed class BoundTests
         // What is waited for has a token or a timeout of its own.
         "RemovalSender.cs: publishing",
         "ReportedJobs.cs: fetch(member)",
-        "ClosedPorts.cs: socket.ReceiveAsync(newbyte[1],timeout)",
         "SwimService.Stopping.cs: finishing",
-        "ClosedPorts.cs: Task.WhenAll(checks)",
         "ClusterHybridCache.Changes.cs: change",
         "ClusterHybridCache.Changes.cs: removing",
         "ClusterHybridCache.Changes.cs: room",

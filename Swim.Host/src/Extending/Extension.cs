@@ -36,8 +36,14 @@ internal interface IExtensionEffects
     /// <summary>Runs a callback in a later turn, in the order of the calls.</summary>
     void Post(Action callback);
 
-    /// <summary>Runs work soon, outside of any turn. Code of the application, such as what awaits a task, must only run in this way.</summary>
+    /// <summary>Runs work on the thread pool, outside of any turn. Code of the application, such as what awaits a task, must only run in this way.</summary>
     void Defer(Action work);
+
+    /// <summary>
+    /// Uses files outside of any turn and without the thread pool, for work that other members wait for. The work must not throw, nor run code
+    /// of the application. Its end comes in a later turn.
+    /// </summary>
+    void UseFiles(Action work, Action ended);
 
     /// <inheritdoc cref="IScheduler.Cancel"/>
     void Cancel(CancellationTokenSource source);
@@ -45,7 +51,8 @@ internal interface IExtensionEffects
 
 /// <summary>
 /// The logic of a feature, without I/O, locks or clocks. Its <see cref="ExtensionDriver{T}"/> calls it in turns, one at a time. Slow work
-/// runs outside, and its end comes back in a later turn.
+/// runs outside, and its end comes back in a later turn. Turns run on a thread of the member (R20.13), so they must neither run code of the
+/// application nor complete a task whose continuations run at once.
 /// </summary>
 internal abstract class Extension(IExtensionEffects effects)
 {
@@ -112,7 +119,7 @@ internal abstract class Extension(IExtensionEffects effects)
 /// <summary>Turns operations that take time into callbacks, which run in a later turn of the extension. Any thread may call these.</summary>
 internal static class ExtensionEffects
 {
-    /// <summary>Calls back when a task has ended, with its exception or with null.</summary>
+    /// <summary>Calls back when a task has ended, with its exception or with null. Most tasks end on the thread pool, and are late if that is.</summary>
     public static void When(this IExtensionEffects effects, Task task, Action<Exception?> ended) =>
         _ = task.ContinueWith(
             _ => effects.Post(() => ended(FailureOf(task))),
@@ -136,14 +143,7 @@ internal static class ExtensionEffects
         ReadOnlyMemory<byte> payload,
         TimeSpan? timeout,
         Action<CallEnd> ended
-    )
-    {
-        var call = effects.Topic.CallAsync(to, payload, timeout, CancellationToken.None);
-        effects.When(
-            call,
-            failure => ended(failure is null ? new CallEnd(call.Result, null) : new CallEnd(null, failure))
-        );
-    }
+    ) => effects.Topic.Transmit(new(RecordKind.Call, to, payload) { Timeout = timeout }, effects.Post, ended);
 
     /// <summary>Sends a message to one member, and calls back only if it is not accepted.</summary>
     public static void Send(
@@ -151,29 +151,22 @@ internal static class ExtensionEffects
         NodeIdentity to,
         ReadOnlyMemory<byte> payload,
         Action<Exception>? failed = null
-    ) => effects.WhenFailed(effects.Topic.SendAsync(to, payload), failed);
+    ) => effects.Transmit(new(RecordKind.Sent, to, payload), failed);
 
     /// <summary>Sends a message to all subscribers, and calls back only if it is not accepted.</summary>
     public static void Publish(
         this IExtensionEffects effects,
         ReadOnlyMemory<byte> payload,
         Action<Exception>? failed = null
-    ) => effects.WhenFailed(effects.Topic.PublishAsync(payload), failed);
+    ) => effects.Transmit(new(RecordKind.Published, default, payload), failed);
 
-    private static void WhenFailed(
-        this IExtensionEffects effects,
-        ValueTask sending,
-        Action<Exception>? failed
-    )
+    private static void Transmit(this IExtensionEffects effects, TopicMessage message, Action<Exception>? failed)
     {
-        if (!sending.IsCompletedSuccessfully)
-        {
-            effects.When(sending.AsTask(), Ended);
-        }
+        effects.Topic.Transmit(message, effects.Post, Ended);
 
-        void Ended(Exception? failure)
+        void Ended(CallEnd end)
         {
-            if (failure is not null)
+            if (end.Failure is { } failure)
             {
                 failed?.Invoke(failure);
             }

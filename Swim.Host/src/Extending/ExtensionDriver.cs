@@ -19,7 +19,9 @@ internal interface IExtensionDriver
 
 /// <summary>What a driver gets from its member.</summary>
 /// <param name="Member">The context.</param>
-/// <param name="Scheduler">Runs the turns that no caller takes itself.</param>
+/// <param name="Scheduler">Runs the code of the application.</param>
+/// <param name="Thread">Runs the turns that no caller takes itself. An extension with a topic has its own, so that no other can delay it.</param>
+/// <param name="FileThread">Waits for the disk.</param>
 /// <param name="Clock">The time of the extension.</param>
 /// <param name="Logger">The log of the member.</param>
 /// <param name="Topic">The use of the topic; null for none.</param>
@@ -28,6 +30,8 @@ internal interface IExtensionDriver
 internal sealed record DriverSetup(
     IMemberContext Member,
     IScheduler Scheduler,
+    IOwnThread Thread,
+    IOwnThread FileThread,
     TimeProvider Clock,
     ILogger Logger,
     TopicUse? Topic,
@@ -37,13 +41,13 @@ internal sealed record DriverSetup(
 
 /// <summary>
 /// Drives an <see cref="Extension"/>, in production and in the virtual cluster alike. Callers, the timer and one worker take turns under one
-/// lock. The worker runs on the scheduler while callbacks, changes or messages wait, and gives up the lock after each of them.
+/// lock. The worker runs on a thread of the member while callbacks, changes or messages wait, and gives up the lock after each of them.
 /// </summary>
 internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, IDisposable
     where T : Extension
 {
-    // After so many turns the worker lets other work of the scheduler run.
-    private const int MaxTurnsInRow = 256;
+    // After so many turns the worker lets the timers and the other work of its thread run.
+    private const int MaxTurnsInRow = 16;
 
     private const long MinSleep = TimeSpan.TicksPerSecond;
 
@@ -70,7 +74,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _setup = setup;
         _work = Work;
         _tell = TellChange;
-        _timer = new TurnTimer(setup.Clock, Ring);
+        _timer = new TurnTimer(setup.Clock, setup.Thread, Ring);
         Now = _timer.Now;
         using var turn = Enter();
         _topic = setup.Topic is { } topic ? setup.Subscribe(topic, Wake) : null;
@@ -134,6 +138,13 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     }
 
     public void Defer(Action work) => _setup.Scheduler.Post(work);
+
+    public void UseFiles(Action work, Action ended) =>
+        _setup.FileThread.Post(() =>
+        {
+            work();
+            Post(ended);
+        });
 
     public void Cancel(CancellationTokenSource source) => _setup.Scheduler.Cancel(source);
 
@@ -217,7 +228,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     {
         if (Interlocked.Increment(ref _wakes) == 1)
         {
-            _setup.Scheduler.Post(_work);
+            _setup.Thread.Post(_work);
         }
     }
 
@@ -234,7 +245,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
             }
         }
 
-        _setup.Scheduler.Post(_work);
+        _setup.Thread.Post(_work);
     }
 
     /// <summary>Returns false if nothing was waiting.</summary>
@@ -319,7 +330,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         }
     }
 
-    /// <summary>An exception on the scheduler would end the process. It can come from the application, for example from a listener of a metric.</summary>
+    /// <summary>An exception on a thread of the member would end the process. It can come from the application, for example from a listener of a metric.</summary>
     private void Fail(Exception exception)
     {
         // Otherwise the other members would wait for answers that never come.

@@ -16,7 +16,8 @@ internal sealed record TopicUse(string Name)
 
 /// <summary>
 /// The messages of one extension. Any thread may use it, and it never takes the driver's lock, so a hot path can send without a turn. The
-/// tasks fail with <see cref="SwimMessageException"/>, or with <see cref="ObjectDisposedException"/> once the member has stopped.
+/// tasks complete on the thread pool, so the application may await them. They fail with <see cref="SwimMessageException"/>, or with
+/// <see cref="ObjectDisposedException"/> once the member has stopped.
 /// </summary>
 internal interface ITopic
 {
@@ -41,6 +42,9 @@ internal interface ITopic
     /// <exception cref="SwimMessageException">It is the first call, and the offer has no room for the capability.</exception>
     void Show(string capability, string[] aliases);
 
+    /// <inheritdoc cref="NodeMessenger.Transmit"/>
+    void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended);
+
     /// <summary>Sends to all subscribers, including this one. Until the member has joined, the message waits.</summary>
     ValueTask PublishAsync(ReadOnlyMemory<byte> payload);
 
@@ -63,6 +67,19 @@ internal interface ITopicReader : ITopic, IDisposable
 
     /// <summary>Returns null if no message waits. The driver is then woken by the next one, by a return, and when the topic becomes ready.</summary>
     SwimMessage? Take();
+}
+
+/// <summary>A send, a publish or a call of an extension.</summary>
+/// <param name="Kind">Which of the three it is.</param>
+/// <param name="To">Its receiver, unless it is a publish.</param>
+/// <param name="Payload">Its content.</param>
+internal readonly record struct TopicMessage(RecordKind Kind, MessageTarget To, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>Its name, if that is an alias of an older member; null for that of the topic.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Null for that of the options.</summary>
+    public TimeSpan? Timeout { get; init; }
 }
 
 /// <summary>How a call to another member has ended.</summary>

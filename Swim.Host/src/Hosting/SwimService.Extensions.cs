@@ -24,7 +24,7 @@ internal sealed partial class SwimService
             services.GetService<IMeterFactory>(),
             name.Length == 0 ? null : name,
             (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>(),
-            new PoolScheduler()
+            new ThreadScheduler()
         );
 
         lock (_creation)

@@ -24,6 +24,9 @@ internal abstract class Feature
     /// <summary>The instance has accepted a packet, which came as a datagram or over a stream.</summary>
     public virtual void Accepted(ReadOnlySpan<byte> packet) { }
 
+    /// <summary>A datagram has brought a segment of a channel, which the instance does not get (R20.14).</summary>
+    public virtual void Carried(ChannelSegment segment) { }
+
     /// <summary>An Announce arrived while the member is Idle. Returns true if the feature answered it, and the instance is not to get it.</summary>
     public virtual bool InterceptsAnnounce(NodeIdentity sender, PacketChannel channel) => false;
 

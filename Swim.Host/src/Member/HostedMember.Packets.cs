@@ -72,6 +72,22 @@ internal sealed partial class HostedMember : IGuardedMember
     public void AnnounceOverStream(NodeIdentity seed) =>
         Instance.Announce(seed, new Route(this, Announces.OverStreams));
 
+    public void SendSegment(NodeIdentity destination, ChannelSegment segment)
+    {
+        if (!IsStopped)
+        {
+            Send(destination, Guard.Wrap(destination, segment.ToPacket(), PacketChannel.Datagram), null);
+        }
+    }
+
+    private void Carry(ChannelSegment segment)
+    {
+        foreach (var feature in Admits(segment.Sender, OutsiderRole.Advertised) ? _features : [])
+        {
+            feature.Carried(segment);
+        }
+    }
+
     private SwimError Open(ReadOnlySpan<byte> envelope, NodeIdentity source, StreamConnection? connection)
     {
         var error = Guard.Open(envelope, source, connection, out var packet);
@@ -90,6 +106,12 @@ internal sealed partial class HostedMember : IGuardedMember
 
     public SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
+        if (connection is null && !Guard.IsOff && ChannelSegment.Read(packet) is { } segment)
+        {
+            Carry(segment);
+            return SwimError.None;
+        }
+
         if (Instance.ConnectionState == ConnectionState.Idle && IsIntercepted(packet, connection))
         {
             return SwimError.None;

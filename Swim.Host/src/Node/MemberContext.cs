@@ -38,6 +38,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     private readonly ConcurrentDictionary<Type, Lazy<object>> _shared = [];
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IScheduler _scheduler;
+    private readonly IOwnThread _fileThread;
     private IContextMember? _attached;
     private volatile IContextMember? _member;
     private volatile bool _isStopped;
@@ -46,12 +47,17 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     public MemberContext(MemberSetup setup, HostStart? hostStart = null)
     {
         _scheduler = setup.Scheduler;
+        _fileThread = _scheduler.CreateThread("Swim files");
+        SharedThread = _scheduler.CreateThread("Swim extensions");
         HostStart = hostStart ?? new HostStart(() => setup.Logger);
         Meter = new MemberMeter(setup.Meters, setup.NodeName);
         Messenger = new NodeMessenger(setup, Meter, HostStart);
     }
 
     public NodeMessenger Messenger { get; }
+
+    /// <summary>The thread of all extensions without a topic, of which there may be thousands.</summary>
+    public IOwnThread SharedThread { get; }
 
     public MemberMeter Meter { get; }
 
@@ -94,7 +100,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     public static MemberContext OfForeign(ISwimCluster cluster)
     {
         var options = new SwimNodeOptions { BindEndPoint = new(IPAddress.Any, 0) };
-        var context = new MemberContext(MemberSetup.Of(options, new PoolScheduler()));
+        var context = new MemberContext(MemberSetup.Of(options, new ThreadScheduler()));
         context._attached = new ForeignMember(cluster, context.Stop);
         context.Start(cluster);
         return context;
@@ -105,7 +111,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     {
         _attached = member;
         Meter.Follow(member.Options.MeterFactory, member.Options.NodeName);
-        Messenger.Attach(member.Parts, member.Post, dial);
+        Messenger.Attach(member, dial);
     }
 
     /// <summary>Shows the member to its extensions.</summary>
@@ -181,6 +187,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         var setup = new DriverSetup(
             this,
             _scheduler,
+            topic is null ? SharedThread : _scheduler.CreateThread($"Swim {topic.Name}"),
+            _fileThread,
             clock ?? Clock,
             Messenger.Logger,
             topic,

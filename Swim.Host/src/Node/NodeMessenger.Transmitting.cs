@@ -28,47 +28,57 @@ internal sealed partial class NodeMessenger
         CancellationToken cancellationToken
     )
     {
-        var isCall = kind == RecordKind.Call;
-        var operation =
-            isCall ? "call"
-            : kind == RecordKind.Sent ? "send"
-            : "publish";
-        using var span = IsReserved(name) ? null : MessageTelemetry.StartSending(operation, name, isCall);
+        using var span = StartSpan(kind, name);
         long? began = Telemetry.MeasuresTime ? Clock.GetTimestamp() : null;
         Exception? failure = null;
 
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var callId = isCall ? Interlocked.Increment(ref _lastCallId) : 0;
-            var record = ChannelRecords.Message(kind, callId, name, CurrentTrace(), payload.Span);
-
+            var transmission = Prepare(kind, target, name, payload);
             var ending = target.Resolver is { } resolver
-                ? TransmitToChosenAsync(
-                    resolver,
-                    new(kind, default, name, callId, record),
-                    timeout,
-                    cancellationToken
-                )
-                : TransmitOnceAsync(new(kind, target, name, callId, record), timeout, cancellationToken);
+                ? TransmitToChosenAsync(resolver, transmission, timeout, cancellationToken)
+                : TransmitOnceAsync(transmission, timeout, cancellationToken);
             return await ending.ConfigureAwait(false);
         }
         catch (Exception exception)
         {
             failure = exception;
-            span?.SetStatus(ActivityStatusCode.Error, exception.Message)
-                .SetTag("error.type", ErrorType(exception));
             throw;
         }
         finally
         {
-            Telemetry.Sent(
-                operation,
-                name,
-                ErrorType(failure),
-                began is { } at ? Clock.GetElapsedTime(at) : default
-            );
+            Count(kind, name, began, span, failure);
         }
+    }
+
+    private static string OperationOf(RecordKind kind) =>
+        kind switch
+        {
+            RecordKind.Call => "call",
+            RecordKind.Sent => "send",
+            _ => "publish",
+        };
+
+    private static Activity? StartSpan(RecordKind kind, string name) =>
+        IsReserved(name) ? null : MessageTelemetry.StartSending(OperationOf(kind), name, kind == RecordKind.Call);
+
+    private Transmission Prepare(RecordKind kind, MessageTarget target, string name, ReadOnlyMemory<byte> payload)
+    {
+        var callId = kind == RecordKind.Call ? Interlocked.Increment(ref _lastCallId) : 0;
+        var record = ChannelRecords.Message(kind, callId, name, CurrentTrace(), payload.Span);
+        return new Transmission(kind, target, name, callId, record);
+    }
+
+    private void Count(RecordKind kind, string name, long? began, Activity? span, Exception? failure)
+    {
+        if (failure is not null)
+        {
+            span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", ErrorType(failure));
+        }
+
+        var duration = began is { } at ? Clock.GetElapsedTime(at) : default;
+        Telemetry.Sent(OperationOf(kind), name, ErrorType(failure), duration);
     }
 
     private async ValueTask<ReadOnlyMemory<byte>> TransmitOnceAsync(

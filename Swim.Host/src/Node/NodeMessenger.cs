@@ -34,11 +34,12 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     public Task Used => _used.Task;
 
     /// <summary>Gives it the member that has just started.</summary>
-    /// <param name="parts">The member.</param>
-    /// <param name="post">Has the member's loop do something.</param>
+    /// <param name="member">The member.</param>
     /// <param name="dial">Connects to another member.</param>
-    public void Attach(AssembledMember parts, Action<Action> post, Dialer dial)
+    public void Attach(OwnMember member, Dialer dial)
     {
+        var parts = member.Parts;
+        var post = member.Post;
         var feed = parts.MessengerFeed;
         var instance = parts.Member.Instance;
         _feed = feed;
@@ -47,7 +48,8 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         Driver.Attach(
             dial,
             offer => post(() => feed.Declare(offer)),
-            closure => post(() => parts.EndWatch.Examine(closure))
+            closure => post(() => parts.EndWatch.Examine(closure)),
+            member.SendSegment
         );
 
         lock (_activation)

@@ -45,6 +45,12 @@ internal sealed class NodeTopic : ITopicReader
         turn.Messenger.Show(Name, capability, aliases);
     }
 
+    public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)
+    {
+        MessageBounds.RequirePayload(message.Payload.Length, nameof(message));
+        _messenger.Transmit(message with { Name = message.Name ?? Name }, post, ended);
+    }
+
     public ValueTask PublishAsync(ReadOnlyMemory<byte> payload) =>
         TransmitAsync(RecordKind.Published, default, payload);
 

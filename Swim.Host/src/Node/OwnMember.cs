@@ -3,8 +3,8 @@ namespace Swim.Host;
 /// <summary>Gives a context a hosted member, whether a node runs it or the virtual cluster.</summary>
 /// <param name="parts">The member.</param>
 /// <param name="post">Has the member's loop do something.</param>
-/// <param name="scheduler">Completes the tasks of requests, because no caller's code may run in the loop.</param>
-internal class OwnMember(AssembledMember parts, Action<Action> post, IScheduler scheduler) : IContextMember
+/// <param name="thread">Completes the tasks of requests, which only extensions follow. Their code must not run in the loop.</param>
+internal class OwnMember(AssembledMember parts, Action<Action> post, IOwnThread thread) : IContextMember
 {
     public AssembledMember Parts => parts;
 
@@ -78,6 +78,9 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, IScheduler 
         return published.Task;
     }
 
+    public virtual void SendSegment(NodeIdentity to, ChannelSegment segment) =>
+        post(() => Member.SendSegment(to, segment));
+
     public void EditMetadata(Action<OwnMetadata> edit) => post(() => edit(Member.Metadata));
 
     private void Run(Action request, TaskCompletionSource ended)
@@ -86,11 +89,11 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, IScheduler 
         {
             ObjectDisposedException.ThrowIf(Member.IsStopped, typeof(SwimNode));
             request();
-            scheduler.Post(ended.SetResult);
+            thread.Post(ended.SetResult);
         }
         catch (Exception exception)
         {
-            scheduler.Post(() => ended.SetException(exception));
+            thread.Post(() => ended.SetException(exception));
         }
     }
 }

@@ -22,7 +22,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        Context = (MemberContext?)options.Context ?? new(MemberSetup.Of(options, new PoolScheduler()));
+        Context = (MemberContext?)options.Context ?? new(MemberSetup.Of(options, new ThreadScheduler()));
         var messenger = Context.Messenger.Driver;
         var (bind, advertised) = MachineAddresses.Choose(options);
         options = options with
@@ -62,8 +62,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             options.KeyProvider?.KeysChanged += OnKeysChanged;
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
             Context.Attach(
-                new OwnMember(_parts, _loop.Post, Context.Messenger.Scheduler),
-                messenger.Use(_loop.Streams)
+                new OwnMember(_parts, _loop.Post, Context.SharedThread),
+                messenger.Use(_loop.Streams, _loop.Sockets)
             );
             _loop.Start(Member, Failed);
         }

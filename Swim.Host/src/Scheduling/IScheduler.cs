@@ -11,8 +11,11 @@ internal interface IScheduler
     /// <summary>The clock that limits the waits of a stop. It keeps running when a test has given the member a clock that stands still.</summary>
     TimeProvider Clock { get; }
 
-    /// <summary>Runs work soon, and never within this call. The work must not throw.</summary>
+    /// <summary>Runs work on the thread pool, which the application may starve, and never within this call. The work must not throw.</summary>
     void Post(Action work);
+
+    /// <summary>Makes a thread for the member's own work. It costs nothing until it has some.</summary>
+    IOwnThread CreateThread(string name);
 
     /// <summary>Cancels a token at once, without making the caller wait for its callbacks.</summary>
     void Cancel(CancellationTokenSource source);

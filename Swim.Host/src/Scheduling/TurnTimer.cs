@@ -2,8 +2,9 @@ namespace Swim.Host;
 
 /// <summary>The clock and the one timer of a driver, whose lock guards it.</summary>
 /// <param name="clock">The time.</param>
+/// <param name="thread">The thread that waits for it.</param>
 /// <param name="ring">Is called on another thread, perhaps a little early. It must call <see cref="Rang"/>.</param>
-internal sealed class TurnTimer(TimeProvider clock, Action ring) : IDisposable
+internal sealed class TurnTimer(TimeProvider clock, IOwnThread thread, Action ring) : IDisposable
 {
     // A timer takes no wait beyond 49 days.
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
@@ -22,12 +23,7 @@ internal sealed class TurnTimer(TimeProvider clock, Action ring) : IDisposable
             return;
         }
 
-        if (_timer is null)
-        {
-            // The timer must not keep the trace or the scopes of the caller that happened to need it first.
-            using var flow = ExecutionContext.SuppressFlow();
-            _timer = clock.CreateTimer(_ => ring(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        }
+        _timer ??= thread.CreateTimer(clock, ring);
 
         // A timer counts whole milliseconds, and one that fired early would only be set again.
         _armedFor = dueAt;

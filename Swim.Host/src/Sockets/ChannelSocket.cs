@@ -4,100 +4,158 @@ using System.Net.Sockets;
 namespace Swim.Host;
 
 /// <summary>
-/// Moves bytes between a <see cref="ChannelConnection"/> and its socket, on the thread pool. A write begins as soon as there is a record,
-/// so batches form only while the previous write is under way. Any fault closes the connection.
+/// Moves bytes between a <see cref="ChannelConnection"/> and its TCP socket, on the member's <see cref="SocketThread"/>. A write begins as
+/// soon as there is a record, so batches form only while that thread is busy. Any fault closes the connection.
 /// </summary>
-internal sealed class ChannelSocket(MessengerDriver driver) : IChannelSocket, IThreadPoolWorkItem
+internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 {
+    // After so many frames the other sockets get their turn.
+    private const int MaxFramesInRow = 2;
+
+    private readonly MessengerDriver _driver;
+    private readonly SocketThread _thread;
+    private readonly Action _write;
+
     // The driver's lock guards the setting of these.
     private ChannelConnection _connection = null!;
     private Socket? _socket;
-    private bool _isClosed;
+    private volatile bool _isClosed;
+
+    // Only the thread uses these.
+    private ReadOnlyMemory<byte> _unwritten;
+    private SocketError _writeError;
+    private bool _isConnecting;
+
+    public ChannelSocket(MessengerDriver driver, SocketThread thread)
+    {
+        _driver = driver;
+        _thread = thread;
+        _write = Write;
+    }
+
+    public bool WantsToRead => !_isConnecting && !_isClosed;
+
+    public bool WantsToWrite => (_isConnecting || !_unwritten.IsEmpty) && !_isClosed;
 
     /// <summary>Called under the driver's lock.</summary>
     public void Connect(ChannelConnection connection, IPEndPoint remote, StreamTransport streams)
     {
         _connection = connection;
-        ThreadPool.UnsafeQueueUserWorkItem(
-            self => _ = self.ConnectAsync(remote, streams),
-            this,
-            preferLocal: false
-        );
+        _thread.Post(() => BeginToConnect(remote, streams));
     }
 
     /// <summary>Called under the driver's lock.</summary>
     public void Accept(Messenger messenger, Socket socket, byte[] firstFrame)
     {
         _socket = socket;
+        _thread.Post(() => _thread.Add(socket, this));
         _connection = messenger.Accept(this, firstFrame);
-
-        if (!_isClosed)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(self => _ = self.ReadAsync(), this, preferLocal: false);
-        }
     }
 
-    // A thread runs the newest item of its own queue first, and would write each reply alone. The shared queue lets the handlers and
-    // callers that are ready add their records before the write.
-    public void Flush() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    public void Flush() => _thread.Post(_write);
 
     public void Close()
     {
         _isClosed = true;
 
+        if (_socket is not { } socket)
+        {
+            return;
+        }
+
         try
         {
-            // Otherwise .NET resets a connection with a pending read, which can discard the bytes that were written last.
-            if (_socket is { Connected: true })
-            {
-                _socket.Shutdown(SocketShutdown.Both);
-            }
+            // The other end learns of it now, even if the process ends before the thread has closed the socket.
+            socket.Shutdown(SocketShutdown.Both);
         }
         catch (SocketException)
         {
-            // The other end has reset it already.
+            // It is not connected, or the other end has reset it already.
         }
 
-        _socket?.Dispose();
+        // .NET resets a connection that is closed while a thread waits for it, which can discard the bytes that were written last.
+        _thread.Post(() => _thread.Close(socket));
     }
 
-    /// <param name="fault">The error of the socket; null at the end of its stream.</param>
-    public static SocketEnd EndOf(Exception? fault) =>
-        fault switch
+    public static SocketEnd EndOf(SocketError error) =>
+        error switch
         {
-            null => SocketEnd.Closed,
-            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => SocketEnd.Refused,
-            SocketException
-            {
-                SocketErrorCode: SocketError.ConnectionReset
-                    or SocketError.ConnectionAborted
-                    or SocketError.Shutdown
-            } => SocketEnd.Reset,
+            SocketError.Success => SocketEnd.Closed,
+            SocketError.ConnectionRefused => SocketEnd.Refused,
+            SocketError.ConnectionReset or SocketError.ConnectionAborted or SocketError.Shutdown =>
+                SocketEnd.Reset,
             _ => SocketEnd.Failed,
         };
 
-    void IThreadPoolWorkItem.Execute() => _ = WriteAsync();
-
-    private static bool IsFault(Exception exception) =>
-        exception is SocketException or ObjectDisposedException;
-
-    private async Task ConnectAsync(IPEndPoint remote, StreamTransport streams)
+    public void Read()
     {
         try
         {
-            var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            // Only this thread touches the room, so it needs no lock.
+            var count = _socket!.Receive(_connection.Frames.Room.Span, SocketFlags.None, out var error);
 
-            using (driver.Enter())
+            if (count > 0)
             {
-                _socket = socket;
+                using var turn = _driver.Enter();
+                turn.Messenger.Received(_connection, count);
+            }
+            else if (error != SocketError.WouldBlock)
+            {
+                // The system reports a reset once. If a write has got that report, the read sees only the end of the stream.
+                Fail(error == SocketError.Success ? _writeError : error);
+            }
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+        }
+    }
 
-                // The next call then throws, as it does when the connection is closed later.
-                if (_isClosed || streams.IsCutOff)
-                {
-                    socket.Dispose();
-                }
+    public void Write()
+    {
+        try
+        {
+            if (_isConnecting)
+            {
+                EndConnecting();
+            }
+            else if (!_isClosed && _writeError == SocketError.Success)
+            {
+                WriteFrames();
+            }
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+        }
+    }
+
+    private void BeginToConnect(IPEndPoint remote, StreamTransport streams)
+    {
+        try
+        {
+            if (streams.IsCutOff)
+            {
+                Fail(SocketError.NetworkDown);
+                return;
             }
 
+            var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+
+            using (_driver.Enter())
+            {
+                if (_isClosed)
+                {
+                    socket.Dispose();
+                    return;
+                }
+
+                _socket = socket;
+            }
+
+            _isConnecting = true;
+            _thread.Add(socket, this);
+            socket.Blocking = false;
             socket.NoDelay = true;
 
             if (streams.SourceFor(remote) is var source && !SwimNodeOptions.IsAny(source))
@@ -105,83 +163,76 @@ internal sealed class ChannelSocket(MessengerDriver driver) : IChannelSocket, IT
                 socket.Bind(new IPEndPoint(source, 0));
             }
 
-            await socket.ConnectAsync(remote).ConfigureAwait(false);
-
-            using (var turn = driver.Enter())
-            {
-                turn.Messenger.Connected(_connection);
-            }
+            socket.Connect(remote);
         }
-        catch (Exception exception) when (IsFault(exception))
+        catch (SocketException exception)
+            when (exception.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
+        {
+            // The socket becomes writable when the attempt has ended.
+        }
+        catch (Exception exception)
         {
             Fail(exception);
+        }
+    }
+
+    private void EndConnecting()
+    {
+        _isConnecting = false;
+        var error = (SocketError)_socket!.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
+
+        if (error != SocketError.Success)
+        {
+            Fail(error);
             return;
         }
 
-        await ReadAsync().ConfigureAwait(false);
+        using var turn = _driver.Enter();
+        turn.Messenger.Connected(_connection);
     }
 
-    private async Task ReadAsync()
+    private void WriteFrames()
     {
-        Exception? fault = null;
-
-        try
+        for (var frames = 0; frames < MaxFramesInRow; frames++)
         {
-            // Only this loop touches the room, so it needs no lock.
-            while (
-                await _socket!.ReceiveAsync(_connection.Frames.Room).ConfigureAwait(false)
-                    is > 0
-                        and var count
-            )
-            {
-                using var turn = driver.Enter();
-                turn.Messenger.Received(_connection, count);
+            _unwritten = _unwritten.IsEmpty ? TakeOutput() : _unwritten;
 
-                if (_isClosed)
-                {
-                    return;
-                }
+            if (_unwritten.IsEmpty)
+            {
+                return;
             }
 
-            // The system reports a reset once. If a write has got that report, the read sees only the end of the stream. An empty write
-            // fails in that case, and succeeds after an orderly close.
-            await _socket.SendAsync(ReadOnlyMemory<byte>.Empty).ConfigureAwait(false);
-        }
-        catch (Exception exception) when (IsFault(exception))
-        {
-            fault = exception;
-        }
-        finally
-        {
-            Fail(fault);
-        }
-    }
+            var count = _socket!.Send(_unwritten.Span, SocketFlags.None, out var error);
 
-    private async Task WriteAsync()
-    {
-        try
-        {
-            for (var bytes = TakeOutput(); !bytes.IsEmpty; bytes = bytes.IsEmpty ? TakeOutput() : bytes)
+            // The next read meets the fault too, after what the other end has sent before, such as its farewell.
+            if (error is not (SocketError.Success or SocketError.WouldBlock))
             {
-                var count = await _socket!.SendAsync(bytes).ConfigureAwait(false);
-                bytes = bytes[count..];
+                _writeError = error;
+                _unwritten = default;
+                return;
+            }
+
+            _unwritten = _unwritten[Math.Max(count, 0)..];
+
+            if (!_unwritten.IsEmpty)
+            {
+                return;
             }
         }
-        catch (Exception exception) when (IsFault(exception))
-        {
-            // The reading loop meets the same fault, after it has read what the other end sent before, such as its farewell.
-        }
+
+        Flush();
     }
 
     private ReadOnlyMemory<byte> TakeOutput()
     {
-        using var turn = driver.Enter();
+        using var turn = _driver.Enter();
         return turn.Messenger.TakeOutput(_connection);
     }
 
-    private void Fail(Exception? exception)
-    {
-        using var turn = driver.Enter();
-        turn.Messenger.Disconnected(_connection, EndOf(exception));
-    }
+    /// <summary>An exception that is none of the socket can come from the application's listener of a metric.</summary>
+    private void Fail(Exception exception) =>
+        Fail((exception as SocketException)?.SocketErrorCode ?? SocketError.Fault);
+
+    private void Fail(SocketError error) =>
+        _driver.Run(messenger => messenger.Disconnected(_connection, EndOf(error)));
 }

@@ -5,32 +5,54 @@ namespace Swim.Host;
 
 /// <summary>
 /// Asks machines whether a UDP port is closed. A machine answers a datagram for a closed port with an ICMP error, which the system
-/// reports only to a connected socket. So each check has a socket of its own, and sends an empty datagram.
+/// reports only to a connected socket. So each port has a socket of its own, which sends an empty datagram.
 /// </summary>
-internal static class ClosedPorts
+internal sealed class ClosedPorts
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>True if the machine of each endpoint says that the port is closed; false if any is silent.</summary>
-    /// <exception cref="UnauthorizedAccessException">A firewall of this machine forbids the check.</exception>
-    public static async Task<bool> AreAllClosedAsync(CheckPortsClosed check, CancellationToken stop)
+    private readonly SocketThread _thread;
+    private readonly HashSet<Socket> _waiting = [];
+    private readonly ITimer _timeout;
+    private Action<object>? _ended;
+
+    private ClosedPorts(SocketThread thread, Action<object> ended)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        timeout.CancelAfter(AnswerTimeout);
-        var checks = check.EndPoints.Select(endPoint => IsClosedAsync(endPoint, check.Source, timeout.Token));
-        var results = await Task.WhenAll(checks).ConfigureAwait(false);
-        return !results.Contains(false);
+        _thread = thread;
+        _ended = ended;
+        _timeout = thread.CreateTimer(TimeProvider.System, () => End(false));
     }
 
-    private static async Task<bool> IsClosedAsync(
-        IPEndPoint endPoint,
-        IPAddress? source,
-        CancellationToken timeout
-    )
+    /// <param name="check">The ports.</param>
+    /// <param name="thread">Runs the check, and calls back.</param>
+    /// <param name="ended">
+    /// Gets true if the machine of each endpoint says that the port is closed, false if any is silent, and an
+    /// <see cref="UnauthorizedAccessException"/> if a firewall of this machine forbids the check.
+    /// </param>
+    public static void Check(CheckPortsClosed check, SocketThread thread, Action<object> ended) =>
+        thread.Post(() => new ClosedPorts(thread, ended).Begin(check));
+
+    private void Begin(CheckPortsClosed check)
     {
+        _timeout.Change(AnswerTimeout, Timeout.InfiniteTimeSpan);
+
+        foreach (var endPoint in check.EndPoints.TakeWhile(_ => _ended is not null))
+        {
+            Ask(endPoint, check.Source);
+        }
+
+        EndIfAllClosed();
+    }
+
+    private void Ask(IPEndPoint endPoint, IPAddress? source)
+    {
+        Socket? socket = null;
+
         try
         {
-            using var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            _waiting.Add(socket);
+            _thread.Add(socket, new Port(this, socket, endPoint));
 
             if (source?.AddressFamily == endPoint.AddressFamily)
             {
@@ -38,31 +60,74 @@ internal static class ClosedPorts
             }
 
             socket.Connect(endPoint);
-            await socket.SendAsync(ReadOnlyMemory<byte>.Empty, timeout).ConfigureAwait(false);
-            await socket.ReceiveAsync(new byte[1], timeout).ConfigureAwait(false);
-            return false;
-        }
-        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AccessDenied)
-        {
-            throw new UnauthorizedAccessException(exception.Message, exception);
+            socket.Blocking = false;
+            socket.Send(ReadOnlySpan<byte>.Empty);
         }
         catch (SocketException exception)
         {
-            return exception.SocketErrorCode switch
-            {
-                // Windows reports the ICMP error as a reset.
-                SocketError.ConnectionRefused or SocketError.ConnectionReset => true,
+            Answered(socket, endPoint, exception.SocketErrorCode);
+        }
+    }
 
-                // The name localhost also stands for ::1 on a machine that has IPv6 turned off.
-                SocketError.AddressFamilyNotSupported
-                or SocketError.AddressNotAvailable
-                or SocketError.NetworkUnreachable => IPAddress.IsLoopback(endPoint.Address),
-                _ => false,
-            };
-        }
-        catch (OperationCanceledException)
+    private void Answered(Socket? socket, IPEndPoint endPoint, SocketError error)
+    {
+        if (socket is not null && _waiting.Remove(socket))
         {
-            return false;
+            _thread.Close(socket);
         }
+
+        var isClosed = error switch
+        {
+            // Windows reports the ICMP error as a reset.
+            SocketError.ConnectionRefused or SocketError.ConnectionReset => true,
+
+            // The name localhost also stands for ::1 on a machine that has IPv6 turned off.
+            SocketError.AddressFamilyNotSupported
+            or SocketError.AddressNotAvailable
+            or SocketError.NetworkUnreachable => IPAddress.IsLoopback(endPoint.Address),
+            _ => false,
+        };
+
+        if (!isClosed)
+        {
+            End(error == SocketError.AccessDenied ? new UnauthorizedAccessException() : false);
+        }
+    }
+
+    private void EndIfAllClosed()
+    {
+        if (_waiting.Count == 0)
+        {
+            End(true);
+        }
+    }
+
+    private void End(object result)
+    {
+        _timeout.Dispose();
+        _waiting.ToList().ForEach(_thread.Close);
+        _waiting.Clear();
+        _ended?.Invoke(result);
+        _ended = null;
+    }
+
+    private sealed class Port(ClosedPorts check, Socket socket, IPEndPoint endPoint) : IServedSocket
+    {
+        public bool WantsToRead => true;
+
+        public bool WantsToWrite => false;
+
+        public void Read()
+        {
+            socket.Receive(stackalloc byte[1], SocketFlags.None, out var error);
+
+            if (error != SocketError.WouldBlock)
+            {
+                check.Answered(socket, endPoint, error);
+                check.EndIfAllClosed();
+            }
+        }
+
+        public void Write() { }
     }
 }

@@ -32,8 +32,6 @@ internal static class Errands
                 return null;
             case ListAddresses list:
                 return (options.ListAddresses ?? MachineAddresses.List)(list.Seeds);
-            case CheckPortsClosed check:
-                return await ClosedPorts.AreAllClosedAsync(check, stop).ConfigureAwait(false);
             case ReadSeeds { Provider: FileSeedProvider file }:
                 return file.Read();
             case ReadSeeds read:

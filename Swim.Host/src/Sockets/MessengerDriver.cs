@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
@@ -8,7 +7,7 @@ internal delegate IChannelSocket Dialer(ChannelConnection connection, NodeIdenti
 
 /// <summary>
 /// Drives a <see cref="Messenger"/>. Callers, sockets and the timer take turns under one lock, on their own threads, so a message passes
-/// no further thread on its way. No call to the system is made under that lock, except to close a socket.
+/// no further thread on its way. No call to the system is made under that lock, except to wake a thread or to close a socket.
 /// </summary>
 #pragma warning disable CA1001 // The timer is disposed when the messenger closes.
 internal sealed class MessengerDriver : IMessengerEffects
@@ -16,13 +15,13 @@ internal sealed class MessengerDriver : IMessengerEffects
 {
     private readonly Lock _lock = new();
     private readonly Messenger _messenger;
-    private readonly IScheduler _scheduler;
+    private readonly IOwnThread _thread;
     private readonly TurnTimer _timer;
     private readonly ILogger _logger;
-    private readonly ConcurrentQueue<Action<Messenger>> _posted = [];
     private Dialer? _dial;
     private Action<MemberOffer>? _declare;
     private Action<Closure>? _examine;
+    private Action<NodeIdentity, ChannelSegment>? _send;
     private MemberOffer? _offer;
 
     public MessengerDriver(
@@ -33,19 +32,20 @@ internal sealed class MessengerDriver : IMessengerEffects
         ILogger logger
     )
     {
-        _scheduler = scheduler;
-        _timer = new TurnTimer(clock, Ring);
+        _thread = scheduler.CreateThread("Swim messenger");
+        _timer = new TurnTimer(clock, _thread, Ring);
         _logger = logger;
         _messenger = new Messenger(options, this, telemetry, logger, clock.GetUtcNow());
     }
 
     /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
-    public void Attach(Dialer dial, Action<MemberOffer> declare, Action<Closure> examine)
+    public void Attach(Dialer dial, Action<MemberOffer> declare, Action<Closure> examine, Action<NodeIdentity, ChannelSegment> send)
     {
         using var turn = Enter();
         _dial = dial;
         _declare = declare;
         _examine = examine;
+        _send = send;
 
         if (_offer is not null)
         {
@@ -62,21 +62,24 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     /// <summary>Has the messenger do something soon, in the order of the calls. It never waits for the lock.</summary>
-    public void Post(Action<Messenger> action)
+    public void Post(Action<Messenger> action) => _thread.Post(() => Run(action));
+
+    /// <summary>Has the messenger do something now, for a thread that must not get an exception.</summary>
+    public void Run(Action<Messenger> action)
     {
-        _posted.Enqueue(action);
-        _scheduler.Post(RunPosted);
+        using var turn = Enter();
+        RunGuarded(action);
     }
 
     /// <summary>Returns a dialer for real sockets, and takes the channels that arrive at this transport.</summary>
-    public Dialer Use(StreamTransport? streams)
+    public Dialer Use(StreamTransport? streams, SocketThread sockets)
     {
         streams?.ChannelArrived = (socket, firstFrame) =>
-            Post(messenger => new ChannelSocket(this).Accept(messenger, socket, firstFrame));
+            Post(messenger => new ChannelSocket(this, sockets).Accept(messenger, socket, firstFrame));
 
         return (connection, to) =>
         {
-            var socket = new ChannelSocket(this);
+            var socket = new ChannelSocket(this, sockets);
             socket.Connect(connection, to.EndPoint, streams!);
             return socket;
         };
@@ -93,15 +96,9 @@ internal sealed class MessengerDriver : IMessengerEffects
 
     void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
 
-    private void RunPosted()
-    {
-        using var turn = Enter();
+    void IMessengerEffects.SendSegment(NodeIdentity to, ChannelSegment segment) => _send!(to, segment);
 
-        while (_posted.TryDequeue(out var action))
-        {
-            RunGuarded(action);
-        }
-    }
+    void IMessengerEffects.Later(Action action) => Post(_ => action());
 
     private void Exit()
     {
@@ -133,7 +130,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         }
     }
 
-    /// <summary>An exception on a thread of the pool would end the process. It can come from the user's listener of a metric.</summary>
+    /// <summary>An exception on a thread of the member would end the process. It can come from the user's listener of a metric.</summary>
     private void RunGuarded(Action<Messenger> action)
     {
         try

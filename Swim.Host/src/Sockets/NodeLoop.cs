@@ -46,6 +46,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     public UdpTransport Packets { get; }
     public StreamTransport? Streams { get; }
+    public SocketThread Sockets { get; } = new();
 
     /// <summary>Ends when the member has stopped and saved what it had to, or with the exception that ended the loop.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
@@ -164,6 +165,13 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     public void Begin(Errand errand, Action<object?> ended)
     {
+        // R20.13: the fate of another process must not wait for the thread pool.
+        if (errand is CheckPortsClosed check)
+        {
+            ClosedPorts.Check(check, Sockets, result => Post(() => ended(result)));
+            return;
+        }
+
         var running = Task.Run(async () =>
         {
             try

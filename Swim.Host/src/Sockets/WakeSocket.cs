@@ -20,6 +20,19 @@ internal static class WakeSocket
         }
     }
 
+    /// <summary>Returns null if the process has no handle left.</summary>
+    public static Socket? TryOpen()
+    {
+        try
+        {
+            return Open();
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
     private static Socket Open()
     {
         var loopback = new IPEndPoint(IPAddress.Loopback, 0);

@@ -60,4 +60,11 @@ internal static partial class Log
 
     [LoggerMessage(98, LogLevel.Critical, "This member can no longer send or receive messages. Restart it")]
     public static partial void MessengerFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(
+        99,
+        LogLevel.Warning,
+        "Messages for {Member} travel as datagrams, which carry far fewer, because no TCP connection to it can be opened. Do firewalls let TCP through to its port?"
+    )]
+    public static partial void ChannelUsesDatagrams(ILogger logger, string member);
 }

@@ -26,11 +26,17 @@ internal sealed record MemberOffer(
 
     private const string Version = "v1";
 
+    // It is no capability, because the released readers refuse an offer with more of those than the application alone may have.
+    private const string DatagramsWord = "udp";
+
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
 
     /// <summary>Whether all its names are those of features that also work without an offer. It is not part of the tag.</summary>
     public bool IsDispensable { get; init; }
+
+    /// <summary>R20.14: whether it accepts connections of datagrams.</summary>
+    public bool TakesDatagrams { get; init; }
 
     public bool SpeaksChannels => Capabilities.Contains(Channels);
 
@@ -72,6 +78,7 @@ internal sealed record MemberOffer(
             .. Capabilities.Select(name => $"can={Escape(name)}"),
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
+            .. TakesDatagrams ? [DatagramsWord] : Array.Empty<string>(),
         ];
         return string.Join(' ', words.Order(StringComparer.Ordinal).Prepend(Version));
     }
@@ -114,7 +121,10 @@ internal sealed record MemberOffer(
         var most = Math.Max(capabilities.Count - 1, Math.Max(publications.Count, subscriptions.Count));
         return most > MessagingOptions.MaxNames
             ? null
-            : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications);
+            : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications)
+            {
+                TakesDatagrams = words.Contains(DatagramsWord),
+            };
     }
 
     // Colons and slashes are common in names, and need no escape here.

@@ -218,7 +218,9 @@ internal sealed partial class PacketGuard(
             return SwimError.None;
         }
 
-        if (SigningCodec.HeaderOf(opened) is not { } header)
+        var header = SigningCodec.HeaderOf(opened);
+
+        if ((header?.Source ?? ChannelSegment.Read(opened)?.Sender) is not { } sender)
         {
             return SwimError.Decode;
         }
@@ -226,24 +228,24 @@ internal sealed partial class PacketGuard(
         // R18.3: it may have dropped the key that we send with, while we were cut off.
         if (isAhead)
         {
-            _otherKeys.Need(header.Source, cipher, _credentials);
+            _otherKeys.Need(sender, cipher, _credentials);
         }
 
         if (window is not null)
         {
-            _otherKeys.Heard(header.Source, cipher, _credentials);
+            _otherKeys.Heard(sender, cipher, _credentials);
             window.Add(number.Number);
 
             // R18.3: it may have been cut off before it got our key. Its Hello names its ring, and then we send ours.
-            if (isBehind && !member.IsActive(header.Source))
+            if (isBehind && !member.IsActive(sender))
             {
-                AskForHello(header.Source, number, connection, cipher);
+                AskForHello(sender, number, connection, cipher);
             }
         }
         else if (!MayHideWrongAddress(header, connection) && _held.Add(number, opened, connection))
         {
-            AskForHello(header.Source, number, connection, cipher);
-            NoteAddress(header.Source, source);
+            AskForHello(sender, number, connection, cipher);
+            NoteAddress(sender, source);
         }
 
         return SwimError.None;

@@ -12,7 +12,7 @@ public sealed class FateTests : NodeTests
     [InlineData(SocketError.NetworkUnreachable, "Failed")]
     [InlineData(SocketError.TimedOut, "Failed")]
     public void Only_an_answer_of_the_other_machine_is_a_sign_of_an_end(SocketError error, string expected) =>
-        Assert.Equal(expected, $"{ChannelSocket.EndOf(new SocketException((int)error))}");
+        Assert.Equal(expected, $"{ChannelSocket.EndOf(error)}");
 
     [Fact]
     public async Task A_member_whose_ports_are_closed_has_ended()
@@ -42,7 +42,7 @@ public sealed class FateTests : NodeTests
     public async Task The_check_of_its_port_is_no_refused_packet_at_a_running_member()
     {
         var node = Cluster.Start();
-        Assert.False(await ClosedPorts.AreAllClosedAsync(new([node.LocalEndPoint]), Deadline.Token));
+        Assert.False(await PortCheck.AreAllClosedAsync(node.LocalEndPoint));
 
         // Datagrams are handled in order, so the check has been handled when another member's packet has.
         var other = Cluster.Start(node);

@@ -12,8 +12,8 @@ public sealed class FirstInstanceTests
         using var silent = new RawPeer();
         using var reserved = ClosedPort();
         var closed = (IPEndPoint)reserved.LocalEndPoint!;
-        Assert.True(await ClosedPorts.AreAllClosedAsync(new([closed]), Deadline.Token));
-        Assert.False(await ClosedPorts.AreAllClosedAsync(new([closed, silent.EndPoint]), Deadline.Token));
+        Assert.True(await PortCheck.AreAllClosedAsync(closed));
+        Assert.False(await PortCheck.AreAllClosedAsync(closed, silent.EndPoint));
     }
 
     [Fact]

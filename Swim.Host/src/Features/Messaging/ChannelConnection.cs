@@ -20,6 +20,12 @@ internal interface IMessengerEffects
 
     /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="Messenger.Examined"/>.</summary>
     void Examine(Closure closure);
+
+    /// <summary>Has the member send a segment in a datagram.</summary>
+    void SendSegment(NodeIdentity to, ChannelSegment segment);
+
+    /// <summary>Runs something in a later call of the messenger, after what has been posted to it so far.</summary>
+    void Later(Action action);
 }
 
 /// <summary>How a socket has ended.</summary>
@@ -48,7 +54,7 @@ internal enum ConnectionStage
     Closed,
 }
 
-/// <summary>One TCP connection of a channel, without its socket.</summary>
+/// <summary>One connection of a channel, without its socket.</summary>
 internal sealed class ChannelConnection(bool isOwn, long createdAt)
 {
     /// <summary>Whether this process opened it.</summary>
@@ -56,6 +62,7 @@ internal sealed class ChannelConnection(bool isOwn, long createdAt)
 
     public long CreatedAt { get; } = createdAt;
     public IChannelSocket Socket { get; set; } = null!;
+    public bool UsesDatagrams => Socket is DatagramSocket;
     public ConnectionStage Stage { get; set; }
 
     /// <summary>Null for a connection of another process until that has proved itself.</summary>

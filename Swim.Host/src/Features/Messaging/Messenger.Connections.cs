@@ -21,41 +21,24 @@ internal sealed partial class Messenger
     private readonly HashSet<ChannelConnection> _connections = [];
     private readonly List<ChannelConnection> _unproved = [];
     private long _heartbeatAt;
+    private int _trials;
 
-    public int ConnectionCount => _connections.Count;
+    public int ConnectionCount => _connections.Count - _trials;
 
     private IReadOnlyList<SwimKey> Keys => _own!.Credentials.Keys.Accepted;
 
-    private bool HasRoomForConnection => _connections.Count - _unproved.Count < options.MaxConnections;
+    private bool HasRoomForConnection => ConnectionCount - _unproved.Count < options.MaxConnections;
 
     /// <summary>Another process connected, and sent this first frame. If it is refused, the socket is closed at once.</summary>
     public ChannelConnection Accept(IChannelSocket socket, ReadOnlySpan<byte> firstFrame)
     {
         var connection = new ChannelConnection(isOwn: false, Now) { Socket = socket };
 
-        if (
-            IsClosed
-            || _own is null
-            || ChannelGreeting.Read(firstFrame) is not { } greeting
-            || !IsWelcome(greeting)
-        )
+        if (TryWelcome(connection, firstFrame))
         {
-            telemetry.Refused(ChannelRefusal.Greeting);
-            Close(connection);
-            return connection;
+            TrackUnproved(connection);
         }
 
-        if (_unproved.Count >= MaxHandshakes)
-        {
-            telemetry.Refused(ChannelRefusal.TooManyConnections);
-            Close(_unproved[0]);
-        }
-
-        _unproved.Add(connection);
-        Track(connection);
-        connection.Key = Keys.FirstOrDefault(key => key.Number == greeting.Key);
-        SendGreeting(connection, greeting.From);
-        TakeGreeting(connection, greeting);
         return connection;
     }
 
@@ -79,6 +62,34 @@ internal sealed partial class Messenger
         {
             Close(connection);
         }
+    }
+
+    private void TrackUnproved(ChannelConnection connection)
+    {
+        if (_unproved.Count >= MaxHandshakes)
+        {
+            telemetry.Refused(ChannelRefusal.TooManyConnections);
+            Close(_unproved[0]);
+        }
+
+        _unproved.Add(connection);
+        Track(connection);
+    }
+
+    /// <summary>Answers the greeting of a process that has connected, or else closes the connection.</summary>
+    private bool TryWelcome(ChannelConnection connection, ReadOnlySpan<byte> frame)
+    {
+        if (IsClosed || _own is null || ChannelGreeting.Read(frame) is not { } greeting || !IsWelcome(greeting))
+        {
+            telemetry.Refused(ChannelRefusal.Greeting);
+            Close(connection);
+            return false;
+        }
+
+        connection.Key = Keys.FirstOrDefault(key => key.Number == greeting.Key);
+        SendGreeting(connection, greeting.From);
+        TakeGreeting(connection, greeting);
+        return true;
     }
 
     private bool IsWelcome(ChannelGreeting greeting) =>
@@ -116,6 +127,13 @@ internal sealed partial class Messenger
         )
         {
             return false;
+        }
+
+        if (connection.Channel!.Trial == connection && !TryPromote(connection))
+        {
+            // This is no fault of the other end.
+            Close(connection);
+            return true;
         }
 
         TakeGreeting(connection, answer);
@@ -180,12 +198,12 @@ internal sealed partial class Messenger
         var other = connection.OwnGreeting.To;
         var known = _peers.Find(other)?.Channel;
 
-        // If both ends connect at once, the connection of the older process wins. It must have been answered, because a firewall may let
-        // only the other one through. And it must be new, because otherwise the other end connects for having lost it.
+        // If both ends connect at once, TCP wins against datagrams, and then the connection of the older process. It must have been answered,
+        // because a firewall may let only the other one through. And it must be new, because otherwise the other end connects for having lost it.
         var keepsOwn =
             known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
             && Now - own.CreatedAt < HeartbeatPeriod
-            && IsOlder(_own!.Identity, other);
+            && (own.UsesDatagrams == connection.UsesDatagrams ? IsOlder(_own!.Identity, other) : connection.UsesDatagrams);
 
         if (keepsOwn || epoch < known?.PeerEpoch)
         {
@@ -239,6 +257,7 @@ internal sealed partial class Messenger
         channel.UsedAt = Now;
         channel.IsStatusDue = true;
         channel.IsPingDue = channel.Started.Count > 0;
+        NoteCarrier(channel);
         Review(channel);
         MatchTopics(channel.Peer);
         AdmitWaiters(channel);
@@ -262,12 +281,20 @@ internal sealed partial class Messenger
         EndFeeds(channel);
     }
 
+    private bool WantsConnection(PeerChannel channel) => channel.NeedsConnection || IsClosureUnexplained(channel);
+
     private void DialIfNeeded(PeerChannel channel)
+    {
+        DialTcpIfNeeded(channel);
+        TryOtherCarrier(channel);
+    }
+
+    private void DialTcpIfNeeded(PeerChannel channel)
     {
         // Only members are dialled, so that a stranger cannot have this one connect to a victim.
         if (
             channel.Connection is not null
-            || !(channel.NeedsConnection || IsClosureUnexplained(channel))
+            || !WantsConnection(channel)
             || channel.Peer.Standing != Standing.Active
         )
         {
@@ -352,18 +379,28 @@ internal sealed partial class Messenger
             return;
         }
 
-        var hasLasted =
-            connection.Stage == ConnectionStage.Open && Now - connection.CreatedAt >= HeartbeatPeriod;
+        var wasOpen = connection.Stage == ConnectionStage.Open;
+        var hasLasted = wasOpen && Now - connection.CreatedAt >= HeartbeatPeriod;
         connection.Stage = ConnectionStage.Closed;
         connection.Socket.Close();
         connection.Frames.Dispose();
         _connections.Remove(connection);
         _unproved.Remove(connection);
 
-        if (connection.Channel is { } channel && channel.Connection == connection)
+        if (connection.Channel is { } tried && tried.Trial == connection)
+        {
+            EndTrial(tried);
+            WakeAt(tried.TrialAt ?? MemberClock.Never);
+        }
+        else if (connection.Channel is { } channel && channel.Connection == connection)
         {
             channel.Connection = null;
             channel.Outbox.Trim();
+
+            if (wasOpen)
+            {
+                ForgetTrial(channel);
+            }
 
             if (!hasLasted)
             {

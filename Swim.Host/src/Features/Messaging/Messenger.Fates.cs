@@ -20,7 +20,7 @@ internal sealed partial class Messenger
             var isByPeer = end is SocketEnd.Closed or SocketEnd.Reset;
             open.Closure = isByPeer ? new Closure(open.Peer.Identity, end == SocketEnd.Reset) : null;
         }
-        else if (connection is { Stage: not ConnectionStage.Closed, Channel: { } channel })
+        else if (connection is { Stage: not ConnectionStage.Closed, Channel: { } channel } && channel.Trial != connection)
         {
             HandshakeFailed(channel, end);
         }
@@ -77,7 +77,8 @@ internal sealed partial class Messenger
 
     private void HandshakeFailed(PeerChannel channel, SocketEnd end)
     {
-        var wasRefused = end == SocketEnd.Refused;
+        // Where only datagrams have passed, TCP is refused whether the process runs or not.
+        var wasRefused = end == SocketEnd.Refused && !channel.HasUsedDatagrams;
         channel.WasRefused |= wasRefused;
 
         // A sidecar accepts the connection and then closes it, so any failure is a reason to look. The calls wait for the verdict, because

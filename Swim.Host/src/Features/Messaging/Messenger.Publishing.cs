@@ -116,6 +116,7 @@ internal sealed partial class Messenger
             _publications.Keys.ToHashSet(StringComparer.Ordinal)
         )
         {
+            TakesDatagrams = true,
             IsDispensable = _capabilities.Concat(_inboxes.Keys).Concat(_publications.Keys).All(HasFallback),
         };
         effects.Declare(_offer.WithAliases(_shown.Values.SelectMany(shown => shown.Aliases)));

@@ -56,6 +56,12 @@ internal sealed partial class Messenger
                 break;
             }
 
+            if (connection is { Stage: ConnectionStage.Greeting, IsOwn: false })
+            {
+                TryWelcome(connection, frame);
+                continue;
+            }
+
             isFaulty = connection.Stage switch
             {
                 ConnectionStage.Greeting => !TryTakeAnswer(connection, frame),

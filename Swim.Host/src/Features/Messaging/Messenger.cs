@@ -127,6 +127,7 @@ internal sealed partial class Messenger(
         ExpireTransmissions();
         HurryIfLate();
         CheckConnections();
+        TickDatagramSockets();
 
         foreach (var channel in _watched.ToList())
         {
@@ -285,6 +286,7 @@ internal sealed partial class Messenger(
 
     private void Forget(PeerChannel channel, bool keepsPeer)
     {
+        ForgetTrial(channel);
         _watched.Remove(channel);
         channel.Peer.Channel = null;
 

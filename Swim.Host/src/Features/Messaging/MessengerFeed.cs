@@ -7,13 +7,15 @@ namespace Swim.Host;
 /// <param name="ProbePeriod">Its probe period, by which the time that gossip takes is judged.</param>
 /// <param name="HasPort">Whether it listens for TCP connections.</param>
 /// <param name="Networks">The addresses that other processes may have (R18.6).</param>
+/// <param name="MaxPacketSize">The longest packet that it may send as a datagram.</param>
 internal sealed record OwnFacts(
     NodeIdentity Identity,
     string? Name,
     Credentials Credentials,
     TimeSpan ProbePeriod,
     bool HasPort,
-    NetworkSet Networks
+    NetworkSet Networks,
+    int MaxPacketSize
 );
 
 /// <summary>
@@ -24,7 +26,11 @@ internal sealed record OwnFacts(
 /// <param name="post">Has the messenger do something later, in the order of the calls.</param>
 internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger>> post) : Feature
 {
+    // Further segments are dropped, and their senders repeat them.
+    private const int MaxWaitingSegments = 1024;
+
     private OwnFacts? _told;
+    private int _waitingSegments;
     private bool _hasJoined;
     private MemberOffer? _undeclared;
     private volatile SwimSnapshot<NodeIdentity>? _snapshotAtJoin;
@@ -117,6 +123,21 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
         post(messenger => Tell(messenger, identity, snapshot));
     }
 
+    public override void Carried(ChannelSegment segment)
+    {
+        if (_told is null || Volatile.Read(ref _waitingSegments) >= MaxWaitingSegments)
+        {
+            return;
+        }
+
+        Interlocked.Increment(ref _waitingSegments);
+        post(messenger =>
+        {
+            Interlocked.Decrement(ref _waitingSegments);
+            messenger.Received(segment);
+        });
+    }
+
     public override void Noticed(Finding finding)
     {
         if (_told is not null && finding is Finding.OwnKeysChanged or Finding.Returned)
@@ -160,7 +181,8 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
                 credentials,
                 options.Config.ProbePeriod,
                 options.Streams,
-                member.Networks
+                member.Networks,
+                options.Config.MaxPacketSize
             );
             _told = facts;
             post(messenger => messenger.Update(facts));

@@ -37,6 +37,17 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public int FailedDials { get; set; }
     public long WarnAt { get; set; }
 
+    /// <summary>R20.14: a connection of the other carrier, until its greeting is answered.</summary>
+    public ChannelConnection? Trial { get; set; }
+
+    /// <summary>When the next trial may begin; null until one is wanted.</summary>
+    public long? TrialAt { get; set; }
+
+    /// <summary>Whether the last open connection was one of datagrams.</summary>
+    public bool HasUsedDatagrams { get; set; }
+
+    public long WarnOfDatagramsAt { get; set; }
+
     /// <summary>When the last numbered record was sent or received.</summary>
     public long UsedAt { get; set; }
 

@@ -15,6 +15,9 @@ internal sealed class Peer(NodeIdentity identity)
     /// <summary>Whether it has ever had an offer. If it has none now, its tags have taken the room, and it still answers.</summary>
     public bool HadOffer { get; set; }
 
+    /// <summary>Whether an offer of it has said that it understands segments (R20.14).</summary>
+    public bool TakesDatagrams { get; set; }
+
     /// <summary>Null until the two have something to do with each other.</summary>
     public PeerChannel? Channel { get; set; }
 
@@ -56,6 +59,7 @@ internal sealed class PeerDirectory
             _publishers.Move(peer, peer.Offer.Publications, offer.Publications);
             peer.Offer = offer;
             peer.HadOffer |= offer.SpeaksChannels;
+            peer.TakesDatagrams |= offer.TakesDatagrams;
         }
     }
 

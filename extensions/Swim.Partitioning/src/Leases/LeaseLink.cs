@@ -300,15 +300,13 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private void Call(string name, byte[] request, Action<Reply<NodeIdentity>?> ended)
     {
         _calledAt = effects.Now.Ticks;
-        var call = effects.Member.CallAsync(peer, name, request, CallTimeout, CancellationToken.None);
-        effects.When(call, Ended);
+        var call = new TopicMessage(RecordKind.Call, peer, request) { Name = name, Timeout = CallTimeout };
+        effects.Topic.Transmit(call, effects.Post, Ended);
 
-        void Ended(Exception? failure)
+        void Ended(CallEnd end)
         {
-            var reply = failure is null
-                ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply)
-                : null;
-            keeper.CallEnded(hasFailed: failure is not null);
+            var reply = end.Reply is { } bytes ? LeaseJson.Read(bytes.Span, LeaseJson.Default.LeaseReply) : null;
+            keeper.CallEnded(hasFailed: end.Failure is not null);
             ended(reply?.News.IsInBounds() == true ? reply.ToStep() : null);
         }
     }

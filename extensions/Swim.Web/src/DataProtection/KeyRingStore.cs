@@ -52,7 +52,7 @@ internal sealed class KeyRingStore
         }
     }
 
-    /// <summary>Syncs the directory as an errand, and then calls back in a turn. Without a directory it calls back at once.</summary>
+    /// <summary>Syncs the directory outside of any turn, and then calls back in a turn. Without a directory it calls back at once.</summary>
     public void BeginSync(IExtensionEffects effects, Action ended)
     {
         if (_directory is null)
@@ -61,13 +61,7 @@ internal sealed class KeyRingStore
             return;
         }
 
-        effects.Begin(Sync, _ => ended());
-
-        Task Sync()
-        {
-            SyncDirectory();
-            return Task.CompletedTask;
-        }
+        effects.UseFiles(SyncDirectory, ended);
     }
 
     /// <summary>

@@ -4,7 +4,7 @@ namespace Swim.Web.DataProtection;
 
 /// <summary>
 /// The places where a thread waits for other instances. Data Protection is synchronous, so they block, and each has a time limit. They use
-/// Task.Wait, because the thread pool makes up for threads that wait there, and the replies need the pool too.
+/// Task.Wait, because the thread pool makes up for threads that wait there, and the end of a wait needs the pool too.
 /// </summary>
 internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension extension, IMemberContext member)
 {

@@ -44,7 +44,10 @@ internal sealed class HubReceiver(
                 telemetry.Received();
                 hubs.Find(delivery.Hub)?.Deliver(delivery);
                 break;
-            case ConnectionRequest request when message.Kind == SwimMessageKind.Call:
+            case GroupChange change when message.Kind == SwimMessageKind.Call:
+                ChangeGroup(message, change);
+                break;
+            case ResultRequest request when message.Kind == SwimMessageKind.Call:
                 _ = ReplyAsync(message, request);
                 break;
             case RouteChange change:
@@ -103,7 +106,22 @@ internal sealed class HubReceiver(
         message.Fail(exception.Message);
     }
 
-    private async Task ReplyAsync(SwimMessage call, ConnectionRequest request)
+    /// <summary>It awaits no task, so that a join at another instance does not depend on the thread pool of this one.</summary>
+    private void ChangeGroup(SwimMessage call, GroupChange change)
+    {
+        if (hubs.Find(change.Hub)?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded) is { } version)
+        {
+            confirmations.Confirm(version, () => Reply(ConnectionOutcome.Done));
+        }
+        else
+        {
+            Reply(ConnectionOutcome.NotHere);
+        }
+
+        void Reply(ConnectionOutcome outcome) => call.Reply(HubFrameCodec.Write(new ConnectionReply(outcome)));
+    }
+
+    private async Task ReplyAsync(SwimMessage call, ResultRequest request)
     {
         try
         {
@@ -124,23 +142,10 @@ internal sealed class HubReceiver(
         }
     }
 
-    private async Task<ConnectionReply> AnswerAsync(ConnectionRequest request, CancellationToken aborted)
-    {
-        var hub = hubs.Find(request.Hub);
-
-        if (
-            request is GroupChange change
-            && hub?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded) is { } version
-        )
-        {
-            await confirmations.ConfirmAsync(version).ConfigureAwait(false);
-            return new ConnectionReply(ConnectionOutcome.Done);
-        }
-
-        return request is ResultRequest invocation && hub?.Find(request.ConnectionId) is { } connection
-            ? await InvokeForPeerAsync(hub, connection, invocation, aborted).ConfigureAwait(false)
+    private async Task<ConnectionReply> AnswerAsync(ResultRequest request, CancellationToken aborted) =>
+        hubs.Find(request.Hub) is { } hub && hub.Find(request.ConnectionId) is { } connection
+            ? await InvokeForPeerAsync(hub, connection, request, aborted).ConfigureAwait(false)
             : new ConnectionReply(ConnectionOutcome.NotHere);
-    }
 
     /// <summary>Only the caller knows the result's type, so the result stays in its serialized form here.</summary>
     private static async Task<ConnectionReply> InvokeForPeerAsync(

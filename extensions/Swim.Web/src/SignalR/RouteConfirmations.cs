@@ -9,7 +9,7 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
     private static readonly TimeSpan MaxWait = HubPeers.TrustTime * 1.05;
 
     // All waits are equally long, so the oldest expires first.
-    private readonly LinkedList<(long Deadline, TaskCompletionSource Ended)> _waits = [];
+    private readonly LinkedList<(long Deadline, Action Ended)> _waits = [];
     private bool _isStopped;
 
     /// <summary>Completes when every peer sends to the routes that this instance had at a version. Any thread may call it.</summary>
@@ -21,31 +21,12 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         }
 
         var ended = new TaskCompletionSource();
-        effects.Post(() => Begin(version, ended));
+        effects.Post(() => Confirm(version, () => effects.Defer(ended.SetResult)));
         return ended.Task;
     }
 
-    public void Expire()
-    {
-        while (_waits.First is { } oldest && (_isStopped || effects.Now.Ticks >= oldest.Value.Deadline))
-        {
-            End(oldest);
-        }
-
-        wakeAt(_waits.First?.Value.Deadline ?? MemberClock.Never);
-    }
-
-    /// <summary>No tick follows the stop, so nothing may wait for one.</summary>
-    public void Stop()
-    {
-        _isStopped = true;
-        Expire();
-    }
-
-    private HubPeer[] Lagging(ulong version) =>
-        Array.FindAll(peers.All, peer => !peer.Outage.IsActive && !peer.Rounds.HasConfirmed(version));
-
-    private void Begin(ulong version, TaskCompletionSource ended)
+    /// <summary>Does the same in a turn, and calls back in this one or a later one.</summary>
+    public void Confirm(ulong version, Action ended)
     {
         var lagging = Lagging(version);
         var missing = lagging.Length;
@@ -74,12 +55,32 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         }
     }
 
-    private void End(LinkedListNode<(long Deadline, TaskCompletionSource Ended)> wait)
+    public void Expire()
+    {
+        while (_waits.First is { } oldest && (_isStopped || effects.Now.Ticks >= oldest.Value.Deadline))
+        {
+            End(oldest);
+        }
+
+        wakeAt(_waits.First?.Value.Deadline ?? MemberClock.Never);
+    }
+
+    /// <summary>No tick follows the stop, so nothing may wait for one.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        Expire();
+    }
+
+    private HubPeer[] Lagging(ulong version) =>
+        Array.FindAll(peers.All, peer => !peer.Outage.IsActive && !peer.Rounds.HasConfirmed(version));
+
+    private void End(LinkedListNode<(long Deadline, Action Ended)> wait)
     {
         if (wait.List is not null)
         {
             _waits.Remove(wait);
-            effects.Defer(wait.Value.Ended.SetResult);
+            wait.Value.Ended();
         }
     }
 

@@ -232,7 +232,7 @@ public sealed class CacheTrustTests : CacheTest
     public void Removals_that_wait_unread_in_the_queue_do_not_count_as_confirmed()
     {
         var caches = Form(2);
-        caches[1].Process.Scheduler.StarvesWorkers = true;
+        caches[1].Process.Scheduler.StallsWorkers = true;
         caches[0].Memory.Remove(Price);
         Cluster.Run(10);
 
@@ -280,7 +280,7 @@ public sealed class CacheTrustTests : CacheTest
                 Messaging = new() { BufferBytes = 256 << 10, QueueBytes = 256 << 10 },
             }
         );
-        caches[1].Process.Scheduler.StarvesWorkers = true;
+        caches[1].Process.Scheduler.StallsWorkers = true;
 
         for (var count = 0; count < 40; count++)
         {
@@ -289,7 +289,7 @@ public sealed class CacheTrustTests : CacheTest
         }
 
         caches[0].Memory.Remove(Price);
-        caches[1].Process.Scheduler.StarvesWorkers = false;
+        caches[1].Process.Scheduler.StallsWorkers = false;
         Cluster.Run(3);
         Assert.Equal(("Gap", ""), (ClearingsOf(caches[1]), ClearingsOf(caches[0])));
     }

@@ -169,7 +169,7 @@ public sealed class CatchUpTests : CacheTest
     public void Nothing_is_confirmed_while_an_instance_does_not_answer_the_catch_up()
     {
         var caches = Form(2);
-        caches[0].Process.Scheduler.StarvesWorkers = true;
+        caches[0].Process.Scheduler.StallsWorkers = true;
         var newcomer = Start();
         Read(11);
 

@@ -35,11 +35,23 @@ internal sealed class WatchedTopic(ITopicReader inner) : ITopicReader
         ReadOnlyMemory<byte> payload,
         TimeSpan? timeout,
         CancellationToken cancellationToken
-    )
+    ) => inner.CallAsync(to, payload, timeout, cancellationToken);
+
+    public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)
     {
-        var reply = inner.CallAsync(to, payload, timeout, cancellationToken);
-        Called?.Invoke(to, payload, reply);
-        return reply;
+        var reply = new TaskCompletionSource<ReadOnlyMemory<byte>>();
+        inner.Transmit(message, post, Ended);
+
+        if (message.Kind == RecordKind.Call)
+        {
+            Called?.Invoke(message.To.Identity!.Value, message.Payload, reply.Task);
+        }
+
+        void Ended(CallEnd end)
+        {
+            _ = end.Reply is { } bytes ? reply.TrySetResult(bytes) : reply.TrySetCanceled();
+            ended(end);
+        }
     }
 
     public SwimMessage? Take()

@@ -25,6 +25,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public double LookupSeconds { get; set; } = 0.002;
     public bool BlocksDatagrams { get; set; }
 
+    /// <summary>Sees each segment that a machine sends, and says whether it leaves. If none does, channels need TCP, as in release 698.</summary>
+    public Func<VirtualMachine, ChannelSegment, bool> CarriesSegment { get; set; } = (_, _) => true;
+
     /// <summary>Whether each step of the core runs under its checks.</summary>
     public bool ChecksSteps { get; init; }
 

@@ -375,8 +375,16 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     }
 
     private sealed class RefusingMember(VirtualProcess process)
-        : OwnMember(process.Parts, process.Post, process.Scheduler)
+        : OwnMember(process.Parts, process.Post, process.Context.SharedThread)
     {
+        public override void SendSegment(NodeIdentity to, ChannelSegment segment)
+        {
+            if (process._cluster.CarriesSegment(process._machine, segment))
+            {
+                base.SendSegment(to, segment);
+            }
+        }
+
         public override Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
             process.AreEventsRefused
                 ? Task.FromException(new SwimException(SwimError.NoRoom, "There is no room."))

@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>The thread pool and the clock of one process. Nothing runs while the process is paused, or after its end.</summary>
+/// <summary>The thread pool, the member's own threads and the clock of one process. Nothing runs while the process is paused, or after its end.</summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="process">The process.</param>
 /// <param name="drift">How much faster than true time its clocks run, such as 0.01.</param>
@@ -9,6 +9,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         IScheduler
 {
     private readonly Queue<Action> _posted = [];
+    private readonly List<Action> _stalled = [];
     private readonly List<Action> _starved = [];
 
     public TimeProvider Clock => this;
@@ -16,16 +17,25 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
     /// <summary>Whether its timers ring up to two milliseconds early, as real ones can.</summary>
     public bool RingsEarly { get; init; }
 
-    /// <summary>While true, the workers of extensions get no thread, so messages pile up although timers ring.</summary>
-    public bool StarvesWorkers
+    /// <summary>While true, the workers of extensions take no turn, so messages pile up although timers ring.</summary>
+    public bool StallsWorkers
     {
         get;
         set
         {
             field = value;
-            var starved = _starved.ToList();
-            _starved.Clear();
-            starved.ForEach(Post);
+            Release(_stalled, Run);
+        }
+    }
+
+    /// <summary>While true, nothing runs on the thread pool, and no timer rings but those of the member's own threads.</summary>
+    public bool IsPoolStarved
+    {
+        get;
+        set
+        {
+            field = value;
+            Release(_starved, Post);
         }
     }
 
@@ -43,22 +53,24 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         TimeSpan period
     )
     {
-        var timer = new VirtualTimer(this, () => callback(state));
+        var timer = new VirtualTimer(this, () => callback(state), process.Scheduler.Post);
         timer.Change(dueTime, period);
         return timer;
     }
 
     public void Post(Action work)
     {
-        if (StarvesWorkers && work.Target is IExtensionDriver)
+        if (IsPoolStarved)
         {
             _starved.Add(work);
-            return;
         }
-
-        _posted.Enqueue(work);
-        cluster.After(0, RunPosted);
+        else
+        {
+            Run(work);
+        }
     }
+
+    public IOwnThread CreateThread(string name) => new VirtualThread(this);
 
     public void Cancel(CancellationTokenSource source) => source.Cancel();
 
@@ -66,8 +78,27 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
 
     public Task FlushLogAsync() => Task.CompletedTask;
 
-    private void PostAfter(TimeSpan wait, Action work) =>
-        cluster.At(cluster.Ticks + (long)Math.Ceiling(wait.Ticks / (1 + drift)), () => Post(work));
+    private static void Release(List<Action> held, Action<Action> post)
+    {
+        var released = held.ToList();
+        held.Clear();
+        released.ForEach(post);
+    }
+
+    private void Run(Action work)
+    {
+        if (StallsWorkers && work.Target is IExtensionDriver)
+        {
+            _stalled.Add(work);
+            return;
+        }
+
+        _posted.Enqueue(work);
+        cluster.After(0, RunPosted);
+    }
+
+    private void After(TimeSpan wait, Action then) =>
+        cluster.At(cluster.Ticks + (long)Math.Ceiling(wait.Ticks / (1 + drift)), then);
 
     private void RunPosted()
     {
@@ -81,7 +112,15 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    private sealed class VirtualTimer(VirtualScheduler scheduler, Action ring) : ITimer
+    private sealed class VirtualThread(VirtualScheduler scheduler) : IOwnThread
+    {
+        public void Post(Action work) => scheduler.Run(work);
+
+        public ITimer CreateTimer(TimeProvider clock, Action ring) =>
+            new VirtualTimer(clock as VirtualScheduler ?? scheduler, ring, Post);
+    }
+
+    private sealed class VirtualTimer(VirtualScheduler scheduler, Action ring, Action<Action> post) : ITimer
     {
         private int _changes;
 
@@ -92,7 +131,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
 
             if (dueTime != Timeout.InfiniteTimeSpan)
             {
-                scheduler.PostAfter(dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0), Ring);
+                scheduler.After(dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0), () => post(Ring));
             }
 
             return true;

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
-/// <summary>Runs the work of one member on the thread pool, and writes its log on one further thread.</summary>
-internal sealed class PoolScheduler : IScheduler
+/// <summary>Gives one member real threads: its own, one that writes its log, and the pool for the code of the application.</summary>
+internal sealed class ThreadScheduler : IScheduler
 {
     private readonly OutputThread _log = new("Swim log", QueuedLog.Capacity);
 
@@ -11,6 +11,8 @@ internal sealed class PoolScheduler : IScheduler
 
     public void Post(Action work) =>
         ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);
+
+    public IOwnThread CreateThread(string name) => new OwnThread(name);
 
     public void Cancel(CancellationTokenSource source) => _ = source.CancelAsync();
 

@@ -1,0 +1,231 @@
+namespace Swim.Host;
+
+/// <summary>What the sockets of datagrams of one messenger share.</summary>
+/// <param name="Messenger">The messenger.</param>
+/// <param name="Effects">Its effects.</param>
+/// <param name="Clock">Its clock.</param>
+/// <param name="WakeAt">Asks it for a tick.</param>
+/// <param name="Sockets">The open sockets, by the other process and the id of the connection.</param>
+internal sealed record DatagramPort(
+    Messenger Messenger,
+    IMessengerEffects Effects,
+    MemberClock Clock,
+    Action<long> WakeAt,
+    Dictionary<(NodeIdentity Peer, ulong Id), DatagramSocket> Sockets
+);
+
+/// <summary>
+/// R20.14: carries the bytes of a connection in datagrams, in order and each once, as a TCP socket does. So the handshake, the encryption and
+/// all records of a channel are the same on both.
+/// </summary>
+internal sealed class DatagramSocket : IChannelSocket
+{
+    private const long OpenPeriod = 250 * TimeSpan.TicksPerMillisecond;
+
+    // No machine resets such a connection when its process ends, so silence must tell. It must do so before membership does, because what a
+    // feature does about a member that is down depends on whether it has ended.
+    private const long BreakTime = 2 * TimeSpan.TicksPerSecond;
+
+    // Time alone would also break the connections of a process that was paused.
+    private const int MinTimeouts = 5;
+
+    private readonly DatagramPort _port;
+    private readonly ChannelConnection _connection;
+    private readonly NodeIdentity _peer;
+    private readonly int _room;
+    private readonly SendWindow _sending = new();
+    private readonly ReceiveWindow _receiving = new();
+    private ChannelSegment _head;
+    private ReadOnlyMemory<byte> _uncut;
+    private long _openAt;
+    private int _opens;
+    private bool _owesAnswer;
+    private bool _isPumpDue;
+
+    /// <param name="port">What it shares with the others.</param>
+    /// <param name="connection">Its connection.</param>
+    /// <param name="own">This process.</param>
+    /// <param name="peer">The other process.</param>
+    /// <param name="id">The id of the connection.</param>
+    public DatagramSocket(DatagramPort port, ChannelConnection connection, OwnFacts own, NodeIdentity peer, ulong id)
+    {
+        _port = port;
+        _connection = connection;
+        _peer = peer;
+        _room = ChannelSegment.RoomIn(own.MaxPacketSize, own.Identity);
+        _head = new(SegmentKind.Data, own.Identity, id, connection.IsOwn ? 0 : ChannelSegment.DrawNumber());
+        port.Sockets.Add((peer, id), this);
+        port.WakeAt(Now);
+    }
+
+    private long Now => _port.Clock.Now;
+
+    private bool IsOpening => _head.Token == 0;
+
+    private bool IsClosed => _connection.Stage == ConnectionStage.Closed;
+
+    public void Flush()
+    {
+        if (!_isPumpDue)
+        {
+            _isPumpDue = true;
+            _port.Effects.Later(Pump);
+        }
+    }
+
+    /// <summary>If the other end misses this, its next segments stay unanswered.</summary>
+    public void Close()
+    {
+        _port.Sockets.Remove((_peer, _head.Id));
+
+        // An acceptor that has heard nothing but an Open must not send more than it has got, because that may have named a victim.
+        if (!IsOpening && (_connection.IsOwn || _receiving.Received > 0))
+        {
+            Send(_head with { Kind = SegmentKind.Close });
+        }
+    }
+
+    public void Take(ChannelSegment segment)
+    {
+        if (IsOpening && segment is { Kind: SegmentKind.Data, Token: not 0 })
+        {
+            _head = _head with { Token = segment.Token };
+            _port.Messenger.Connected(_connection);
+        }
+
+        if (segment.Kind == SegmentKind.Open && !_connection.IsOwn)
+        {
+            Send(_head);
+        }
+        else if (IsOpening || segment.Token != _head.Token)
+        {
+            return;
+        }
+        else if (segment.Kind == SegmentKind.Close)
+        {
+            _port.Messenger.Disconnected(_connection, SocketEnd.Closed);
+        }
+        else if (segment.Kind == SegmentKind.Data)
+        {
+            TakeData(segment);
+        }
+    }
+
+    public void Tick()
+    {
+        if (IsOpening)
+        {
+            AskToOpen();
+            return;
+        }
+
+        if (Now < _sending.DueAt)
+        {
+            _port.WakeAt(_sending.DueAt);
+        }
+        else if (_sending.Timeouts >= MinTimeouts && Now - _sending.WaitingSince >= BreakTime)
+        {
+            _port.Messenger.Disconnected(_connection, SocketEnd.Reset);
+        }
+        else
+        {
+            _sending.TimedOut(Now);
+            Flush();
+        }
+    }
+
+    /// <summary>It asks until the messenger closes the connection for being silent.</summary>
+    private void AskToOpen()
+    {
+        if (Now >= _openAt)
+        {
+            _openAt = Now + OpenPeriod;
+            _opens++;
+            Send(_head with { Kind = SegmentKind.Open });
+
+            if (_opens == 2)
+            {
+                _port.Messenger.Unanswered(_connection);
+            }
+        }
+
+        _port.WakeAt(_openAt);
+    }
+
+    private void TakeData(ChannelSegment segment)
+    {
+        _sending.Acknowledge(segment.Received, Now);
+
+        // A copy is answered too, because it shows that the last answer was lost.
+        if (!segment.Bytes.IsEmpty)
+        {
+            _receiving.Add(segment.Number, segment.Bytes);
+            _owesAnswer = true;
+        }
+
+        while (!IsClosed && _receiving.TryTake(out var bytes))
+        {
+            Deliver(bytes.Span);
+        }
+
+        Flush();
+    }
+
+    private void Deliver(ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty && !IsClosed)
+        {
+            var room = _connection.Frames.Room.Span;
+            var count = Math.Min(room.Length, bytes.Length);
+            bytes[..count].CopyTo(room);
+            bytes = bytes[count..];
+            _port.Messenger.Received(_connection, count);
+        }
+    }
+
+    /// <summary>Sends what the window allows. One answer serves all segments that have arrived since the last call.</summary>
+    private void Pump()
+    {
+        _isPumpDue = false;
+
+        while (!IsClosed && _sending.HasRoom && HasOutput())
+        {
+            var count = Math.Min(_room, _uncut.Length);
+            _sending.Add(_uncut[..count].ToArray(), Now);
+            _uncut = _uncut[count..];
+        }
+
+        if (IsClosed)
+        {
+            return;
+        }
+
+        var head = _head with { Received = _receiving.Received };
+
+        while (_sending.TakeNext() is var (number, bytes))
+        {
+            Send(head with { Number = number, Bytes = bytes });
+            _owesAnswer = false;
+        }
+
+        if (_owesAnswer)
+        {
+            Send(head);
+            _owesAnswer = false;
+        }
+
+        _port.WakeAt(_sending.DueAt);
+    }
+
+    private bool HasOutput()
+    {
+        if (_uncut.IsEmpty && _connection.IsWriting)
+        {
+            _uncut = _port.Messenger.TakeOutput(_connection);
+        }
+
+        return !_uncut.IsEmpty;
+    }
+
+    private void Send(ChannelSegment segment) => _port.Effects.SendSegment(_peer, segment);
+}

@@ -1,0 +1,121 @@
+namespace Swim.Host;
+
+/// <summary>R20.14: the segments of one direction that the other end has not acknowledged, and when to send them again.</summary>
+internal sealed class SendWindow
+{
+    /// <summary>The most segments that are under way, and that a receiver keeps beyond a gap.</summary>
+    public const int MaxSize = 32;
+
+    private const int FirstSize = 4;
+    private const long MinPatience = 30 * TimeSpan.TicksPerMillisecond;
+    private const long MaxPatience = 400 * TimeSpan.TicksPerMillisecond;
+
+    private readonly List<Entry> _entries = [];
+    private long _first;
+    private int _size = FirstSize;
+    private long _roundTrip = 50 * TimeSpan.TicksPerMillisecond;
+
+    // How many entries have been sent since the last timeout.
+    private int _sent;
+
+    /// <summary>When to call <see cref="TimedOut"/>.</summary>
+    public long DueAt { get; private set; } = MemberClock.Never;
+
+    /// <summary>The timeouts since the last acknowledgement.</summary>
+    public int Timeouts { get; private set; }
+
+    /// <summary>Since when it has waited for an acknowledgement.</summary>
+    public long WaitingSince { get; private set; }
+
+    public bool HasRoom => _entries.Count < _size;
+
+    private long Patience => Math.Min((MinPatience + (2 * _roundTrip)) << Math.Min(Timeouts, 8), MaxPatience);
+
+    /// <summary>The caller sends it before the next acknowledgement can come.</summary>
+    public void Add(byte[] bytes, long now)
+    {
+        if (_entries.Count == 0)
+        {
+            WaitingSince = now;
+            DueAt = now + Patience;
+        }
+
+        _entries.Add(new Entry(bytes, now));
+    }
+
+    /// <summary>Returns the next segment that is to be sent now; null if there is none.</summary>
+    public (long Number, byte[] Bytes)? TakeNext()
+    {
+        if (_sent >= Math.Min(_entries.Count, _size))
+        {
+            return null;
+        }
+
+        var entry = _entries[_sent];
+        entry.Copies++;
+        return (_first + _sent++, entry.Bytes);
+    }
+
+    /// <summary>Drops what the other end has. A count that is outdated or that it cannot have changes nothing.</summary>
+    public void Acknowledge(long received, long now)
+    {
+        if (received <= _first || received > _first + _entries.Count)
+        {
+            return;
+        }
+
+        var count = (int)(received - _first);
+
+        // The answer to a segment that was repeated, or that has waited behind one, says nothing of the network's delay.
+        if (_entries[0].Copies == 1)
+        {
+            _roundTrip = (_roundTrip + now - _entries[count - 1].AddedAt) / 2;
+        }
+
+        _entries.RemoveRange(0, count);
+        _first = received;
+        _sent = Math.Max(_sent - count, 0);
+        _size = Math.Min(_size + 1, MaxSize);
+        Timeouts = 0;
+        WaitingSince = now;
+        DueAt = _entries.Count == 0 ? MemberClock.Never : now + Patience;
+    }
+
+    /// <summary>Begins again at the oldest segment. It sends fewer at a time, because the loss may have come from too many.</summary>
+    public void TimedOut(long now)
+    {
+        Timeouts++;
+        _sent = 0;
+        _size = Math.Max(_size / 2, 2);
+        DueAt = now + Patience;
+    }
+
+    private sealed record Entry(byte[] Bytes, long AddedAt)
+    {
+        public int Copies { get; set; }
+    }
+}
+
+/// <summary>R20.14: puts the segments of one direction into their order, and yields each once.</summary>
+internal sealed class ReceiveWindow
+{
+    private readonly Dictionary<long, ReadOnlyMemory<byte>> _early = [];
+
+    /// <summary>The count of the segments that have been taken.</summary>
+    public long Received { get; private set; }
+
+    public void Add(long number, ReadOnlyMemory<byte> bytes)
+    {
+        if (number >= Received && number < Received + SendWindow.MaxSize)
+        {
+            _early.TryAdd(number, bytes);
+        }
+    }
+
+    public bool TryTake(out ReadOnlyMemory<byte> bytes)
+    {
+        var isThere = _early.Remove(Received, out bytes);
+        Received += isThere ? 1 : 0;
+        return isThere;
+    }
+}

@@ -1,0 +1,61 @@
+using System.Diagnostics;
+
+namespace Swim.Host;
+
+/// <content>The messages and calls that extensions make in their turns. They have no task, because a task's continuation may need the pool (R20.13).</content>
+internal sealed partial class NodeMessenger
+{
+    /// <summary>Begins a send, a publish or a call. It checks no argument.</summary>
+    /// <param name="message">What to send.</param>
+    /// <param name="post">Runs a callback later. It is called under the messenger's lock.</param>
+    /// <param name="ended">Gets the end through <paramref name="post"/>, unless the message is accepted at once.</param>
+    public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)
+    {
+        var name = message.Name!;
+        var outer = Activity.Current;
+        var span = StartSpan(message.Kind, name);
+        long? began = Telemetry.MeasuresTime ? Clock.GetTimestamp() : null;
+        var transmission = Prepare(message.Kind, message.To, name, message.Payload);
+        var timeout = message.Timeout ?? (message.Kind == RecordKind.Call ? Options.CallTimeout : Options.SendTimeout);
+        Activity.Current = outer;
+        Activate();
+
+        using (var turn = Driver.Enter())
+        {
+            turn.Messenger.Begin(transmission, timeout);
+
+            if (!transmission.HasEnded)
+            {
+                transmission.Ended = () => post(Report);
+                return;
+            }
+        }
+
+        if (transmission.Failure is null && message.Kind != RecordKind.Call)
+        {
+            Measure();
+        }
+        else
+        {
+            post(Report);
+        }
+
+        void Report()
+        {
+            Measure();
+            ended(transmission.Failure is { } failure ? new(null, failure) : new(transmission.Reply, null));
+        }
+
+        void Measure()
+        {
+            Count(message.Kind, name, began, span, transmission.Failure);
+
+            // The end of a span runs the application's exporters.
+            if (span is not null)
+            {
+                span.SetEndTime(DateTime.UtcNow);
+                Scheduler.Post(span.Dispose);
+            }
+        }
+    }
+}

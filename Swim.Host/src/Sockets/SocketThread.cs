@@ -1,0 +1,177 @@
+using System.Net.Sockets;
+
+namespace Swim.Host;
+
+/// <summary>A socket that does not block, and what serves it.</summary>
+internal interface IServedSocket
+{
+    bool WantsToRead { get; }
+
+    /// <summary>Whether it connects, or has bytes for which the system had no room.</summary>
+    bool WantsToWrite { get; }
+
+    /// <summary>The socket is readable or has failed. It must not throw.</summary>
+    void Read();
+
+    /// <summary>The socket is writable or has failed to connect. It must not throw.</summary>
+    void Write();
+}
+
+/// <summary>
+/// R20.13: one thread for all sockets of a member's channels and of its checks of ports. The asynchronous operations of sockets cannot serve,
+/// because they complete on the thread pool. Only its own work may add and close sockets.
+/// </summary>
+#pragma warning disable CA1001 // The socket that wakes it is closed with the last other one.
+internal sealed class SocketThread() : OwnThread("Swim channels")
+#pragma warning restore CA1001
+{
+    // How often it looks for work if the process has no handle left for a socket that wakes it.
+    private const int UnwakeableMilliseconds = 10;
+
+    private readonly Dictionary<Socket, IServedSocket> _served = [];
+    private readonly List<Socket> _reading = [];
+    private readonly List<Socket> _writing = [];
+    private readonly List<Socket> _failed = [];
+    private volatile Socket? _wake;
+    private bool _hasSlept;
+
+    protected override bool HasOtherDuties => _served.Count > 0;
+
+    public void Add(Socket socket, IServedSocket served)
+    {
+        _served.Add(socket, served);
+        _wake ??= WakeSocket.TryOpen();
+    }
+
+    public void Close(Socket socket)
+    {
+        _served.Remove(socket);
+        socket.Dispose();
+
+        if (_served.Count == 0)
+        {
+            _wake?.Dispose();
+            _wake = null;
+        }
+    }
+
+    /// <summary>It serves the sockets here and not in its sleep, so that the work which that posts needs no wake-up.</summary>
+    protected override bool MaySleep()
+    {
+        if (!_hasSlept && HasWork)
+        {
+            Select(milliseconds: 0);
+        }
+
+        _hasSlept = false;
+        Serve();
+        return true;
+    }
+
+    protected override void Sleep(int milliseconds)
+    {
+        if (_served.Count == 0)
+        {
+            base.Sleep(milliseconds);
+            return;
+        }
+
+        Select(_wake is null ? Math.Min(milliseconds, UnwakeableMilliseconds) : milliseconds);
+        _hasSlept = true;
+    }
+
+    protected override void Wake()
+    {
+        base.Wake();
+
+        try
+        {
+            _wake?.Send("!"u8, SocketFlags.None, out _);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The thread has closed it, so it is awake.
+        }
+    }
+
+    /// <summary>Leaves the sockets that are ready in the lists.</summary>
+    private void Select(int milliseconds)
+    {
+        foreach (var (socket, served) in _served)
+        {
+            if (served.WantsToRead)
+            {
+                _reading.Add(socket);
+            }
+
+            if (served.WantsToWrite)
+            {
+                _writing.Add(socket);
+            }
+
+            // Only this list reports the error of a UDP socket, and under Windows a connection that cannot be opened.
+            if (served.WantsToWrite || socket.SocketType == SocketType.Dgram)
+            {
+                _failed.Add(socket);
+            }
+        }
+
+        if (_wake is { } wake)
+        {
+            _reading.Add(wake);
+        }
+
+        try
+        {
+            if (_reading.Count + _writing.Count > 0)
+            {
+                Socket.Select(_reading, _writing, _failed, TimeSpan.FromMilliseconds(milliseconds));
+            }
+        }
+        catch (SocketException)
+        {
+            // Under macOS, .NET passes on that a signal has interrupted the wait. The lists then say nothing.
+            ClearLists();
+        }
+    }
+
+    private void Serve()
+    {
+        Span<byte> signal = [0];
+
+        foreach (var socket in _reading)
+        {
+            if (socket == _wake)
+            {
+                socket.Receive(signal, SocketFlags.None, out _);
+            }
+            else
+            {
+                _served.GetValueOrDefault(socket)?.Read();
+            }
+        }
+
+        _writing.AddRange(_failed);
+
+        foreach (var socket in _writing)
+        {
+            if (_served.GetValueOrDefault(socket) is { WantsToWrite: true } served)
+            {
+                served.Write();
+            }
+            else if (socket.SocketType == SocketType.Dgram)
+            {
+                _served.GetValueOrDefault(socket)?.Read();
+            }
+        }
+
+        ClearLists();
+    }
+
+    private void ClearLists()
+    {
+        _reading.Clear();
+        _writing.Clear();
+        _failed.Clear();
+    }
+}

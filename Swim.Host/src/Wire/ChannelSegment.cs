@@ -1,0 +1,91 @@
+using System.Buffers.Binary;
+
+namespace Swim.Host;
+
+/// <summary>What a segment says. The codes are none of a <see cref="MessageKind"/>, so a segment is never taken for a packet of the protocol.</summary>
+internal enum SegmentKind : byte
+{
+    /// <summary>Asks for a connection.</summary>
+    Open = 0x80,
+
+    /// <summary>Acknowledges segments, and may have the next bytes of the connection.</summary>
+    Data,
+    Close,
+}
+
+/// <summary>One datagram of a channel's connection where TCP does not pass (R20.14). It travels in the envelope of a packet.</summary>
+/// <param name="Kind">What it says.</param>
+/// <param name="Sender">The process that has sent it.</param>
+/// <param name="Id">The random number that the opener has given to the connection.</param>
+/// <param name="Token">That of the acceptor, by which the opener proves that it receives at its address; 0 in an Open.</param>
+internal readonly record struct ChannelSegment(SegmentKind Kind, NodeIdentity Sender, ulong Id, ulong Token)
+{
+    // With its envelope, a segment fits into the smallest packet that IPv6 carries, also through a tunnel.
+    private const int MaxSize = 1100;
+
+    private const int IdOffset = PacketFrame.Size + 1;
+    private const int TokenOffset = IdOffset + sizeof(ulong);
+    private const int NumberOffset = TokenOffset + sizeof(ulong);
+    private const int ReceivedOffset = NumberOffset + sizeof(long);
+    private const int SenderOffset = ReceivedOffset + sizeof(long);
+
+    /// <summary>The count of the segments with bytes that precede it in its direction; 0 if it has no bytes.</summary>
+    public long Number { get; init; }
+
+    /// <summary>The count of the segments with bytes that its sender has received without a gap.</summary>
+    public long Received { get; init; }
+
+    public ReadOnlyMemory<byte> Bytes { get; init; }
+
+    /// <summary>A number that no other machine can guess, and that is not 0. It needs none of the system's cryptography, which is large.</summary>
+    public static ulong DrawNumber()
+    {
+        var random = Guid.NewGuid().ToByteArray();
+        return (BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random, sizeof(ulong))) | 1;
+    }
+
+    /// <summary>The most bytes of the connection in one segment of this sender.</summary>
+    public static int RoomIn(int maxPacketSize, NodeIdentity sender) =>
+        Math.Min(maxPacketSize, MaxSize) - SenderOffset - NodeIdentityCodec.GetIdentitySize(sender);
+
+    public byte[] ToPacket()
+    {
+        var bytesOffset = SenderOffset + NodeIdentityCodec.GetIdentitySize(Sender);
+        var packet = new byte[bytesOffset + Bytes.Length];
+        packet[PacketFrame.Size] = (byte)Kind;
+        BinaryPrimitives.WriteUInt64BigEndian(packet.AsSpan(IdOffset), Id);
+        BinaryPrimitives.WriteUInt64BigEndian(packet.AsSpan(TokenOffset), Token);
+        BinaryPrimitives.WriteInt64BigEndian(packet.AsSpan(NumberOffset), Number);
+        BinaryPrimitives.WriteInt64BigEndian(packet.AsSpan(ReceivedOffset), Received);
+        NodeIdentityCodec.EncodeIdentity(Sender, packet.AsSpan(SenderOffset));
+        Bytes.CopyTo(packet.AsMemory(bytesOffset));
+        PacketFrame.Write(packet);
+        return packet;
+    }
+
+    /// <summary>Reads what <see cref="ToPacket"/> wrote; null if it is anything else.</summary>
+    public static ChannelSegment? Read(ReadOnlySpan<byte> packet)
+    {
+        var at = SenderOffset;
+
+        if (
+            packet.Length < SenderOffset
+            || packet.Length > MaxSize
+            || (SegmentKind)packet[PacketFrame.Size] is < SegmentKind.Open or > SegmentKind.Close
+            || !PacketFrame.IsValid(packet)
+            || !NodeIdentityCodec.TryDecodeIdentity(packet, ref at, out var sender)
+        )
+        {
+            return null;
+        }
+
+        var id = BinaryPrimitives.ReadUInt64BigEndian(packet[IdOffset..]);
+        var token = BinaryPrimitives.ReadUInt64BigEndian(packet[TokenOffset..]);
+        return new ChannelSegment((SegmentKind)packet[PacketFrame.Size], sender, id, token)
+        {
+            Number = BinaryPrimitives.ReadInt64BigEndian(packet[NumberOffset..]),
+            Received = BinaryPrimitives.ReadInt64BigEndian(packet[ReceivedOffset..]),
+            Bytes = packet[at..].ToArray(),
+        };
+    }
+}
