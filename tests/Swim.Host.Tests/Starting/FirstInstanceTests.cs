@@ -104,7 +104,7 @@ public sealed class FirstInstanceTests
     }
 
     /// <summary>The machine refuses datagrams of others to a connected socket, and no member of another test can get its port.</summary>
-    private static Socket ClosedPort()
+    internal static Socket ClosedPort()
     {
         var socket = NodeSockets.Listen(new IPEndPoint(IPAddress.Loopback, 0), SocketType.Dgram);
         socket.Connect(socket.LocalEndPoint!);

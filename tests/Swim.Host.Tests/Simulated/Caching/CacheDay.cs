@@ -24,6 +24,7 @@ internal sealed class CacheDay
     public CacheDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
+        SideFaults.Add(_cluster, randomSeed);
         _isStormy = randomSeed % 3 != 0;
         _options = new ClusterCacheOptions
         {

@@ -101,6 +101,7 @@ public sealed class CacheEventTests : CacheTest
     [Fact]
     public void Events_carry_the_removals_while_a_firewall_blocks_TCP()
     {
+        Cluster.NeedTcp();
         var caches = Form(2);
         Cluster.Network.HasStreams = false;
         Read(31);

@@ -75,6 +75,7 @@ public sealed class CacheTrustTests : CacheTest
     [Fact]
     public void A_firewall_that_rejects_connections_is_no_sign_of_a_crash()
     {
+        Cluster.NeedTcp();
         var caches = Form(3);
         Cluster.Network.HasStreams = false;
         Read(8);
@@ -95,6 +96,7 @@ public sealed class CacheTrustTests : CacheTest
     [InlineData(true)]
     public void An_instance_whose_sidecar_dies_has_not_ended_whether_or_not_it_has_left(bool hasLeft)
     {
+        Cluster.NeedTcp();
         var caches = Form(3);
 
         if (hasLeft)

@@ -19,6 +19,7 @@ internal sealed class HubDay
     public HubDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
+        SideFaults.Add(_cluster, randomSeed);
         IsStormy = randomSeed % 4 != 0;
         var resumeTime = TimeSpan.FromSeconds(_cluster.Draw([12, 30, 120]));
         _options = Defaults with { Messaging = new() { ResumeTime = resumeTime } };

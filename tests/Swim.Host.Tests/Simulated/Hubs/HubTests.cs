@@ -77,6 +77,7 @@ public sealed class HubTests
     [Fact]
     public void A_join_waits_for_an_instance_that_runs_but_refuses_connections()
     {
+        _cluster.NeedTcp();
         var (sender, client) = StartTwo();
         sender.Machine.KillSidecar();
 
@@ -86,6 +87,22 @@ public sealed class HubTests
         sender.Machine.RejectsTcp = false;
 
         _cluster.Within(10, () => client.Texts is ["hello"]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_join_is_prompt_beside_a_starved_instance_and_also_if_that_has_the_client(bool hasClient)
+    {
+        var (sender, client) = StartTwo();
+        var (starved, healthy) = hasClient ? (client.Hub, sender) : (sender, client.Hub);
+        starved.Process.Scheduler.IsPoolStarved = true;
+        _cluster.Run(30);
+
+        var joining = healthy.Manager.AddToGroupAsync(client.ConnectionId, "red", None);
+
+        _cluster.Within(0.1, () => joining.IsCompletedSuccessfully);
+        Assert.True(client.IsIn("red"));
     }
 
     [Fact]

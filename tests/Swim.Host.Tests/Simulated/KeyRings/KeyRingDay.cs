@@ -24,6 +24,7 @@ internal sealed class KeyRingDay
     public KeyRingDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
+        SideFaults.Add(_cluster, randomSeed);
         _encrypted = randomSeed % 4 == 0 ? Defaults with { Keys = [_cluster.DrawKey()] } : null;
 
         // The seed has no key ring and never ends, so that all instances can meet again.

@@ -97,6 +97,7 @@ public sealed class KeyRingTests
     [Fact]
     public void A_failed_exchange_is_repeated_and_is_a_hint_while_it_keeps_failing()
     {
+        _cluster.NeedTcp();
         var (one, two) = Pair();
         two.Machine.KillSidecar();
         Await(one.Add(Keys(1)));
@@ -180,6 +181,7 @@ public sealed class KeyRingTests
     [Fact]
     public void An_instance_that_cannot_reach_another_makes_no_key_before_that_has_answered()
     {
+        _cluster.NeedTcp();
         var one = Start();
         _ = one.Add(Keys(1));
         one.Machine.RejectsTcp = true;

@@ -3,6 +3,9 @@ namespace Swim.Host.Tests.Simulated;
 /// <summary>R20.11, R22.9: which signs make a process count as ended, and what that does to a lease. Member 0 is the holder.</summary>
 public sealed class FalseEndTests : LeasedCluster
 {
+    // A connection of datagrams would refute most of these signs at once.
+    public FalseEndTests() => Cluster.NeedTcp();
+
     public static TheoryData<int, int> Victims =>
         new()
         {

@@ -17,6 +17,7 @@ internal sealed class LeaseDay
     public LeaseDay(int randomSeed, bool? spreads = null)
     {
         _cluster = new VirtualCluster(randomSeed);
+        SideFaults.Add(_cluster, randomSeed);
         var isScheduled = randomSeed % 2 == 0;
         var options = new ClusterJobOptions
         {

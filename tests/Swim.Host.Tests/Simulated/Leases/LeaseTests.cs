@@ -294,6 +294,7 @@ public sealed class LeaseTests
     [Fact]
     public void Where_a_firewall_blocks_TCP_only_the_oldest_member_runs_the_job()
     {
+        _cluster.NeedTcp();
         _cluster.Network.HasStreams = false;
         _cluster.Form(3, prepare: one => one.Job = _job);
         _cluster.Run(400);

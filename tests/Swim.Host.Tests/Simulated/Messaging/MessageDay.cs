@@ -34,6 +34,7 @@ internal sealed class MessageDay(int randomSeed)
 
     public void Play()
     {
+        SideFaults.Add(_cluster, randomSeed);
         var isForgetful = randomSeed % 3 == 1;
         History.ForgettableName = isForgetful ? Direct : null;
         var options = Defaults with

@@ -61,6 +61,7 @@ public sealed class ResumeTests : ChannelTest
     [Fact]
     public void A_member_that_is_up_and_cannot_be_connected_to_is_logged_once()
     {
+        Cluster.NeedTcp();
         var (from, to, _) = Pair();
         to.Options = to.Options with { Streams = false };
         from.Messages.Sockets.Single().Reset(tellsOther: true);

@@ -27,6 +27,9 @@ internal sealed class TracedCacheDay
     public TracedCacheDay(int randomSeed)
     {
         (_cluster, _randomSeed) = (new VirtualCluster(randomSeed), randomSeed);
+
+        // The trace is written at the sockets of TCP.
+        _cluster.NeedTcp();
         _options = new ClusterCacheOptions
         {
             MaxStaleTime = TimeSpan.FromSeconds(5),

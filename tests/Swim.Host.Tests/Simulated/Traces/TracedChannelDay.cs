@@ -18,6 +18,9 @@ internal sealed class TracedChannelDay
     public TracedChannelDay(int randomSeed)
     {
         (_cluster, _randomSeed, _isTopic) = (new VirtualCluster(randomSeed), randomSeed, randomSeed % 4 != 0);
+
+        // The trace is written at the sockets of TCP.
+        _cluster.NeedTcp();
         Trace = new StepTrace(
             "channel",
             new

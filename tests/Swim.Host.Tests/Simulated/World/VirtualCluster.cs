@@ -25,7 +25,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public double LookupSeconds { get; set; } = 0.002;
     public bool BlocksDatagrams { get; set; }
 
-    /// <summary>Sees each segment that a machine sends, and says whether it leaves. If none does, channels need TCP, as in release 698.</summary>
+    /// <summary>Sees each segment that a machine sends, and says whether it leaves.</summary>
     public Func<VirtualMachine, ChannelSegment, bool> CarriesSegment { get; set; } = (_, _) => true;
 
     /// <summary>Whether each step of the core runs under its checks.</summary>
@@ -79,6 +79,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         Run(2);
         return Running;
     }
+
+    /// <summary>No segment leaves, so channels need TCP, as those of release 698 do.</summary>
+    public void NeedTcp() => CarriesSegment = (_, _) => false;
 
     public void Split(params VirtualMachine[] side) =>
         Network.Split([

@@ -117,6 +117,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     /// <summary>While true, the store of events is full for extensions.</summary>
     public bool AreEventsRefused { get; set; }
 
+    public bool IsStopping { get; private set; }
+
     public bool IsPaused => _cluster.Ticks < _pausedUntil;
 
     private HostedMember Member => Parts.Member;
@@ -136,7 +138,13 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     }
 
     /// <summary>Ends as a host does: the extensions finish, the member leaves, its last requests take so long, and it says farewell.</summary>
-    public void Stop(double finishSeconds = 0) => Call(now => _ = StopAsync(finishSeconds));
+    public void Stop(double finishSeconds = 0)
+    {
+        // The stop of a host runs on the thread pool.
+        IsStopping = true;
+        Scheduler.IsPoolStarved = false;
+        Call(now => _ = StopAsync(finishSeconds));
+    }
 
     /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
     public void DisposeNode() => Call(now => _ = EndAsync());

@@ -1,0 +1,64 @@
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>R20.13, R20.14: leases need neither the thread pool nor TCP.</summary>
+public sealed class LeaseCarrierTests : LeasedCluster
+{
+    [Fact]
+    public void A_holder_keeps_its_lease_while_the_pools_of_all_voters_starve()
+    {
+        var all = Form(3);
+        Array.ForEach(all[1..], voter => voter.Process.Scheduler.IsPoolStarved = true);
+        Cluster.Run(200);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+    }
+
+    [Fact]
+    public void A_starved_holder_keeps_its_lease_so_that_no_run_begins_beside_its_own()
+    {
+        var all = Form(3);
+        all[0].Process.Scheduler.IsPoolStarved = true;
+        Cluster.Run(200);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+    }
+
+    [Fact]
+    public void The_token_of_a_starved_holder_that_is_cut_off_is_cancelled_before_the_next_run_begins()
+    {
+        var all = Form(3);
+        all[0].Process.Scheduler.IsPoolStarved = true;
+        Cluster.Split(all[0]);
+
+        UntilRun(2, 60);
+        Assert.InRange(Job.History[0].CancelledAt!.Value, 0, Job.History[1].BeganAt - 1);
+    }
+
+    [Fact]
+    public void A_starved_voter_lets_another_member_take_over_after_a_crash()
+    {
+        var all = Form(3);
+        all[2].Process.Scheduler.IsPoolStarved = true;
+        all[0].Crash();
+
+        UntilRun(2, 10);
+        Assert.Equal([all[1]], Job.Runners);
+    }
+
+    [Theory]
+    [InlineData(3, false, 3)]
+    [InlineData(3, true, 10)]
+    [InlineData(2, true, 10)]
+    public void Without_TCP_a_job_begins_and_moves_after_a_stop_or_a_crash(int size, bool crashes, int seconds)
+    {
+        Cluster.Network.HasStreams = false;
+        var all = Form(size);
+        Cluster.Run(100);
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+
+        (crashes ? all[0].Crash : (Action)(() => all[0].Process.Stop()))();
+
+        UntilRun(2, seconds);
+        Assert.Equal([all[1]], Job.Runners);
+    }
+}

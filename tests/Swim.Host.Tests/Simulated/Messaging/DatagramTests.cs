@@ -1,0 +1,253 @@
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>R20.14: channels where TCP does not pass.</summary>
+public sealed class DatagramTests : ChannelTest
+{
+    private const int UsesDatagrams = 99;
+
+    private readonly List<(VirtualMachine From, ChannelSegment Segment)> _segments = [];
+    private Func<ChannelSegment, bool> _passes = _ => true;
+
+    public DatagramTests() =>
+        Cluster.CarriesSegment = (from, segment) =>
+        {
+            _segments.Add((from, segment));
+            return _passes(segment);
+        };
+
+    [Theory]
+    [InlineData(false, 1400, 0)]
+    [InlineData(true, 1400, 15)]
+    [InlineData(false, 400, 15)]
+    public void Messages_of_all_sizes_arrive_whole_and_in_order(bool isEncrypted, int packetSize, int loss)
+    {
+        var longest = 0;
+        Cluster.Tap = (_, _, datagram) => longest = Math.Max(longest, datagram.Length);
+        var (from, _, subscription) = PairWithoutTcp(
+            Defaults with
+            {
+                Keys = isEncrypted ? [Cluster.DrawKey()] : [],
+                Config = Defaults.Config with { MaxPacketSize = packetSize },
+            }
+        );
+        Cluster.Degrade(loss);
+        byte[][] payloads = [.. ((int[])[0, 1, 1000, 1100, 200_000, 3]).Select(size => new byte[size])];
+        Array.ForEach(payloads, Cluster.Random.NextBytes);
+
+        Array.ForEach(payloads, payload => from.Messages.Publish(Topic, payload));
+
+        Cluster.Within(30, () => subscription.Read.Count >= payloads.Length);
+        Assert.Equal(payloads, subscription.Read.Select(message => message.Payload.ToArray()));
+        Assert.InRange(longest, 0, packetSize + Envelope.MaxAdded);
+
+        // One connection has carried all, so the order is not the work of a Resume.
+        Assert.Single(_segments.Where(one => !one.Segment.Bytes.IsEmpty && one.Segment.Number > 20).DistinctBy(one => one.Segment.Id));
+    }
+
+    [Fact]
+    public void No_segment_is_sent_while_TCP_passes()
+    {
+        var (from, _, subscription) = Pair();
+        PublishInTurn(from, 1, 2);
+        from.Messages.Sockets.Single().Reset(tellsOther: true);
+        Cluster.Run(120);
+
+        Assert.Equal("1 2", subscription.Story);
+        Assert.Empty(_segments);
+    }
+
+    [Fact]
+    public void A_channel_moves_to_datagrams_and_back_without_a_loss_and_warns_once()
+    {
+        var (from, _, subscription) = Pair();
+
+        for (var number = 1; number <= 120; number++)
+        {
+            Cluster.Network.HasStreams = number is < 10 or > 90;
+            PublishInTurn(from, number, number);
+            Cluster.Run(0.5);
+            Assert.True(number is < 26 or > 90 || subscription.Read.Count == number, $"{number} is late.");
+        }
+
+        Assert.Equal(Numbers(1, 120), subscription.Story);
+        Assert.Equal((1, 0), (from.Logged(UsesDatagrams), from.Logged(90)));
+
+        _segments.Clear();
+        Cluster.Run(20);
+        Assert.Empty(_segments);
+        Assert.Equal(1, from.Messages.Logic.ConnectionCount);
+    }
+
+    [Fact]
+    public void Behind_a_firewall_that_rejects_TCP_a_call_succeeds_after_an_idle_connection_was_closed()
+    {
+        var all = Cluster.Form(2, prepare: machine => machine.RejectsTcp = true);
+        all[1].Messages.Subscribe(Topic).Handler = call => call.Reply(call.Payload);
+        Cluster.Run(2);
+        all[0].Messages.Send(all[1].Identity, Topic, Payload(1));
+        Cluster.Run(90);
+        Assert.Equal(0, all[0].Messages.Logic.ConnectionCount);
+
+        var call = all[0].Messages.Ask(all[1].Identity, Topic, Payload(2));
+
+        Cluster.Within(0.5, () => call.HasEnded);
+        Assert.Null(call.Failure);
+    }
+
+    [Fact]
+    public void A_member_that_stops_says_farewell()
+    {
+        var (from, _, subscription) = PairWithoutTcp();
+        from.Messages.Publish(Topic, Payload(1, 50_000));
+        from.Process.Stop();
+
+        Cluster.Within(1, () => !from.IsRunning);
+        Assert.Equal("1 Farewell", subscription.Story);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_crash_is_known_as_an_end_before_the_member_is_down(int size)
+    {
+        Cluster.Network.HasStreams = false;
+        var all = Cluster.Form(size);
+        var subscription = Connect(all[0], all[1]);
+
+        all[0].Crash();
+
+        Cluster.Within(20, () => subscription.Story == "Vanished");
+        Assert.True(subscription.Read[0].HasSenderEnded);
+    }
+
+    [Fact]
+    public void A_pause_is_no_end_and_loses_nothing()
+    {
+        var (from, to, subscription) = PairWithoutTcp();
+        to.Process.Pause(4);
+        PublishInTurn(from, 1, 3);
+        Cluster.Run(3.9);
+        Assert.Equal(Fate.Unknown, from.Messages.Logic.FateOf(to.Identity));
+
+        Cluster.Within(2, () => subscription.Story == "1 2 3");
+    }
+
+    [Fact]
+    public void A_firewall_that_rejects_all_datagrams_of_a_member_does_not_make_it_take_the_others_for_ended()
+    {
+        Cluster.Network.HasStreams = false;
+        var all = Cluster.Form(3);
+        Connect(all[0], all[1]);
+
+        all[0].RejectsUdp = true;
+        Cluster.Run(20);
+
+        Assert.Equal(Fate.Rejected, all[0].Messages.Logic.FateOf(all[1].Identity));
+    }
+
+    [Fact]
+    public void A_member_whose_offer_lacks_the_word_gets_no_segment()
+    {
+        Cluster.Network.HasStreams = false;
+        var from = Cluster.Form(1)[0];
+        var old = new NodeIdentity(IPEndPoint.Parse("10.0.9.9:7946"), 1);
+        var offer = MemberOffer.Parse($"v1 can=swim:channels sub={Topic}=1")!;
+        from.Messages.AddPublication(Topic);
+        Cluster.Run(1);
+
+        from.Messages.Call(messenger => messenger.Update(new PeerFacts(old, Standing.Active, new() { Offer = offer })));
+        Cluster.Run(20);
+
+        Assert.NotEqual(0, from.Messages.Dials);
+        Assert.Empty(_segments);
+    }
+
+    [Fact]
+    public void With_keys_a_segment_is_unreadable_and_is_taken_only_once_and_only_from_a_member()
+    {
+        var (from, to, subscription) = PairWithoutTcp(Defaults with { Keys = [Cluster.DrawKey()] });
+        List<byte[]> datagrams = [];
+        Cluster.Tap = (sender, _, datagram) => datagrams.AddRange(sender == from ? [datagram] : []);
+        PublishInTurn(from, 1, 1);
+        Cluster.Run(0.01);
+        var last = _segments.FindLast(one => one.From == from).Segment;
+        var clear = last.ToPacket()[PacketFrame.Size..][..17];
+        Assert.DoesNotContain(datagrams, datagram => datagram.AsSpan().IndexOf(clear) >= 0);
+
+        to.Receive(datagrams[0], from);
+        to.Receive(Plain(last with { Kind = SegmentKind.Close, Bytes = default }), from);
+        Cluster.Run(0.001);
+
+        Assert.Equal((1, 1), (to.Refused(SwimError.Replayed), to.Refused(SwimError.NotEncrypted)));
+        Assert.Equal(("1", Fate.Heard), (subscription.Story, to.Messages.Logic.FateOf(from.Identity)));
+    }
+
+    [Fact]
+    public void A_sender_that_forges_its_address_opens_no_connection_and_gets_one_answer_for_each_Open()
+    {
+        var (from, to, _) = Pair();
+        var forged = new ChannelSegment(SegmentKind.Open, from.Identity, Id: 7, Token: 0);
+        using var frames = new ChannelFrames();
+        var greeting = ChannelGreeting.Create(Envelope.TagOf("swim"), null, from.Identity, to.Identity);
+
+        to.Receive(Plain(forged), from);
+        to.Receive(Plain(forged with { Kind = SegmentKind.Data, Token = 8, Bytes = frames.FrameOf(greeting.ToBytes()) }), from);
+        Cluster.Run(20);
+
+        Assert.True(Assert.Single(_segments).Segment.Bytes.IsEmpty);
+        Assert.Equal(1, to.Messages.Logic.ConnectionCount);
+    }
+
+    [Fact]
+    public void A_sender_has_at_most_a_window_under_way_and_fewer_after_a_loss()
+    {
+        var (from, _, _) = PairWithoutTcp();
+        from.Messages.Publish(Topic, Payload(1, 500_000));
+        Cluster.Run(0.5);
+        _passes = _ => false;
+        _segments.Clear();
+
+        from.Messages.Publish(Topic, Payload(2, 500_000));
+        Cluster.Run(0.02);
+        Assert.InRange(_segments.Count, 5, SendWindow.MaxSize);
+
+        _segments.Clear();
+        Cluster.Run(1.5);
+        Assert.InRange(_segments.Count(one => one.From == from), 5, SendWindow.MaxSize + 10);
+    }
+
+    [Fact]
+    public void Segments_with_any_numbers_and_bytes_do_not_stop_the_channel() =>
+        RandomRuns.Play(1, 3, seed => new DatagramTests().Damage(new Random(seed)));
+
+    private static byte[] Plain(ChannelSegment segment) => [0xD4, 0x93, 0xF8, 0x86, .. segment.ToPacket()];
+
+    private void Damage(Random random)
+    {
+        var (from, to, subscription) = PairWithoutTcp();
+
+        for (var count = 0; count < 200; count++)
+        {
+            var last = _segments.FindLast(one => one.From == from).Segment;
+            var bytes = new byte[random.Next(3) * random.Next(300)];
+            random.NextBytes(bytes);
+            var kind = (SegmentKind)(0x80 + random.Next(4));
+            to.Receive(Plain(last with { Kind = kind, Number = Near(last.Number), Received = Near(last.Received), Bytes = bytes }), from);
+            Cluster.Run(random.NextDouble() / 5);
+        }
+
+        Cluster.Run(10);
+        PublishInTurn(from, 1, 1);
+        Cluster.Within(1, () => subscription.Story == "1");
+
+        long Near(long number) => random.Next(4) == 0 ? random.NextInt64() << 1 : number + random.Next(-2, 40);
+    }
+
+    private (VirtualMachine From, VirtualMachine To, VirtualSubscription Subscription) PairWithoutTcp(
+        SwimNodeOptions? options = null
+    )
+    {
+        Cluster.Network.HasStreams = false;
+        return Pair(options);
+    }
+}
