@@ -160,7 +160,11 @@ internal static class ExtensionEffects
         Action<Exception>? failed = null
     ) => effects.Transmit(new(RecordKind.Published, default, payload), failed);
 
-    private static void Transmit(this IExtensionEffects effects, TopicMessage message, Action<Exception>? failed)
+    private static void Transmit(
+        this IExtensionEffects effects,
+        TopicMessage message,
+        Action<Exception>? failed
+    )
     {
         effects.Topic.Transmit(message, effects.Post, Ended);
 

@@ -46,9 +46,16 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         SetTime(now);
 
+        var refusal = Open(envelope, default, connection);
+
+        if (refusal == SwimError.None)
+        {
+            Metadata.NoteStream(hasPassed: true);
+        }
+
         // What comes next from such a sender would be refused too.
         if (
-            Open(envelope, default, connection)
+            refusal
             is SwimError.Decode
                 or SwimError.MalformedPacket
                 or SwimError.DataTooBig
@@ -67,6 +74,11 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         SetTime(now);
         Instance.StreamFailed(destination, Runtime);
+
+        if (IsActive(destination))
+        {
+            Metadata.NoteStream(hasPassed: false);
+        }
     }
 
     public void AnnounceOverStream(NodeIdentity seed) =>

@@ -8,6 +8,9 @@ internal sealed record OfferRefusal(string Reason, bool IsWithdrawn);
 /// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
 internal sealed class OwnMetadata(HostedMember member)
 {
+    // What a packet needs at most beside the metadata in it, with a signature.
+    private const int PacketOverhead = 256;
+
     private readonly Guid _instanceId = Guid.NewGuid();
 
     // A copy, as the user may change the dictionary of the options, and then hand it in as the new tags.
@@ -20,6 +23,9 @@ internal sealed class OwnMetadata(HostedMember member)
 
     // Whether it has ever published more than its traits.
     private bool _hasSaidMore;
+
+    // Whether streams pass; null until one has brought a packet or has failed.
+    private bool? _doStreamsPass;
 
     public ReadOnlyMemory<byte> PublicKey { get; set; }
 
@@ -70,6 +76,23 @@ internal sealed class OwnMetadata(HostedMember member)
     {
         _wantedOffer = offer;
         Say(_tags, _keys);
+    }
+
+    /// <summary>
+    /// R20.1: metadata that is longer than a datagram is fetched over a stream. If none has ever passed, no member has it, so the aliases
+    /// yield. They are for members that need TCP anyway.
+    /// </summary>
+    /// <param name="hasPassed">Whether a stream has brought a packet. Otherwise one to an active member has failed.</param>
+    public void NoteStream(bool hasPassed)
+    {
+        var wereBlocked = _doStreamsPass == false;
+        _doStreamsPass = hasPassed || _doStreamsPass == true;
+        var hasChanged = wereBlocked != (_doStreamsPass == false);
+
+        if (hasChanged && _wantedOffer?.WithoutAliases is not null && !member.IsDefunct)
+        {
+            Say(_tags, _keys);
+        }
     }
 
     public void SayTraits()
@@ -142,8 +165,8 @@ internal sealed class OwnMetadata(HostedMember member)
     {
         try
         {
-            Encode(tags, keys, offer, nameof(tags));
-            return true;
+            var length = Encode(tags, keys, offer, nameof(tags)).Length;
+            return _doStreamsPass != false || length <= member.Options.Config.MaxPacketSize - PacketOverhead;
         }
         catch (ArgumentException)
         {

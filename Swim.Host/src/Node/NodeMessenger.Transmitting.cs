@@ -61,9 +61,16 @@ internal sealed partial class NodeMessenger
         };
 
     private static Activity? StartSpan(RecordKind kind, string name) =>
-        IsReserved(name) ? null : MessageTelemetry.StartSending(OperationOf(kind), name, kind == RecordKind.Call);
+        IsReserved(name)
+            ? null
+            : MessageTelemetry.StartSending(OperationOf(kind), name, kind == RecordKind.Call);
 
-    private Transmission Prepare(RecordKind kind, MessageTarget target, string name, ReadOnlyMemory<byte> payload)
+    private Transmission Prepare(
+        RecordKind kind,
+        MessageTarget target,
+        string name,
+        ReadOnlyMemory<byte> payload
+    )
     {
         var callId = kind == RecordKind.Call ? Interlocked.Increment(ref _lastCallId) : 0;
         var record = ChannelRecords.Message(kind, callId, name, CurrentTrace(), payload.Span);
@@ -74,7 +81,8 @@ internal sealed partial class NodeMessenger
     {
         if (failure is not null)
         {
-            span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", ErrorType(failure));
+            span?.SetStatus(ActivityStatusCode.Error, failure.Message)
+                .SetTag("error.type", ErrorType(failure));
         }
 
         var duration = began is { } at ? Clock.GetElapsedTime(at) : default;

@@ -39,7 +39,12 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
-    public void Attach(Dialer dial, Action<MemberOffer> declare, Action<Closure> examine, Action<NodeIdentity, ChannelSegment> send)
+    public void Attach(
+        Dialer dial,
+        Action<MemberOffer> declare,
+        Action<Closure> examine,
+        Action<NodeIdentity, ChannelSegment> send
+    )
     {
         using var turn = Enter();
         _dial = dial;

@@ -45,8 +45,8 @@ internal class OwnThread(string name) : IOwnThread
     public ITimer CreateTimer(TimeProvider clock, Action ring) =>
         _timers.Create(clock, ring, hasBecomeFirst: () => Post(static () => { }));
 
-    /// <summary>Is called before each sleep, while new work needs no <see cref="Wake"/> yet. Returns false if the thread is not to sleep.</summary>
-    protected virtual bool MaySleep() => true;
+    /// <summary>Is called before each sleep, while new work needs no <see cref="Wake"/> yet.</summary>
+    protected virtual void BeforeSleep() { }
 
     /// <summary>Returns after that time at the latest, and at once if <see cref="Wake"/> has been called since the last sleep.</summary>
     protected virtual void Sleep(int milliseconds)
@@ -84,8 +84,9 @@ internal class OwnThread(string name) : IOwnThread
             }
 
             var untilTimer = _timers.RingDue();
+            BeforeSleep();
 
-            if (!MaySleep() || HasWork)
+            if (HasWork)
             {
                 continue;
             }

@@ -51,7 +51,8 @@ internal sealed class OwnTimers
 
                 if (first.DueAt > began)
                 {
-                    return (int)Math.Clamp(Math.Ceiling((first.DueAt - Now).TotalMilliseconds), 0, int.MaxValue);
+                    return (int)
+                        Math.Clamp(Math.Ceiling((first.DueAt - Now).TotalMilliseconds), 0, int.MaxValue);
                 }
 
                 _set.Remove(first);
@@ -79,7 +80,8 @@ internal sealed class OwnTimers
         }
     }
 
-    private sealed class OwnTimer(OwnTimers timers, Action ring, Action hasBecomeFirst, ITimer? other) : ITimer
+    private sealed class OwnTimer(OwnTimers timers, Action ring, Action hasBecomeFirst, ITimer? other)
+        : ITimer
     {
         private volatile bool _isDisposed;
 

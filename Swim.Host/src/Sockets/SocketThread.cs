@@ -28,6 +28,8 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
     // How often it looks for work if the process has no handle left for a socket that wakes it.
     private const int UnwakeableMilliseconds = 10;
 
+    private static readonly TimeSpan ReplyWait = TimeSpan.FromMicroseconds(50);
+
     private readonly Dictionary<Socket, IServedSocket> _served = [];
     private readonly List<Socket> _reading = [];
     private readonly List<Socket> _writing = [];
@@ -56,7 +58,7 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
     }
 
     /// <summary>It serves the sockets here and not in its sleep, so that the work which that posts needs no wake-up.</summary>
-    protected override bool MaySleep()
+    protected override void BeforeSleep()
     {
         if (!_hasSlept && HasWork)
         {
@@ -64,8 +66,14 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
         }
 
         _hasSlept = false;
+        var hasRead = _reading.Exists(socket => socket != _wake);
         Serve();
-        return true;
+
+        // What was read often causes a write a moment later, such as a reply. Waking this thread for it would take longer than that moment.
+        for (var began = TimeProvider.System.GetTimestamp(); hasRead && !HasWork; Thread.Yield())
+        {
+            hasRead = TimeProvider.System.GetElapsedTime(began) < ReplyWait;
+        }
     }
 
     protected override void Sleep(int milliseconds)

@@ -68,5 +68,7 @@ internal sealed partial class PacketGuard
     /// R16.8: whether such a member asks again over a stream. An answer there would let it in although no member may reach it.
     /// </summary>
     private bool MayHideWrongAddress(PacketHeader<NodeIdentity>? header, StreamConnection? connection) =>
-        connection is not null && header is { Kind: MessageKind.Announce, Source: var source } && _elsewhere.Contains(source);
+        connection is not null
+        && header is { Kind: MessageKind.Announce, Source: var source }
+        && _elsewhere.Contains(source);
 }

@@ -21,7 +21,10 @@ public sealed class OwnThreadTests : NodeTests
 
         var second = Cluster.Start(TestCluster.Options, first);
 
-        pool.Until(() => second.Statistics.ProbesAnswered >= 3 && second.TryGetState("long", out _), "joined");
+        pool.Until(
+            () => second.Statistics.ProbesAnswered >= 3 && second.TryGetState("long", out _),
+            "joined"
+        );
     }
 
     [Theory]
@@ -33,7 +36,10 @@ public sealed class OwnThreadTests : NodeTests
         var options = TestCluster.Options with { Tags = new Dictionary<string, string> { [Topic] = "on" } };
         var first = Cluster.Start(options);
         var second = Cluster.Start(options, first);
-        Array.ForEach([first, second], node => Private.Read<NodeLoop>(node, "_loop").Streams!.CutOff(!hasTcp));
+        Array.ForEach(
+            [first, second],
+            node => Private.Read<NodeLoop>(node, "_loop").Streams!.CutOff(!hasTcp)
+        );
         var (one, oneMemory) = CacheAt(first);
         var (other, otherMemory) = CacheAt(second);
         pool.Until(() => one.Driver.Topic.Receivers.Count + other.Driver.Topic.Receivers.Count == 2, "known");
@@ -74,7 +80,9 @@ public sealed class OwnThreadTests : NodeTests
         await using var calls = subscription.GetAsyncEnumerator(Deadline.Token);
 
         var reading = IsContinuedOnPool(calls.MoveNextAsync().AsTask());
-        var calling = IsContinuedOnPool(caller.Messenger.CallAsync(other.Identity, "ask", new byte[1], null, Deadline.Token));
+        var calling = IsContinuedOnPool(
+            caller.Messenger.CallAsync(other.Identity, "ask", new byte[1], null, Deadline.Token)
+        );
 
         Assert.True(await reading);
         calls.Current.Reply("");
@@ -110,8 +118,15 @@ public sealed class OwnThreadTests : NodeTests
     {
         var own = new OwnThread("test");
         var rung = System.Threading.Channels.Channel.CreateUnbounded<(int Number, Thread Thread)>();
-        var timers = Enumerable.Range(0, 3).Select(number => own.CreateTimer(TimeProvider.System, () => Ring(number))).ToList();
-        own.Post(() => timers.ForEach(timer => timer.Change(TimeSpan.FromMilliseconds(60 - (20 * timers.IndexOf(timer))), default)));
+        var timers = Enumerable
+            .Range(0, 3)
+            .Select(number => own.CreateTimer(TimeProvider.System, () => Ring(number)))
+            .ToList();
+        own.Post(() =>
+            timers.ForEach(timer =>
+                timer.Change(TimeSpan.FromMilliseconds(60 - (20 * timers.IndexOf(timer))), default)
+            )
+        );
         own.Post(timers[1].Dispose);
 
         var first = await rung.Reader.ReadAsync(Deadline.Token);
@@ -127,7 +142,9 @@ public sealed class OwnThreadTests : NodeTests
     private static (Backplane Backplane, ClusterMemoryCache Memory) CacheAt(SwimNode node)
     {
         var backplane = new Backplane(node.Context, Topic, new ClusterCacheOptions(), new TestLog());
-        var memory = backplane.Attach(new ClusterMemoryCache(backplane, new MemoryCache(new MemoryCacheOptions()), ""));
+        var memory = backplane.Attach(
+            new ClusterMemoryCache(backplane, new MemoryCache(new MemoryCacheOptions()), "")
+        );
         backplane.Start();
         return (backplane, memory);
     }

@@ -47,7 +47,13 @@ internal sealed class DatagramSocket : IChannelSocket
     /// <param name="own">This process.</param>
     /// <param name="peer">The other process.</param>
     /// <param name="id">The id of the connection.</param>
-    public DatagramSocket(DatagramPort port, ChannelConnection connection, OwnFacts own, NodeIdentity peer, ulong id)
+    public DatagramSocket(
+        DatagramPort port,
+        ChannelConnection connection,
+        OwnFacts own,
+        NodeIdentity peer,
+        ulong id
+    )
     {
         _port = port;
         _connection = connection;

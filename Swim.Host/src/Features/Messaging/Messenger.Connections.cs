@@ -79,7 +79,12 @@ internal sealed partial class Messenger
     /// <summary>Answers the greeting of a process that has connected, or else closes the connection.</summary>
     private bool TryWelcome(ChannelConnection connection, ReadOnlySpan<byte> frame)
     {
-        if (IsClosed || _own is null || ChannelGreeting.Read(frame) is not { } greeting || !IsWelcome(greeting))
+        if (
+            IsClosed
+            || _own is null
+            || ChannelGreeting.Read(frame) is not { } greeting
+            || !IsWelcome(greeting)
+        )
         {
             telemetry.Refused(ChannelRefusal.Greeting);
             Close(connection);
@@ -203,7 +208,11 @@ internal sealed partial class Messenger
         var keepsOwn =
             known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
             && Now - own.CreatedAt < HeartbeatPeriod
-            && (own.UsesDatagrams == connection.UsesDatagrams ? IsOlder(_own!.Identity, other) : connection.UsesDatagrams);
+            && (
+                own.UsesDatagrams == connection.UsesDatagrams
+                    ? IsOlder(_own!.Identity, other)
+                    : connection.UsesDatagrams
+            );
 
         if (keepsOwn || epoch < known?.PeerEpoch)
         {
@@ -281,7 +290,8 @@ internal sealed partial class Messenger
         EndFeeds(channel);
     }
 
-    private bool WantsConnection(PeerChannel channel) => channel.NeedsConnection || IsClosureUnexplained(channel);
+    private bool WantsConnection(PeerChannel channel) =>
+        channel.NeedsConnection || IsClosureUnexplained(channel);
 
     private void DialIfNeeded(PeerChannel channel)
     {

@@ -58,7 +58,11 @@ internal sealed partial class Messenger
             && WantsConnection(channel)
             && (channel.Connection is not null || HasRoomForConnection);
 
-        if (!(triesTcp || triesDatagrams) || channel.Trial is not null || channel.Peer.Standing != Standing.Active)
+        if (
+            !(triesTcp || triesDatagrams)
+            || channel.Trial is not null
+            || channel.Peer.Standing != Standing.Active
+        )
         {
             return;
         }
@@ -96,7 +100,10 @@ internal sealed partial class Messenger
         var channel = trial.Channel!;
         var replaced = channel.Connection;
 
-        if (replaced is { Stage: not ConnectionStage.Greeting } && (trial.UsesDatagrams || !replaced.UsesDatagrams))
+        if (
+            replaced is { Stage: not ConnectionStage.Greeting }
+            && (trial.UsesDatagrams || !replaced.UsesDatagrams)
+        )
         {
             return false;
         }

@@ -20,7 +20,10 @@ internal sealed partial class Messenger
             var isByPeer = end is SocketEnd.Closed or SocketEnd.Reset;
             open.Closure = isByPeer ? new Closure(open.Peer.Identity, end == SocketEnd.Reset) : null;
         }
-        else if (connection is { Stage: not ConnectionStage.Closed, Channel: { } channel } && channel.Trial != connection)
+        else if (
+            connection is { Stage: not ConnectionStage.Closed, Channel: { } channel }
+            && channel.Trial != connection
+        )
         {
             HandshakeFailed(channel, end);
         }

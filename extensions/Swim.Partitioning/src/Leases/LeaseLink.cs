@@ -305,7 +305,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
         void Ended(CallEnd end)
         {
-            var reply = end.Reply is { } bytes ? LeaseJson.Read(bytes.Span, LeaseJson.Default.LeaseReply) : null;
+            var reply = end.Reply is { } bytes
+                ? LeaseJson.Read(bytes.Span, LeaseJson.Default.LeaseReply)
+                : null;
             keeper.CallEnded(hasFailed: end.Failure is not null);
             ended(reply?.News.IsInBounds() == true ? reply.ToStep() : null);
         }

@@ -109,7 +109,10 @@ internal sealed class HubReceiver(
     /// <summary>It awaits no task, so that a join at another instance does not depend on the thread pool of this one.</summary>
     private void ChangeGroup(SwimMessage call, GroupChange change)
     {
-        if (hubs.Find(change.Hub)?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded) is { } version)
+        if (
+            hubs.Find(change.Hub)?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded) is
+            { } version
+        )
         {
             confirmations.Confirm(version, () => Reply(ConnectionOutcome.Done));
         }
@@ -118,7 +121,8 @@ internal sealed class HubReceiver(
             Reply(ConnectionOutcome.NotHere);
         }
 
-        void Reply(ConnectionOutcome outcome) => call.Reply(HubFrameCodec.Write(new ConnectionReply(outcome)));
+        void Reply(ConnectionOutcome outcome) =>
+            call.Reply(HubFrameCodec.Write(new ConnectionReply(outcome)));
     }
 
     private async Task ReplyAsync(SwimMessage call, ResultRequest request)

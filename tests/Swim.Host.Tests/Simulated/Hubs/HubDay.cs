@@ -12,6 +12,7 @@ internal sealed class HubDay
     private readonly VirtualCluster _cluster;
     private readonly SwimNodeOptions _options;
     private readonly HubUsers _users;
+    private readonly SideFaults _sideFaults;
     private readonly List<VirtualHub> _hubs = [];
     private double _faultUntil;
     private double _deployedAt;
@@ -19,7 +20,7 @@ internal sealed class HubDay
     public HubDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
-        SideFaults.Add(_cluster, randomSeed);
+        _sideFaults = SideFaults.Add(_cluster, randomSeed);
         IsStormy = randomSeed % 4 != 0;
         var resumeTime = TimeSpan.FromSeconds(_cluster.Draw([12, 30, 120]));
         _options = Defaults with { Messaging = new() { ResumeTime = resumeTime } };
@@ -82,6 +83,7 @@ internal sealed class HubDay
             _cluster.Run(Random.NextDouble() * 0.4);
         }
 
+        _sideFaults.End();
         _cluster.Run(7);
         _users.End();
     }

@@ -214,7 +214,7 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
         }
     }
 
-    /// <summary>An operation may throw only an <see cref="IOException"/>, and must end by its limit unless its process is paused.</summary>
+    /// <summary>An operation may throw only an <see cref="IOException"/>, and must end by its limit unless its own process is held up.</summary>
     private void Follow(VirtualHub hub, Task task, string what, double limit, Action<bool> ended)
     {
         var began = cluster.Ticks;
@@ -232,7 +232,10 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
             var failure = task.Exception?.InnerException;
             tell($"{what}: {failure?.Message ?? "done"}");
 
-            if (failure is not (null or IOException) || (Now > limit && hub.Process.PausedUntil <= began))
+            if (
+                failure is not (null or IOException)
+                || (Now > limit && hub.Process.Scheduler.HeldUpUntil <= began)
+            )
             {
                 history.Fail($"This threw or took too long: {what} {failure}");
             }

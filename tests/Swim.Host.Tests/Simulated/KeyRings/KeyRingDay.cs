@@ -250,7 +250,8 @@ internal sealed class KeyRingDay
         _watches.Add(() =>
         {
             var isOver = lookup.IsCompletedSuccessfully || !ring.Process.IsRunning;
-            var limit = Math.Max(began, TimeSpan.FromTicks(ring.Process.PausedUntil).TotalSeconds) + 2.1;
+            var limit =
+                Math.Max(began, TimeSpan.FromTicks(ring.Process.Scheduler.HeldUpUntil).TotalSeconds) + 2.1;
             Assert.True(isOver || Now < limit, $"A request at {ring} waits for more than two seconds.");
             return isOver;
         });

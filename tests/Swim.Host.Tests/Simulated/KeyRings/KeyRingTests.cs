@@ -220,6 +220,21 @@ public sealed class KeyRingTests
         Assert.Equal(1, one.Replica.KeyCount);
     }
 
+    [Fact]
+    public void A_starved_instance_saves_and_confirms_a_new_key()
+    {
+        using var folder = new Folder();
+        var one = Start();
+        var two = new VirtualKeyRing(_cluster, AddLocal(_cluster, one.Machine), directory: folder[""]);
+        _cluster.Run(3);
+        two.Process.Scheduler.IsPoolStarved = true;
+
+        var adding = one.Add(Keys(1));
+
+        _cluster.Within(0.1, () => adding.IsCompletedSuccessfully);
+        Assert.Single(Directory.GetFiles(folder[""], "*.xml"));
+    }
+
     private VirtualKeyRing Start(params VirtualMachine[] seeds) => new(_cluster, AddLocal(_cluster, seeds));
 
     private (VirtualKeyRing, VirtualKeyRing) Pair()

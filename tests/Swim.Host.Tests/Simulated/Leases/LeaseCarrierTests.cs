@@ -49,7 +49,11 @@ public sealed class LeaseCarrierTests : LeasedCluster
     [InlineData(3, false, 3)]
     [InlineData(3, true, 10)]
     [InlineData(2, true, 10)]
-    public void Without_TCP_a_job_begins_and_moves_after_a_stop_or_a_crash(int size, bool crashes, int seconds)
+    public void Without_TCP_a_job_begins_and_moves_after_a_stop_or_a_crash(
+        int size,
+        bool crashes,
+        int seconds
+    )
     {
         Cluster.Network.HasStreams = false;
         var all = Form(size);
@@ -59,6 +63,35 @@ public sealed class LeaseCarrierTests : LeasedCluster
         (crashes ? all[0].Crash : (Action)(() => all[0].Process.Stop()))();
 
         UntilRun(2, seconds);
-        Assert.Equal([all[1]], Job.Runners);
+        Assert.Single(Job.Runners);
+    }
+
+    [Fact]
+    public void Without_TCP_the_aliases_of_many_jobs_yield_until_a_stream_passes()
+    {
+        Cluster.Network.HasStreams = false;
+        VirtualJob[] jobs =
+        [
+            .. from number in Enumerable.Range(0, 40)
+            let name = $"job{number}"
+            select new VirtualJob(Cluster, new() { Name = name }) { Identity = JobIdentity.Named(name) },
+        ];
+        var all = Cluster.Form(
+            3,
+            prepare: one => one.Attach = process => Array.ForEach(jobs, job => job.StartAt(one, process))
+        );
+        Cluster.Within(30, () => Array.TrueForAll(jobs, job => job.History.Count == 1));
+        all[0].Crash();
+        Cluster.Within(10, () => Array.TrueForAll(jobs, job => job.History.Count == 2));
+        Assert.False(HasAlias(all[1]));
+
+        Cluster.Network.HasStreams = true;
+        Cluster.Start(null, all[1]);
+        Cluster.Within(10, () => HasAlias(all[1]));
+
+        bool HasAlias(VirtualMachine one) =>
+            one
+                .Member.Snapshot.GetMetadata(one.Identity)
+                .Offer.Subscriptions.ContainsKey(jobs[0].Identity.LeaseName);
     }
 }

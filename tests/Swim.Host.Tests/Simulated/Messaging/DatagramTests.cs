@@ -41,7 +41,27 @@ public sealed class DatagramTests : ChannelTest
         Assert.InRange(longest, 0, packetSize + Envelope.MaxAdded);
 
         // One connection has carried all, so the order is not the work of a Resume.
-        Assert.Single(_segments.Where(one => !one.Segment.Bytes.IsEmpty && one.Segment.Number > 20).DistinctBy(one => one.Segment.Id));
+        Assert.Single(
+            _segments
+                .Where(one => !one.Segment.Bytes.IsEmpty && one.Segment.Number > 20)
+                .DistinctBy(one => one.Segment.Id)
+        );
+    }
+
+    [Fact]
+    public void A_segment_is_that_of_the_specification()
+    {
+        var sender = new NodeIdentity(IPEndPoint.Parse("10.0.0.1:7946"), 1);
+        var segment = new ChannelSegment(SegmentKind.Data, sender, Id: 3, Token: 5)
+        {
+            Number = 7,
+            Received = 9,
+            Bytes = "hi"u8.ToArray(),
+        };
+
+        var hex = string.Join(' ', segment.ToPacket().Select(one => $"{one:x2}"));
+
+        Assert.Contains(hex, RepositoryFiles.Read("spec/wire-format.md").ReplaceLineEndings(" "));
     }
 
     [Fact]
@@ -155,7 +175,9 @@ public sealed class DatagramTests : ChannelTest
         from.Messages.AddPublication(Topic);
         Cluster.Run(1);
 
-        from.Messages.Call(messenger => messenger.Update(new PeerFacts(old, Standing.Active, new() { Offer = offer })));
+        from.Messages.Call(messenger =>
+            messenger.Update(new PeerFacts(old, Standing.Active, new() { Offer = offer }))
+        );
         Cluster.Run(20);
 
         Assert.NotEqual(0, from.Messages.Dials);
@@ -191,7 +213,17 @@ public sealed class DatagramTests : ChannelTest
         var greeting = ChannelGreeting.Create(Envelope.TagOf("swim"), null, from.Identity, to.Identity);
 
         to.Receive(Plain(forged), from);
-        to.Receive(Plain(forged with { Kind = SegmentKind.Data, Token = 8, Bytes = frames.FrameOf(greeting.ToBytes()) }), from);
+        to.Receive(
+            Plain(
+                forged with
+                {
+                    Kind = SegmentKind.Data,
+                    Token = 8,
+                    Bytes = frames.FrameOf(greeting.ToBytes()),
+                }
+            ),
+            from
+        );
         Cluster.Run(20);
 
         Assert.True(Assert.Single(_segments).Segment.Bytes.IsEmpty);
@@ -232,7 +264,18 @@ public sealed class DatagramTests : ChannelTest
             var bytes = new byte[random.Next(3) * random.Next(300)];
             random.NextBytes(bytes);
             var kind = (SegmentKind)(0x80 + random.Next(4));
-            to.Receive(Plain(last with { Kind = kind, Number = Near(last.Number), Received = Near(last.Received), Bytes = bytes }), from);
+            to.Receive(
+                Plain(
+                    last with
+                    {
+                        Kind = kind,
+                        Number = Near(last.Number),
+                        Received = Near(last.Received),
+                        Bytes = bytes,
+                    }
+                ),
+                from
+            );
             Cluster.Run(random.NextDouble() / 5);
         }
 
@@ -240,7 +283,8 @@ public sealed class DatagramTests : ChannelTest
         PublishInTurn(from, 1, 1);
         Cluster.Within(1, () => subscription.Story == "1");
 
-        long Near(long number) => random.Next(4) == 0 ? random.NextInt64() << 1 : number + random.Next(-2, 40);
+        long Near(long number) =>
+            random.Next(4) == 0 ? random.NextInt64() << 1 : number + random.Next(-2, 40);
     }
 
     private (VirtualMachine From, VirtualMachine To, VirtualSubscription Subscription) PairWithoutTcp(

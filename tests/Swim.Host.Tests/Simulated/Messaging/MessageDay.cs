@@ -34,7 +34,7 @@ internal sealed class MessageDay(int randomSeed)
 
     public void Play()
     {
-        SideFaults.Add(_cluster, randomSeed);
+        var sideFaults = SideFaults.Add(_cluster, randomSeed);
         var isForgetful = randomSeed % 3 == 1;
         History.ForgettableName = isForgetful ? Direct : null;
         var options = Defaults with
@@ -79,6 +79,7 @@ internal sealed class MessageDay(int randomSeed)
             _cluster.Run(Random.NextDouble() * 0.4);
         }
 
+        sideFaults.End();
         End();
     }
 

@@ -7,9 +7,10 @@ namespace Swim.Host.Tests.Simulated;
 internal sealed class SideFaults(VirtualCluster cluster, int randomSeed)
 {
     private readonly Random _random = new(~randomSeed);
+    private bool _hasEnded;
 
     /// <summary>Gives a quarter of the days each of these faults, and another quarter members whose channels need TCP.</summary>
-    public static void Add(VirtualCluster cluster, int randomSeed)
+    public static SideFaults Add(VirtualCluster cluster, int randomSeed)
     {
         var faults = new SideFaults(cluster, randomSeed);
 
@@ -25,11 +26,20 @@ internal sealed class SideFaults(VirtualCluster cluster, int randomSeed)
                 faults.StarveOne();
                 break;
         }
+
+        return faults;
+    }
+
+    /// <summary>No further fault begins, and no pool is starved any longer.</summary>
+    public void End()
+    {
+        _hasEnded = true;
+        Array.ForEach(cluster.Running, machine => machine.Process.Scheduler.IsPoolStarved = false);
     }
 
     private void DropTcp()
     {
-        cluster.Network.HasStreams = false;
+        cluster.Network.HasStreams = _hasEnded;
         var seconds = 20 + _random.Next(200);
         cluster.After(seconds, () => cluster.Network.HasStreams = true);
         cluster.After(seconds + _random.Next(40), DropTcp);
@@ -40,7 +50,7 @@ internal sealed class SideFaults(VirtualCluster cluster, int randomSeed)
         var seconds = 1 + _random.Next(40);
         var serving = Array.FindAll(cluster.Running, machine => !machine.Process.IsStopping);
 
-        if (serving.Length > 0)
+        if (serving.Length > 0 && !_hasEnded)
         {
             var scheduler = serving[_random.Next(serving.Length)].Process.Scheduler;
             scheduler.IsPoolStarved = true;

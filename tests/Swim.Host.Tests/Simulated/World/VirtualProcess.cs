@@ -225,7 +225,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             ? default
             : _cluster.Network.SendOverStream(_machine.Number, receiver.Number, bytes.Length, over is null);
 
-        if (delay.IsValueNone || over is { IsClosed: true })
+        if (delay.IsValueNone || !_cluster.Network.HasStreams || over is { IsClosed: true })
         {
             _cluster.After(2, () => Call(now => Member.StreamFailed(now, to)));
         }

@@ -11,6 +11,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
     private readonly Queue<Action> _posted = [];
     private readonly List<Action> _stalled = [];
     private readonly List<Action> _starved = [];
+    private long _starvedUntil;
 
     public TimeProvider Clock => this;
 
@@ -34,10 +35,14 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         get;
         set
         {
+            _starvedUntil = field ? cluster.Ticks : _starvedUntil;
             field = value;
             Release(_starved, Post);
         }
     }
+
+    /// <summary>The last time at which the code of the application could not run, for a pause or a starved pool.</summary>
+    public long HeldUpUntil => Math.Max(process.PausedUntil, IsPoolStarved ? cluster.Ticks : _starvedUntil);
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -131,7 +136,10 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
 
             if (dueTime != Timeout.InfiniteTimeSpan)
             {
-                scheduler.After(dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0), () => post(Ring));
+                scheduler.After(
+                    dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0),
+                    () => post(Ring)
+                );
             }
 
             return true;
