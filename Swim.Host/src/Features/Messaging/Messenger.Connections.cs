@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <content>Opens, accepts, resumes and closes the connections of channels (R20.2, R20.3).</content>
+/// <content>Accepts, resumes and closes the connections of channels (R20.2, R20.3).</content>
 internal sealed partial class Messenger
 {
     private const long HeartbeatPeriod = TimeSpan.TicksPerSecond;
@@ -9,11 +9,6 @@ internal sealed partial class Messenger
     private const long SilenceTimeout = 5 * TimeSpan.TicksPerSecond;
 
     private const long IdleTimeout = TimeSpan.TicksPerMinute;
-    private const long FirstRedialDelay = 10 * TimeSpan.TicksPerMillisecond;
-    private const long MaxRedialDelay = TimeSpan.TicksPerSecond;
-
-    // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
-    private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
 
     // The connections of processes that have not proved themselves yet. A further one displaces the oldest.
     private const int MaxHandshakes = 128;
@@ -288,57 +283,6 @@ internal sealed partial class Messenger
         channel.Started.Clear();
         channel.FullThere.Clear();
         EndFeeds(channel);
-    }
-
-    private bool WantsConnection(PeerChannel channel) =>
-        channel.NeedsConnection || IsClosureUnexplained(channel);
-
-    private void DialIfNeeded(PeerChannel channel)
-    {
-        DialTcpIfNeeded(channel);
-        TryOtherCarrier(channel);
-    }
-
-    private void DialTcpIfNeeded(PeerChannel channel)
-    {
-        // Only members are dialled, so that a stranger cannot have this one connect to a victim.
-        if (
-            channel.Connection is not null
-            || !WantsConnection(channel)
-            || channel.Peer.Standing != Standing.Active
-        )
-        {
-            return;
-        }
-
-        if (Now >= channel.DialAt && !HasRoomForConnection)
-        {
-            CountFailedDial(channel, $"this member has reached MaxConnections ({options.MaxConnections})");
-        }
-
-        if (Now < channel.DialAt)
-        {
-            WakeAt(channel.DialAt);
-            return;
-        }
-
-        var connection = new ChannelConnection(isOwn: true, Now) { Channel = channel };
-        channel.Connection = connection;
-        Track(connection);
-        connection.Socket = effects.Connect(connection, channel.Peer.Identity);
-    }
-
-    private void CountFailedDial(PeerChannel channel, string reason)
-    {
-        channel.DialAt =
-            Now + Math.Min(FirstRedialDelay << Math.Min(channel.FailedDials, 16), MaxRedialDelay);
-        channel.WarnAt = channel.FailedDials++ == 0 ? Now + WarnAfter : channel.WarnAt;
-
-        if (Now >= channel.WarnAt && channel.Peer.Standing == Standing.Active)
-        {
-            channel.WarnAt = MemberClock.Never;
-            Log.ChannelFailed(logger, $"{channel.Peer}", reason);
-        }
     }
 
     private void Track(ChannelConnection connection)

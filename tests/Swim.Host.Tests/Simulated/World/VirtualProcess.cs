@@ -118,7 +118,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     public bool AreEventsRefused { get; set; }
 
     public bool IsStopping { get; private set; }
-
     public bool IsPaused => _cluster.Ticks < _pausedUntil;
 
     private HostedMember Member => Parts.Member;

@@ -1,8 +1,14 @@
 namespace Swim.Host;
 
-/// <content>Moves a channel to datagrams while TCP does not pass, and back when it does (R20.14).</content>
+/// <content>Decides when a channel connects (R20.2), and moves it to datagrams while TCP does not pass (R20.14).</content>
 internal sealed partial class Messenger
 {
+    private const long FirstRedialDelay = 10 * TimeSpan.TicksPerMillisecond;
+    private const long MaxRedialDelay = TimeSpan.TicksPerSecond;
+
+    // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
+    private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
+
     // How long TCP is tried alone, and the least time between two trials of datagrams.
     private const long TcpHeadStart = TimeSpan.TicksPerSecond;
 
@@ -46,6 +52,57 @@ internal sealed partial class Messenger
         foreach (var socket in Port.Sockets.Count == 0 ? [] : Port.Sockets.Values.ToList())
         {
             socket.Tick();
+        }
+    }
+
+    private bool WantsConnection(PeerChannel channel) =>
+        channel.NeedsConnection || IsClosureUnexplained(channel);
+
+    private void DialIfNeeded(PeerChannel channel)
+    {
+        DialTcpIfNeeded(channel);
+        TryOtherCarrier(channel);
+    }
+
+    private void DialTcpIfNeeded(PeerChannel channel)
+    {
+        // Only members are dialled, so that a stranger cannot have this one connect to a victim.
+        if (
+            channel.Connection is not null
+            || !WantsConnection(channel)
+            || channel.Peer.Standing != Standing.Active
+        )
+        {
+            return;
+        }
+
+        if (Now >= channel.DialAt && !HasRoomForConnection)
+        {
+            CountFailedDial(channel, $"this member has reached MaxConnections ({options.MaxConnections})");
+        }
+
+        if (Now < channel.DialAt)
+        {
+            WakeAt(channel.DialAt);
+            return;
+        }
+
+        var connection = new ChannelConnection(isOwn: true, Now) { Channel = channel };
+        channel.Connection = connection;
+        Track(connection);
+        connection.Socket = effects.Connect(connection, channel.Peer.Identity);
+    }
+
+    private void CountFailedDial(PeerChannel channel, string reason)
+    {
+        channel.DialAt =
+            Now + Math.Min(FirstRedialDelay << Math.Min(channel.FailedDials, 16), MaxRedialDelay);
+        channel.WarnAt = channel.FailedDials++ == 0 ? Now + WarnAfter : channel.WarnAt;
+
+        if (Now >= channel.WarnAt && channel.Peer.Standing == Standing.Active)
+        {
+            channel.WarnAt = MemberClock.Never;
+            Log.ChannelFailed(logger, $"{channel.Peer}", reason);
         }
     }
 
