@@ -27,6 +27,22 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    public void Jobs_that_wait_for_the_same_reason_share_an_entry_of_the_log()
+    {
+        var all = Form(3, 60);
+        _cluster.Run(30);
+        var waits = _jobs.SelectMany(job => job.Log.Entries(5)).Select(entry => entry.Message).ToList();
+        Assert.InRange(waits.Count, all.Length, 3 * all.Length);
+        Assert.All(waits, text => Assert.Contains("The same holds for 59 more jobs", text));
+        Assert.DoesNotContain(waits, text => text.Contains("passing") || text.Contains("Filter"));
+
+        _cluster.Split(all[2]);
+        _cluster.Run(60);
+
+        Assert.Contains("59 more jobs", Assert.Single(_jobs.SelectMany(job => job.Log.Entries(6))).Message);
+    }
+
+    [Fact]
     public void The_names_of_leases_yield_to_the_tags()
     {
         var all = Form(2, 200);
