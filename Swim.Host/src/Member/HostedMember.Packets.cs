@@ -46,9 +46,16 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         SetTime(now);
 
+        var refusal = Open(envelope, default, connection);
+
+        if (refusal == SwimError.None)
+        {
+            Metadata.NoteStream(hasPassed: true);
+        }
+
         // What comes next from such a sender would be refused too.
         if (
-            Open(envelope, default, connection)
+            refusal
             is SwimError.Decode
                 or SwimError.MalformedPacket
                 or SwimError.DataTooBig
@@ -67,10 +74,31 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         SetTime(now);
         Instance.StreamFailed(destination, Runtime);
+
+        if (IsActive(destination))
+        {
+            Metadata.NoteStream(hasPassed: false);
+        }
     }
 
     public void AnnounceOverStream(NodeIdentity seed) =>
         Instance.Announce(seed, new Route(this, Announces.OverStreams));
+
+    public void SendSegment(NodeIdentity destination, ChannelSegment segment)
+    {
+        if (!IsStopped)
+        {
+            Send(destination, Guard.Wrap(destination, segment.ToPacket(), PacketChannel.Datagram), null);
+        }
+    }
+
+    private void Carry(ChannelSegment segment)
+    {
+        foreach (var feature in Admits(segment.Sender, OutsiderRole.Advertised) ? _features : [])
+        {
+            feature.Carried(segment);
+        }
+    }
 
     private SwimError Open(ReadOnlySpan<byte> envelope, NodeIdentity source, StreamConnection? connection)
     {
@@ -90,6 +118,12 @@ internal sealed partial class HostedMember : IGuardedMember
 
     public SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
+        if (connection is null && !Guard.IsOff && ChannelSegment.Read(packet) is { } segment)
+        {
+            Carry(segment);
+            return SwimError.None;
+        }
+
         if (Instance.ConnectionState == ConnectionState.Idle && IsIntercepted(packet, connection))
         {
             return SwimError.None;

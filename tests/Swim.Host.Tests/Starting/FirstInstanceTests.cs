@@ -12,8 +12,8 @@ public sealed class FirstInstanceTests
         using var silent = new RawPeer();
         using var reserved = ClosedPort();
         var closed = (IPEndPoint)reserved.LocalEndPoint!;
-        Assert.True(await ClosedPorts.AreAllClosedAsync(new([closed]), Deadline.Token));
-        Assert.False(await ClosedPorts.AreAllClosedAsync(new([closed, silent.EndPoint]), Deadline.Token));
+        Assert.True(await PortCheck.AreAllClosedAsync(closed));
+        Assert.False(await PortCheck.AreAllClosedAsync(closed, silent.EndPoint));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class FirstInstanceTests
     }
 
     /// <summary>The machine refuses datagrams of others to a connected socket, and no member of another test can get its port.</summary>
-    private static Socket ClosedPort()
+    internal static Socket ClosedPort()
     {
         var socket = NodeSockets.Listen(new IPEndPoint(IPAddress.Loopback, 0), SocketType.Dgram);
         socket.Connect(socket.LocalEndPoint!);

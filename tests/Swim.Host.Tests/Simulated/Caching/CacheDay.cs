@@ -25,6 +25,7 @@ internal sealed class CacheDay
     {
         _cluster = new VirtualCluster(randomSeed);
         _cluster.Database = hasWitness ? new VirtualDatabase(_cluster) : null;
+        SideFaults.Add(_cluster, randomSeed);
         _isStormy = randomSeed % 3 != 0;
         _options = new ClusterCacheOptions
         {

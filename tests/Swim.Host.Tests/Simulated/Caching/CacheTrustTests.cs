@@ -75,6 +75,7 @@ public sealed class CacheTrustTests : CacheTest
     [Fact]
     public void A_firewall_that_rejects_connections_is_no_sign_of_a_crash()
     {
+        Cluster.NeedTcp();
         var caches = Form(3);
         Cluster.Network.HasStreams = false;
         Read(8);
@@ -95,6 +96,7 @@ public sealed class CacheTrustTests : CacheTest
     [InlineData(true)]
     public void An_instance_whose_sidecar_dies_has_not_ended_whether_or_not_it_has_left(bool hasLeft)
     {
+        Cluster.NeedTcp();
         var caches = Form(3);
 
         if (hasLeft)
@@ -232,7 +234,7 @@ public sealed class CacheTrustTests : CacheTest
     public void Removals_that_wait_unread_in_the_queue_do_not_count_as_confirmed()
     {
         var caches = Form(2);
-        caches[1].Process.Scheduler.StarvesWorkers = true;
+        caches[1].Process.Scheduler.StallsWorkers = true;
         caches[0].Memory.Remove(Price);
         Cluster.Run(10);
 
@@ -280,7 +282,7 @@ public sealed class CacheTrustTests : CacheTest
                 Messaging = new() { BufferBytes = 256 << 10, QueueBytes = 256 << 10 },
             }
         );
-        caches[1].Process.Scheduler.StarvesWorkers = true;
+        caches[1].Process.Scheduler.StallsWorkers = true;
 
         for (var count = 0; count < 40; count++)
         {
@@ -289,7 +291,7 @@ public sealed class CacheTrustTests : CacheTest
         }
 
         caches[0].Memory.Remove(Price);
-        caches[1].Process.Scheduler.StarvesWorkers = false;
+        caches[1].Process.Scheduler.StallsWorkers = false;
         Cluster.Run(3);
         Assert.Equal(("Gap", ""), (ClearingsOf(caches[1]), ClearingsOf(caches[0])));
     }

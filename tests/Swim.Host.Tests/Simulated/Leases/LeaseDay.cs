@@ -19,6 +19,7 @@ internal sealed class LeaseDay
     {
         _cluster = new VirtualCluster(randomSeed);
         _database = hasWitness ? new VirtualDatabase(_cluster) : null;
+        SideFaults.Add(_cluster, randomSeed);
         var isScheduled = randomSeed % 2 == 0;
         var options = new ClusterJobOptions
         {

@@ -118,6 +118,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     /// <summary>While true, the store of events is full for extensions.</summary>
     public bool AreEventsRefused { get; set; }
 
+    public bool IsStopping { get; private set; }
     public bool IsPaused => _cluster.Ticks < _pausedUntil;
 
     private HostedMember Member => Parts.Member;
@@ -137,7 +138,13 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     }
 
     /// <summary>Ends as a host does: the extensions finish, the member leaves, its last requests take so long, and it says farewell.</summary>
-    public void Stop(double finishSeconds = 0) => Call(now => _ = StopAsync(finishSeconds));
+    public void Stop(double finishSeconds = 0)
+    {
+        // The stop of a host runs on the thread pool.
+        IsStopping = true;
+        Scheduler.IsPoolStarved = false;
+        Call(now => _ = StopAsync(finishSeconds));
+    }
 
     /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
     public void DisposeNode() => Call(now => _ = EndAsync());
@@ -218,7 +225,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             ? default
             : _cluster.Network.SendOverStream(_machine.Number, receiver.Number, bytes.Length, over is null);
 
-        if (delay.IsValueNone || over is { IsClosed: true })
+        if (delay.IsValueNone || !_cluster.Network.HasStreams || over is { IsClosed: true })
         {
             _cluster.After(2, () => Call(now => Member.StreamFailed(now, to)));
         }
@@ -376,8 +383,16 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     }
 
     private sealed class RefusingMember(VirtualProcess process)
-        : OwnMember(process.Parts, process.Post, process.Scheduler)
+        : OwnMember(process.Parts, process.Post, process.Context.SharedThread)
     {
+        public override void SendSegment(NodeIdentity to, ChannelSegment segment)
+        {
+            if (process._cluster.CarriesSegment(process._machine, segment))
+            {
+                base.SendSegment(to, segment);
+            }
+        }
+
         public override Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
             process.AreEventsRefused
                 ? Task.FromException(new SwimException(SwimError.NoRoom, "There is no room."))
