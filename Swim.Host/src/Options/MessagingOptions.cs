@@ -84,6 +84,16 @@ public sealed record MessagingOptions
     public TimeSpan MaxPublishWait { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// The topics whose publishes wait for every subscriber that keeps reading, however slowly. The default is
+    /// none. Set it at the publisher.
+    /// </summary>
+    /// <remarks>
+    /// The slowest subscriber then sets the pace for all. One that reads nothing for <see cref="SendTimeout"/>,
+    /// or that is Down, is still skipped.
+    /// </remarks>
+    public IReadOnlyCollection<string> WaitForSlowSubscribers { get; set; } = [];
+
+    /// <summary>
     /// How long messages are kept for a member that is Down, in case it comes back: more than zero and at
     /// most one day. The default is 30 seconds.
     /// </summary>
@@ -100,6 +110,11 @@ public sealed record MessagingOptions
         RequireDuration(CallTimeout, nameof(CallTimeout));
         RequireDuration(MaxPublishWait, nameof(MaxPublishWait));
         RequireDuration(ResumeTime, nameof(ResumeTime));
+        Require(
+            WaitForSlowSubscribers is not null,
+            nameof(WaitForSlowSubscribers),
+            "must be a list of topics, which may be empty"
+        );
     }
 
     private static void RequireBytes(int value, string field) =>

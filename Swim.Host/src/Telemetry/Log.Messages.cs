@@ -18,9 +18,15 @@ internal static partial class Log
     [LoggerMessage(
         92,
         LogLevel.Warning,
-        "{Member} had no room for '{Topic}' within {Wait}, so it misses messages until it has caught up"
+        "{Member} had no room for '{Topic}' within {Wait}, so it misses messages until it has caught up. {Advice}"
     )]
-    public static partial void SubscriberSkipped(ILogger logger, string member, string topic, TimeSpan wait);
+    public static partial void SubscriberSkipped(
+        ILogger logger,
+        string member,
+        string topic,
+        TimeSpan wait,
+        string advice
+    );
 
     [LoggerMessage(
         93,
@@ -40,7 +46,7 @@ internal static partial class Log
     [LoggerMessage(
         95,
         LogLevel.Warning,
-        "The handler of '{Name}' has missed messages from {Member}: {Count}"
+        "The handler of '{Name}' has missed messages from {Member}: {Count}. If it is too slow for a topic, add that to WaitForSlowSubscribers at the publisher"
     )]
     public static partial void MessagesMissed(ILogger logger, string name, NodeIdentity member, string count);
 

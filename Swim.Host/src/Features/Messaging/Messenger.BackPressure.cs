@@ -12,8 +12,20 @@ internal sealed partial class Messenger
         var hasRoomInOutbox =
             !channel.IsOutboxFull
             || (transmission is { Allowance.IsOfFeature: true } && channel.Outbox.Bytes < FeatureLimit);
-        return hasRoomInOutbox && channel.HasRoomInQueue(name, transmission?.Kind ?? RecordKind.Published);
+        var isPublish = transmission is null or { Kind: RecordKind.Published };
+
+        // A publish usually takes no credit, because a subscriber that reads slowly must not set the pace for all others.
+        return hasRoomInOutbox
+            && (channel.CreditFor(name) is not { } credit || (credit > 0 && (!isPublish || IsPaced(name))));
     }
+
+    /// <summary>Whether the publishes of a topic wait for each subscriber that reads at all, as sends do.</summary>
+    private bool IsPaced(string topic) => options.WaitForSlowSubscribers.Contains(topic);
+
+    private TimeSpan PublishWaitOf(string topic) =>
+        IsPaced(topic) && options.SendTimeout > options.MaxPublishWait
+            ? options.SendTimeout
+            : options.MaxPublishWait;
 
     /// <summary>Puts a message into a channel, or into its lane. A publish that must not wait skips the channel.</summary>
     private void Offer(PeerChannel channel, Transmission transmission)
@@ -175,7 +187,8 @@ internal sealed partial class Messenger
 
         foreach (var lane in transmission.Waiters!.Select(node => node.Value.Lane).ToList())
         {
-            var skipAt = lane.BlockedSince + options.MaxPublishWait.Ticks;
+            var wait = PublishWaitOf(lane.Name);
+            var skipAt = lane.BlockedSince + wait.Ticks;
 
             if (Now < skipAt)
             {
@@ -185,8 +198,11 @@ internal sealed partial class Messenger
             }
 
             lane.IsStalled = true;
-            lane.SkippedUntil = _clock.After(SkipFactor * options.MaxPublishWait);
-            Log.SubscriberSkipped(logger, $"{lane.Channel.Peer}", lane.Name, options.MaxPublishWait);
+            lane.SkippedUntil = IsPaced(lane.Name) ? Now : _clock.After(SkipFactor * wait);
+            var advice = IsPaced(lane.Name)
+                ? "It has read nothing in that time"
+                : "To wait for each subscriber that keeps reading, add the topic to WaitForSlowSubscribers";
+            Log.SubscriberSkipped(logger, $"{lane.Channel.Peer}", lane.Name, wait, advice);
             SkipPublishes(lane);
         }
     }

@@ -200,9 +200,10 @@ internal sealed partial class Messenger
 
         // If both ends connect at once, TCP wins against datagrams, and then the connection of the older process. It must have been answered,
         // because a firewall may let only the other one through. And it must be new, because otherwise the other end connects for having lost it.
+        // After slow handshakes it is new for longer, or each end would drop its own for that of the other, again and again.
         var keepsOwn =
             known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
-            && Now - own.CreatedAt < HeartbeatPeriod
+            && Now - own.CreatedAt < (known.Peer.SlowHandshakes > 0 ? HandshakeTimeout(own) : HeartbeatPeriod)
             && (
                 own.UsesDatagrams == connection.UsesDatagrams
                     ? IsOlder(_own!.Identity, other)
@@ -255,6 +256,8 @@ internal sealed partial class Messenger
         connection.Stage = ConnectionStage.Open;
         channel.Outbox.Rewind();
         channel.FailedDials = 0;
+        channel.Peer.SlowHandshakes =
+            Now - connection.CreatedAt < HeartbeatPeriod ? 0 : channel.Peer.SlowHandshakes;
         channel.Closure = null;
         channel.Verdict = Fate.Unknown;
         channel.WasRefused = false;
@@ -318,8 +321,9 @@ internal sealed partial class Messenger
     }
 
     private bool IsSilent(ChannelConnection connection) =>
-        Now - (connection.Stage == ConnectionStage.Open ? connection.HeardAt : connection.CreatedAt)
-        > SilenceTimeout;
+        connection.Stage == ConnectionStage.Open
+            ? Now - connection.HeardAt > SilenceTimeout
+            : Now - connection.CreatedAt > HandshakeTimeout(connection);
 
     private bool IsIdle(ChannelConnection connection) =>
         connection is { Stage: ConnectionStage.Open, Channel: { } channel }
@@ -335,6 +339,7 @@ internal sealed partial class Messenger
 
         var wasOpen = connection.Stage == ConnectionStage.Open;
         var hasLasted = wasOpen && Now - connection.CreatedAt >= HeartbeatPeriod;
+        var wasSlow = CountIfSlow(connection);
         connection.Stage = ConnectionStage.Closed;
         connection.Socket.Close();
         connection.Frames.Dispose();
@@ -360,7 +365,9 @@ internal sealed partial class Messenger
             {
                 CountFailedDial(
                     channel,
-                    "no connection to it lasts. Do firewalls let TCP through to its port?"
+                    wasSlow
+                        ? "it accepts connections, but does not finish their handshakes in time. Is one of the two machines short of processor time?"
+                        : "no connection to it lasts. Do firewalls let TCP through to its port?"
                 );
             }
 

@@ -6,6 +6,8 @@ internal sealed partial class Messenger
     private const long FirstRedialDelay = 10 * TimeSpan.TicksPerMillisecond;
     private const long MaxRedialDelay = TimeSpan.TicksPerSecond;
 
+    private const int MaxHandshakeDoublings = 3;
+
     // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
     private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
 
@@ -105,6 +107,32 @@ internal sealed partial class Messenger
             Log.ChannelFailed(logger, $"{channel.Peer}", reason);
         }
     }
+
+    /// <summary>
+    /// R20.2: on an overloaded machine each new attempt only adds work, so a handshake that has run out of time gives the next one twice as
+    /// long. A dial that has no answer at all keeps the short time, so that it is repeated soon after a partition.
+    /// </summary>
+    private long HandshakeTimeout(ChannelConnection connection) =>
+        SilenceTimeout << Math.Min(GreetedPeer(connection)?.SlowHandshakes ?? 0, MaxHandshakeDoublings);
+
+    private bool CountIfSlow(ChannelConnection connection)
+    {
+        if (
+            connection.Stage == ConnectionStage.Open
+            || Now - connection.CreatedAt < SilenceTimeout
+            || GreetedPeer(connection) is not { } peer
+        )
+        {
+            return false;
+        }
+
+        peer.SlowHandshakes++;
+        return true;
+    }
+
+    /// <summary>The other end of a connection, once this one has sent it a greeting.</summary>
+    private Peer? GreetedPeer(ChannelConnection connection) =>
+        connection.OwnGreeting.To == default ? null : _peers.Find(connection.OwnGreeting.To);
 
     /// <summary>Tries datagrams beside a dial that has no answer, and TCP beside an open connection of datagrams.</summary>
     private void TryOtherCarrier(PeerChannel channel)

@@ -119,9 +119,8 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public bool NeedsConnection =>
         !Outbox.IsEmpty || Feeds.Count > 0 || OwnCalls.Count > 0 || Lanes.Count > 0;
 
-    /// <summary>A publish takes no credit, because a subscriber that reads slowly must not set the pace for all others.</summary>
-    public bool HasRoomInQueue(string name, RecordKind kind) =>
-        !FullThere.TryGetValue(name, out var credit) || (credit > 0 && kind != RecordKind.Published);
+    /// <summary>The bytes that may be sent to a name's full queue; null if that is not full.</summary>
+    public long? CreditFor(string name) => FullThere.TryGetValue(name, out var credit) ? credit : null;
 }
 
 /// <summary>The messages of one name that wait for room in a channel, and the count of those that have skipped it (R20.5).</summary>

@@ -4,9 +4,13 @@ namespace Swim.Web.SignalR;
 internal sealed class ConfirmationRounds
 {
     private List<Action> _waiting = [];
+    private List<Action> _round = [];
     private ulong _confirmed;
     private ulong _wanted;
     private bool _isAsking;
+
+    /// <summary>When the oldest call began that the peer has not answered; null if it has answered the last one.</summary>
+    public long? SilentSince { get; set; }
 
     /// <summary>Any thread may call it.</summary>
     public bool HasConfirmed(ulong version) => version <= Volatile.Read(ref _confirmed);
@@ -22,6 +26,15 @@ internal sealed class ConfirmationRounds
         BeginRound(ask);
     }
 
+    /// <summary>Calls back all that wait, because the peer need not confirm anything any more.</summary>
+    public void ReleaseAll()
+    {
+        List<Action> all = [.. _round, .. _waiting];
+        _round = [];
+        _waiting = [];
+        all.ForEach(confirmed => confirmed());
+    }
+
     private void BeginRound(Action<ulong, Action<bool>> ask)
     {
         if (_isAsking || _waiting.Count == 0)
@@ -29,7 +42,7 @@ internal sealed class ConfirmationRounds
             return;
         }
 
-        var round = _waiting;
+        _round = _waiting;
         var version = _wanted;
         _waiting = [];
         _isAsking = true;
@@ -37,6 +50,8 @@ internal sealed class ConfirmationRounds
 
         void EndRound(bool isConfirmed)
         {
+            var round = _round;
+            _round = [];
             _isAsking = false;
 
             if (isConfirmed)

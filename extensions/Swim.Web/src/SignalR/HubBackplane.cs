@@ -37,6 +37,11 @@ internal sealed class HubBackplane
         var version = hub.Add(connection);
         await WaitUntilReadyAsync().ConfigureAwait(false);
         await _parts.Confirmations.ConfirmAsync(version).ConfigureAwait(false);
+
+        if (_parts.Start.MayBeUnknown)
+        {
+            _telemetry.ConnectedEarly();
+        }
     }
 
     /// <inheritdoc cref="HubSender.SendAsync"/>

@@ -64,6 +64,14 @@ internal sealed class HubBackplaneTelemetry
         }
     }
 
+    public void ConnectedEarly()
+    {
+        if (MayLog("early"))
+        {
+            SignalRLog.ConnectedEarly(_logger);
+        }
+    }
+
     public void ClientTooSlow(string connectionId, int messages, int limit)
     {
         Count("slow_client", messages);
@@ -111,6 +119,11 @@ internal sealed class HubBackplaneTelemetry
     private bool CountAndMayLog(string reason, long count = 1)
     {
         Count(reason, count);
+        return MayLog(reason);
+    }
+
+    private bool MayLog(string reason)
+    {
         var now = _clock.GetTimestamp();
         return _loggedAt.TryGetValue(reason, out var last)
             ? _clock.GetElapsedTime(last, now) >= LogPeriod && _loggedAt.TryUpdate(reason, now, last)

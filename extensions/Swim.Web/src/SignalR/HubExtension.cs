@@ -58,6 +58,7 @@ internal sealed class HubExtension : Extension
     {
         Review();
         Confirmations.Expire();
+        Confirmations.ReviewSilent();
     }
 
     public override void Finish(Ending ending)

@@ -14,9 +14,11 @@ namespace Swim.Web.SignalR;
 /// so a client could reconnect, and would then keep the server running until the host's shutdown timeout.
 /// </para>
 /// </summary>
-internal sealed class HubGate(HubBackplane backplane, IHostApplicationLifetime lifetime)
-    : MatcherPolicy,
-        IEndpointSelectorPolicy
+internal sealed class HubGate(
+    HubBackplane backplane,
+    IHostApplicationLifetime lifetime,
+    IEnumerable<KeptLocalHub> localHubs
+) : MatcherPolicy, IEndpointSelectorPolicy
 {
     // The host's start may itself wait for a connection to a hub.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
@@ -37,10 +39,13 @@ internal sealed class HubGate(HubBackplane backplane, IHostApplicationLifetime l
                 continue;
             }
 
-            await backplane
-                .WaitUntilReadyAsync()
-                .WaitAsync(MaxWait, stopping)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!IsLocal(candidates[i].Endpoint))
+            {
+                await backplane
+                    .WaitUntilReadyAsync()
+                    .WaitAsync(MaxWait, stopping)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
 
             if (stopping.IsCancellationRequested)
             {
@@ -53,6 +58,9 @@ internal sealed class HubGate(HubBackplane backplane, IHostApplicationLifetime l
     }
 
     private static bool IsHub(Endpoint endpoint) => endpoint.Metadata.GetMetadata<HubMetadata>() is not null;
+
+    private bool IsLocal(Endpoint hub) =>
+        localHubs.Contains(new KeptLocalHub(hub.Metadata.GetRequiredMetadata<HubMetadata>().HubType));
 
     private static Task RefuseAsync(HttpContext context)
     {

@@ -14,6 +14,9 @@ internal sealed class HubPeer(NodeIdentity identity)
 
     public ConfirmationRounds Rounds { get; } = new();
 
+    /// <summary>Is set once the peer was told to drop its copy of this instance's routes, until it asks for them again.</summary>
+    public Dismissal? Dismissal { get; set; }
+
     /// <summary>Whether an introduction of this instance to the peer is under way.</summary>
     public bool IsIntroducing { get; set; }
 
@@ -25,4 +28,19 @@ internal sealed class HubPeer(NodeIdentity identity)
 
     /// <summary>Since when the messenger has not listed the peer as a receiver; null while it does.</summary>
     public long? UnlistedSince { get; set; }
+}
+
+/// <summary>The notice to a silent peer that its copy of this instance's routes is void. Any thread may read it.</summary>
+internal sealed class Dismissal
+{
+    private volatile bool _hasTakenEffect;
+
+    /// <summary>When the peer has either read the notice or stopped trusting all its copies; null until the messenger has accepted it.</summary>
+    public long? EffectiveAt { get; set; }
+
+    public bool HasTakenEffect
+    {
+        get => _hasTakenEffect;
+        set => _hasTakenEffect = value;
+    }
 }

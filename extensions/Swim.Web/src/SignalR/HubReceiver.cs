@@ -89,7 +89,8 @@ internal sealed class HubReceiver(
     /// <summary>If a part of the table is not sent, the caller's copy stays unknown, so it asks again.</summary>
     private void AnswerIntroduction(SwimMessage call)
     {
-        finder.Add(call.Sender);
+        // The caller will trust this table, so later routes must wait for it again.
+        finder.Add(call.Sender)?.Dismissal = null;
         routes.SendTable(part => effects.Send(call.Sender, HubFrameCodec.Write(part)));
 
         // A newcomer cannot reach a member that has left, and would wait for it in vain.

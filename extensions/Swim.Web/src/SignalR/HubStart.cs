@@ -23,7 +23,9 @@ internal sealed class HubStart(
     private readonly TaskCompletionSource _ready = new();
     private Step _step;
     private HubPeer[] _asked = [];
+    private HubPeer[] _unmet = [];
     private long? _readyBy;
+    private volatile bool _mayBeUnknown;
     private long _stepBy = MemberClock.Never;
 
     private enum Step
@@ -37,6 +39,9 @@ internal sealed class HubStart(
 
     /// <summary>Whether the other instances know this one, or it has waited long enough for that. Any thread may read it.</summary>
     public bool IsReady => _ready.Task.IsCompleted;
+
+    /// <summary>Whether it has stopped waiting, although other instances may not know this one yet. Any thread may read it.</summary>
+    public bool MayBeUnknown => _mayBeUnknown;
 
     public bool IsOver => _step == Step.Over;
 
@@ -78,6 +83,14 @@ internal sealed class HubStart(
 
         _readyBy ??= Now + MaxWait.Ticks;
 
+        _unmet = Array.FindAll(
+            _unmet,
+            peer => !peer.Routes.IsKnown && !peer.Outage.IsActive && finder.Find(peer.Identity) == peer
+        );
+        _mayBeUnknown =
+            effects.View is { HasChannels: true, Phase: < MemberPhase.Left }
+            && (!IsOver || !effects.Topic.IsReady || _unmet.Length > 0);
+
         if (IsOver || Now >= _readyBy)
         {
             _ready.TrySetResult();
@@ -97,6 +110,7 @@ internal sealed class HubStart(
 
     private void BeginNextStep()
     {
+        _unmet = [.. _unmet, .. _asked.Where(peer => peer.IsIntroducing)];
         _step++;
         _stepBy = Now + MaxStepWait.Ticks;
         _asked = _step switch

@@ -2,11 +2,21 @@ using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
-/// <summary>Makes a new connection or member of a group wait until the peers send to its routes.</summary>
+/// <summary>
+/// Makes a new connection or member of a group wait until the peers send to its routes.
+/// <para>
+/// A silent peer is waited for only once. It is sent the start of a table that is never completed, which makes its copy unknown. After
+/// <see cref="HubPeers.TrustTime"/> it has either read that, or is so far behind that it trusts no copy. Either way it sends everything to
+/// this instance, until it asks for the table again.
+/// </para>
+/// </summary>
 internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers peers, Action<long> wakeAt)
 {
     // The margin covers clocks that run at different rates.
     private static readonly TimeSpan MaxWait = HubPeers.TrustTime * 1.05;
+
+    // A dismissal costs the transfer of the whole table, so a peer that is only a little late gets none.
+    private static readonly TimeSpan DismissAfter = TimeSpan.FromMilliseconds(500);
 
     // All waits are equally long, so the oldest expires first.
     private readonly LinkedList<(long Deadline, Action Ended)> _waits = [];
@@ -65,6 +75,9 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         wakeAt(_waits.First?.Value.Deadline ?? MemberClock.Never);
     }
 
+    /// <summary>Dismisses the peers that have been silent for long enough, and ends the waits for those whose dismissal has taken effect.</summary>
+    public void ReviewSilent() => Array.ForEach(peers.All, Review);
+
     /// <summary>No tick follows the stop, so nothing may wait for one.</summary>
     public void Stop()
     {
@@ -73,7 +86,60 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
     }
 
     private HubPeer[] Lagging(ulong version) =>
-        Array.FindAll(peers.All, peer => !peer.Outage.IsActive && !peer.Rounds.HasConfirmed(version));
+        Array.FindAll(
+            peers.All,
+            peer =>
+                !peer.Outage.IsActive
+                && peer.Dismissal is not { HasTakenEffect: true }
+                && !peer.Rounds.HasConfirmed(version)
+        );
+
+    private void Review(HubPeer peer)
+    {
+        if (
+            peer.Dismissal is { EffectiveAt: { } effectiveAt, HasTakenEffect: false } dismissal
+            && IsOver(effectiveAt)
+        )
+        {
+            dismissal.HasTakenEffect = true;
+            peer.Rounds.ReleaseAll();
+        }
+        else if (
+            peer is { Dismissal: null, Rounds.SilentSince: { } since }
+            && IsOver(since + DismissAfter.Ticks)
+        )
+        {
+            Dismiss(peer);
+        }
+
+        bool IsOver(long time)
+        {
+            wakeAt(effects.Now.Ticks < time ? time : MemberClock.Never);
+            return effects.Now.Ticks >= time;
+        }
+    }
+
+    private void Dismiss(HubPeer peer)
+    {
+        var dismissal = new Dismissal();
+        var notice = HubFrameCodec.Write(new TablePart(Version: 0, Offset: 0, Total: 1, default));
+        peer.Dismissal = dismissal;
+        peer.Rounds.SilentSince = null;
+        effects.When(effects.Topic.SendAsync(peer.Identity, notice).AsTask(), Accepted);
+
+        void Accepted(Exception? failure)
+        {
+            if (failure is null)
+            {
+                dismissal.EffectiveAt = effects.Now.Ticks + MaxWait.Ticks;
+                Review(peer);
+            }
+            else if (peer.Dismissal == dismissal)
+            {
+                peer.Dismissal = null;
+            }
+        }
+    }
 
     private void End(LinkedListNode<(long Deadline, Action Ended)> wait)
     {
@@ -84,13 +150,19 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         }
     }
 
-    private void Ask(HubPeer peer, ulong version, Action<bool> answered) =>
-        effects.Call(
-            peer.Identity,
-            HubFrameCodec.Write(new Confirmation(version)),
-            MaxWait,
-            end => answered(IsSettled(peer, end.Failure))
-        );
+    private void Ask(HubPeer peer, ulong version, Action<bool> answered)
+    {
+        peer.Rounds.SilentSince ??= effects.Now.Ticks;
+        Review(peer);
+        effects.Call(peer.Identity, HubFrameCodec.Write(new Confirmation(version)), MaxWait, Ended);
+
+        void Ended(CallEnd end)
+        {
+            var isSettled = IsSettled(peer, end.Failure);
+            peer.Rounds.SilentSince = isSettled ? null : peer.Rounds.SilentSince;
+            answered(isSettled);
+        }
+    }
 
     /// <summary>A peer that only refuses connections, as when its sidecar restarts, may still run and trust its copy. So it is waited for.</summary>
     private bool IsSettled(HubPeer peer, Exception? failure) =>

@@ -63,4 +63,11 @@ internal static partial class SignalRLog
         "SignalR messages reach only the clients of this instance, because the backplane cannot run"
     )]
     public static partial void Failed(ILogger logger, Exception exception);
+
+    [LoggerMessage(
+        210,
+        LogLevel.Warning,
+        "A client has connected before all other instances know this one, so it may miss their next SignalR messages. The seeds or another instance do not answer, or a machine is short of processor time"
+    )]
+    public static partial void ConnectedEarly(ILogger logger);
 }

@@ -76,6 +76,22 @@ public static class SwimSignalRBuilderExtensions
         services.Replace(
             ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>))
         );
+        KeptLocalHub.AddBlazor(services);
+        return builder;
+    }
+
+    /// <summary>
+    /// Keeps one hub off the Swim backplane: its messages reach only the clients of this instance, and its
+    /// connections never wait for other instances. Blazor's own hub is always kept off.
+    /// </summary>
+    /// <param name="builder">The builder that <c>AddSignalR</c> returned.</param>
+    /// <typeparam name="THub">The class of the hub.</typeparam>
+    /// <returns>The builder.</returns>
+    public static ISignalRServerBuilder ExcludeFromSwim<THub>(this ISignalRServerBuilder builder)
+        where THub : Hub
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        KeptLocalHub.Add<THub>(builder.Services);
         return builder;
     }
 

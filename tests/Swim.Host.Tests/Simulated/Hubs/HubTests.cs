@@ -175,6 +175,68 @@ public sealed class HubTests
         }
     }
 
+    [Fact]
+    public void Twenty_joins_wait_once_for_a_silent_instance_and_get_its_first_message_after_the_silence()
+    {
+        var (sender, client) = StartTwo();
+        sender.Process.Pause(4.5);
+
+        Assert.InRange(Enumerable.Range(1, 20).Sum(number => Join(client, $"group {number}")), 3.15, 4.2);
+
+        _cluster.Within(2, () => !sender.Process.IsPaused);
+        _ = sender.Manager.SendGroupAsync("group 20", "first", [], None);
+        _cluster.Within(2, () => client.Texts is ["first"]);
+
+        // It has its copy again by now, so the next silence is waited for too.
+        _cluster.Run(5);
+        Assert.True(sender.Peers[0].Routes.IsKnown);
+        sender.Process.Pause(4.5);
+        Assert.InRange(Join(client, "last"), 3.15, 3.5);
+    }
+
+    [Fact]
+    public void An_instance_that_only_cannot_answer_is_told_that_its_copy_is_void()
+    {
+        var (sender, client) = StartTwo();
+        sender.Process.Pause(1);
+        var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, "first", None);
+        var wasUnknown = false;
+        _cluster.Happened = () => wasUnknown |= !sender.Peers[0].Routes.IsKnown;
+        _cluster.Within(2, () => joining.IsCompleted);
+        _cluster.Run(1);
+
+        Assert.True(wasUnknown);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public void A_client_that_connects_before_the_others_know_its_instance_is_logged(
+        bool isBlocked,
+        int warnings
+    )
+    {
+        var (first, client) = StartTwo();
+        client.Hub.Machine.RejectsTcp = isBlocked;
+        _cluster.CarriesSegment = (_, _) => !client.Hub.Machine.RejectsTcp;
+        var newcomer = new VirtualHub(_cluster, _cluster.Add(null, first.Machine));
+        var connecting = newcomer.Manager.OnConnectedAsync(new VirtualClient(newcomer, "early"));
+        _cluster.Within(15, () => connecting.IsCompleted);
+        Assert.Equal(warnings, newcomer.Machine.Logged(210));
+
+        client.Hub.Machine.RejectsTcp = false;
+        _cluster.Run(60);
+        connecting = newcomer.Manager.OnConnectedAsync(new VirtualClient(newcomer, "late"));
+        _cluster.Within(5, () => connecting.IsCompleted);
+        Assert.Equal(warnings, newcomer.Machine.Logged(210));
+    }
+
+    private double Join(VirtualClient client, string group)
+    {
+        var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, group, None);
+        return _cluster.Within(4, () => joining.IsCompleted);
+    }
+
     private static void Send(VirtualHub sender, string text) =>
         _ = sender.Manager.SendAllAsync(text, [], None);
 

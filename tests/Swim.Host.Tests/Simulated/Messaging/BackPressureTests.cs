@@ -5,6 +5,12 @@ public sealed class BackPressureTests : ChannelTest
 {
     private const int Large = 64 * Kilobyte;
 
+    private static SwimNodeOptions Paced =>
+        Small with
+        {
+            Messaging = Small.Messaging with { WaitForSlowSubscribers = [Topic] },
+        };
+
     [Fact]
     public void R20_5_A_burst_far_above_the_buffers_arrives_whole()
     {
@@ -94,6 +100,45 @@ public sealed class BackPressureTests : ChannelTest
         }
 
         Assert.Equal(3000, subscription.Read.Count(message => !message.IsMark));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R20_5_A_topic_that_waits_for_slow_subscribers_keeps_the_pace_of_one_and_loses_nothing(
+        bool waits
+    )
+    {
+        var (from, _, subscription) = Pair(waits ? Paced : Small);
+        subscription.IsReading = false;
+
+        // It needs over three seconds for half of its queue.
+        for (var read = 1; read <= 200; read++)
+        {
+            Cluster.After(read * 0.4, subscription.ReadOne);
+        }
+
+        PublishInTurn(from, 1, 200, 16 * Kilobyte);
+        Cluster.Run(90);
+
+        Assert.Equal(waits, subscription.Story == Numbers(1, 200));
+        Assert.Equal(
+            !waits,
+            from.Process.Log.Entries(92).Any(entry => entry.Message.Contains("WaitForSlowSubscribers"))
+        );
+    }
+
+    [Fact]
+    public void R20_5_A_topic_that_waits_skips_a_subscriber_that_stands_still_until_it_reads_again()
+    {
+        var (from, _, subscription) = Pair(Paced);
+        subscription.IsReading = false;
+        Assert.InRange(PublishInTurn(from, 1, 50, Large), 10, 11);
+
+        subscription.IsReading = true;
+        Cluster.Run(1);
+        subscription.IsReading = false;
+        Assert.InRange(PublishInTurn(from, 51, 100, Large), 10, 11);
     }
 
     [Fact]

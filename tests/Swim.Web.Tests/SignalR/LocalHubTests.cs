@@ -1,0 +1,46 @@
+using Microsoft.AspNetCore.SignalR;
+using Swim.Web.SignalR;
+
+namespace Swim.Web.Tests.SignalR;
+
+/// <summary>Hubs that are kept off the backplane.</summary>
+public sealed class LocalHubTests : HubFarm
+{
+    [Fact]
+    public async Task A_hub_that_is_excluded_reaches_only_its_own_instance_and_the_others_stay_on_the_backplane()
+    {
+        var first = await StartAsync();
+        var far = await ConnectAsync(first);
+        var second = await Own(
+                new HubServer(signalR => OnSwim(SeedOf(first))(signalR.ExcludeFromSwim<ChatHub>()))
+            )
+            .StartAsync();
+        var near = await ConnectAsync(second);
+        await first.WaitForTablesAsync(1);
+
+        await second.Clients.All.SendAsync("Text", "near", Deadline.Token);
+        await near.ExpectAsync("near");
+        await first.Clients.All.SendAsync("Text", "far", Deadline.Token);
+        await far.ExpectAsync("far");
+        await second.Clients.All.SendAsync("Text", "near again", Deadline.Token);
+        await near.ExpectAsync("near again");
+
+        Assert.IsType<SwimHubLifetimeManager<OtherHub>>(
+            second.Services.GetService<HubLifetimeManager<OtherHub>>()
+        );
+    }
+
+    [Fact]
+    public async Task The_hub_of_Blazor_has_the_lifetime_manager_of_a_single_server()
+    {
+        var server = await StartAsync();
+        var hub = typeof(Microsoft.AspNetCore.Components.Server.CircuitOptions)
+            .Assembly.GetTypes()
+            .Single(type => type.IsSubclassOf(typeof(Hub)));
+
+        Assert.IsType(
+            typeof(DefaultHubLifetimeManager<>).MakeGenericType(hub),
+            server.Services.GetService(typeof(HubLifetimeManager<>).MakeGenericType(hub))
+        );
+    }
+}
