@@ -83,6 +83,13 @@ internal static partial class JobLog
     public static partial void HandsOver(ILogger logger, string job, int count);
 
     [LoggerMessage(
+        39,
+        LogLevel.Warning,
+        "A run of the job {Job} has got no thread within {Seconds} s, so another member takes the job over. The thread pool is starved"
+    )]
+    public static partial void GetsNoThread(ILogger logger, string job, double seconds);
+
+    [LoggerMessage(
         17,
         LogLevel.Warning,
         "The job {Job} continues with the {Count} members that this one reaches, after MaxPartitionTime. If the others still run, it runs twice"

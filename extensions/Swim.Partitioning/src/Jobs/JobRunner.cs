@@ -274,7 +274,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
             _metrics!.HasTurn = Turns.HasTurn;
             Jobs.SpreadHint.Note(this, Turns.CouldSpread);
-            DueAt = Now.Ticks + wait?.Ticks ?? MemberClock.Never;
+            DueAt = Math.Min(Now.Ticks + wait?.Ticks ?? MemberClock.Never, _work.WithdrawIfStarved());
         }
 
         EndIfDone();

@@ -9,9 +9,12 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     /// <summary>How long the application's code waits so that the job's log entries come before its own.</summary>
     public static readonly TimeSpan MaxLogWait = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(10);
+
     // A run has the culture and the scopes of the code that has started the job.
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
     private volatile Running? _run;
+    private TimeSpan _patience = FirstPatience;
 
     public bool IsRunning => _run is not null;
 
@@ -20,17 +23,45 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     /// <param name="ended">Is called in a later turn, with what the run has thrown, and with whether it has lost that lease.</param>
     public void Begin(JobRun run, Lease? lease, Action<Exception?, bool> ended)
     {
-        var running = new Running(run, lease, new CancellationTokenSource());
+        var running = new Running(run, lease, new CancellationTokenSource(), ended, effects.Now.Ticks);
         _run = running;
-        effects.BeginWork(() => RunAsync(running), Ended);
+        effects.BeginWork(() => RunAsync(running), fault => End(running, fault));
+    }
 
-        void Ended(Exception? fault)
+    /// <summary>
+    /// R20.13: hands the lease over if a run gets no thread, because a starved member would otherwise keep the job without running it.
+    /// Returns when to call it again.
+    /// </summary>
+    public long WithdrawIfStarved()
+    {
+        if (_run is not { Lease: { } lease, HasBegun: false, IsWithdrawn: false } running)
         {
-            // What the job has left running ends with it.
-            Cancel();
-            _run = null;
-            ended(fault, running.HasLostLease);
+            return MemberClock.Never;
         }
+
+        var now = effects.Now.Ticks;
+
+        if (now < running.QueuedAt + _patience.Ticks)
+        {
+            return running.QueuedAt + _patience.Ticks;
+        }
+
+        lock (running.Beginning)
+        {
+            running.IsWithdrawn = !running.HasBegun && lease.TryHandOver();
+        }
+
+        if (running.IsWithdrawn)
+        {
+            JobLog.GetsNoThread(logger, setup.Identity.Name, _patience.TotalSeconds);
+            running.HasLostLease = true;
+            effects.Post(() => End(running, new OperationCanceledException()));
+
+            // If all members are starved, one of them must wait long enough in the end.
+            _patience *= 2;
+        }
+
+        return now + FirstPatience.Ticks;
     }
 
     public void Cancel()
@@ -51,6 +82,19 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         }
     }
 
+    /// <summary>A run that was withdrawn ends a second time when it gets its thread.</summary>
+    private void End(Running running, Exception? fault)
+    {
+        if (ReferenceEquals(_run, running))
+        {
+            // What the job has left running ends with it.
+            Cancel();
+            _run = null;
+            _patience = running.IsWithdrawn ? _patience : FirstPatience;
+            running.Ended(fault, running.HasLostLease);
+        }
+    }
+
     private async Task RunAsync(Running running)
     {
         var stop = running.Cancellation.Token;
@@ -62,6 +106,16 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         if (setup.Threads is { } threads)
         {
             await threads;
+        }
+
+        lock (running.Beginning)
+        {
+            if (running.IsWithdrawn)
+            {
+                throw new OperationCanceledException();
+            }
+
+            running.HasBegun = true;
         }
 
         if (_context is not null)
@@ -107,8 +161,19 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         }
     }
 
-    private sealed record Running(JobRun Run, Lease? Lease, CancellationTokenSource Cancellation)
+    private sealed record Running(
+        JobRun Run,
+        Lease? Lease,
+        CancellationTokenSource Cancellation,
+        Action<Exception?, bool> Ended,
+        long QueuedAt
+    )
     {
+        /// <summary>A run either begins or is withdrawn, and this guards that choice.</summary>
+        public Lock Beginning { get; } = new();
+
+        public bool HasBegun { get; set; }
+        public bool IsWithdrawn { get; set; }
         public bool HasEnded { get; set; }
         public bool HasLostLease { get; set; }
     }

@@ -24,6 +24,45 @@ public sealed class LeaseCarrierTests : LeasedCluster
     }
 
     [Fact]
+    public void A_run_that_gets_no_thread_moves_and_never_begins_at_the_starved_member()
+    {
+        Options.Schedule = "5s";
+        Job.RunSeconds = 0.01;
+        var all = Form(3);
+        Cluster.Within(6, () => Job.Runners.Length == 0);
+        all[0].Process.Scheduler.IsPoolStarved = true;
+        var before = Job.History.Count;
+
+        UntilRun(before + 1, 17);
+        all[0].Process.Scheduler.IsPoolStarved = false;
+        Cluster.Run(20);
+
+        Assert.All(Job.History[before..], run => Assert.Equal(2, run.Machine));
+        Assert.Single(Job.Log.Entries(39));
+        JobHistory.Check(Job.History, []);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 6)]
+    public void A_job_whose_members_are_all_starved_moves_ever_more_rarely_and_runs_afterwards(
+        int size,
+        int moves
+    )
+    {
+        Options.Schedule = "5s";
+        Job.RunSeconds = 0.01;
+        var all = Form(size);
+        Cluster.Within(6, () => Job.Runners.Length == 0);
+        Array.ForEach(all, one => one.Process.Scheduler.IsPoolStarved = true);
+        Cluster.Run(200);
+        Assert.Equal(moves, Job.Log.Entries(39).Count);
+
+        Array.ForEach(all, one => one.Process.Scheduler.IsPoolStarved = false);
+        UntilRun(Job.History.Count + 1, 1);
+    }
+
+    [Fact]
     public void The_token_of_a_starved_holder_that_is_cut_off_is_cancelled_before_the_next_run_begins()
     {
         var all = Form(3);
