@@ -97,7 +97,7 @@ items:
         href: docs/upgrading.md
       - name: Detection time
         href: docs/configuration.md
-      - name: Network partitions
+      - name: What each failure costs
         href: docs/partitions.md
       - name: Platforms
         href: docs/platforms.md

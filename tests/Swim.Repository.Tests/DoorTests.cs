@@ -21,6 +21,10 @@ public sealed class DoorTests
         "OfferRefusal",
         "Standing",
         "Standings",
+        // They are what the database witness has concluded, and the way to ask it.
+        "MemberWitness",
+        "WatchedRow",
+        "WitnessSeats",
         // They count and show.
         "AttributeValues",
         "MemberMeter",

@@ -25,6 +25,8 @@ public sealed class RoomTests
         ["Recording"] = ["Codec"],
     };
 
+    private static readonly string[] BelowFeatures = ["Member", "Options", "Telemetry", "Wire"];
+
     // Layers, from the bottom. A feature uses the member and no other feature; Sockets carries out their errands.
     private static readonly Dictionary<string, string[]> Host = new()
     {
@@ -32,30 +34,27 @@ public sealed class RoomTests
         ["Telemetry"] = ["Options.SeedAddress"],
         ["Wire"] = ["Options", "Telemetry.StreamRefusal"],
         ["Member"] = ["Options", "Telemetry", "Wire"],
-        ["Diagnosis"] = ["Member", "Options", "Telemetry", "Wire"],
-        ["Identity"] = ["Member", "Options", "Telemetry", "Wire"],
-        ["Joining"] = ["Member", "Options", "Telemetry", "Wire"],
-        ["Keys"] = ["Member", "Options", "Telemetry", "Wire"],
-        ["Messaging"] = ["Member", "Options", "Telemetry", "Wire"],
+        ["Diagnosis"] = BelowFeatures,
+        ["Identity"] = BelowFeatures,
+        ["Joining"] = BelowFeatures,
+        ["Keys"] = BelowFeatures,
+        ["Messaging"] = BelowFeatures,
         ["Recording"] = ["Member", "Options", "Telemetry"],
-        ["Remembering"] = ["Member", "Options", "Telemetry", "Wire"],
-        ["Removing"] = ["Member", "Options", "Telemetry", "Wire"],
-        ["Sharing"] = ["Member", "Options", "Telemetry", "Wire"],
+        ["Remembering"] = BelowFeatures,
+        ["Removing"] = BelowFeatures,
+        ["Sharing"] = BelowFeatures,
         ["Signing"] = ["Member", "Options", "Wire"],
         ["Scheduling"] = ["Member"],
         ["Sockets"] =
         [
+            .. BelowFeatures,
             "Identity",
             "Joining",
             "Keys",
-            "Member",
             "Messaging",
-            "Options",
             "Remembering",
             "Scheduling",
             "Sharing",
-            "Telemetry",
-            "Wire",
         ],
         ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
         ["Witness"] = ["Extending", "Member", "Options", "Wire"],

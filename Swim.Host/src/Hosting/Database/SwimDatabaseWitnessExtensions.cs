@@ -72,7 +72,8 @@ public static class SwimDatabaseWitnessExtensions
         ArgumentNullException.ThrowIfNull(getDataSource);
         var options = new SwimWitnessOptions();
         configure?.Invoke(options);
-        var tableName = options.CheckedTableName();
+        options.Validate();
+        var tableName = options.TableName;
 
         if (builder.Services.Any(IsOwnTable))
         {

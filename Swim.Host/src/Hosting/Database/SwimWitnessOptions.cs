@@ -15,9 +15,5 @@ public sealed class SwimWitnessOptions
     public string TableName { get; set; } = DefaultTableName;
 
     /// <exception cref="ArgumentException">The name is not valid; the message says what to write.</exception>
-    internal string CheckedTableName()
-    {
-        Databases.RequireTableName(TableName, DefaultTableName);
-        return TableName;
-    }
+    internal void Validate() => Databases.RequireTableName(TableName, DefaultTableName);
 }

@@ -69,6 +69,12 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         return this;
     }
 
+    public void AttachExtensions(VirtualProcess process)
+    {
+        cluster.Database?.Attach(process, this);
+        Attach?.Invoke(process);
+    }
+
     public void Crash() => Process.Kill();
 
     /// <summary>The proxy in front of the member ends. It closes all connections in order, and refuses new ones while <see cref="RejectsTcp"/>.</summary>

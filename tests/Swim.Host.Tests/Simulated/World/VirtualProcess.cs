@@ -42,8 +42,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         Killed += () => _messages.Sockets.ToList().ForEach(socket => socket.Abandon());
         _follower = new ServiceFollower(Services, Context.CreateLogger(Log));
         Log.OnLog = cluster.FailIfCritical;
-        cluster.Database?.Attach(this, machine);
-        machine.Attach?.Invoke(this);
+        machine.AttachExtensions(this);
         var clock = new MemberClock(Now.TimeOfDay);
         var world = new Surroundings(
             this,
