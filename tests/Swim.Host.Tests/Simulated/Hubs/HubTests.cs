@@ -195,7 +195,7 @@ public sealed class HubTests
     }
 
     [Fact]
-    public void An_instance_that_only_cannot_answer_is_told_that_its_copy_is_void()
+    public void An_instance_that_answers_late_is_told_that_its_copy_is_void()
     {
         var (sender, client) = StartTwo();
         sender.Process.Pause(1);

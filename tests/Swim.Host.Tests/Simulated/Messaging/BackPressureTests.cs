@@ -112,16 +112,16 @@ public sealed class BackPressureTests : ChannelTest
         var (from, _, subscription) = Pair(waits ? Paced : Small);
         subscription.IsReading = false;
 
-        // It needs over three seconds for half of its queue.
-        for (var read = 1; read <= 200; read++)
+        // It needs longer than SendTimeout for half of its queue.
+        for (var read = 1; read <= 60; read++)
         {
-            Cluster.After(read * 0.4, subscription.ReadOne);
+            Cluster.After(read * 2, subscription.ReadOne);
         }
 
-        PublishInTurn(from, 1, 200, 16 * Kilobyte);
-        Cluster.Run(90);
+        PublishInTurn(from, 1, 60, 16 * Kilobyte);
+        Cluster.Run(130);
 
-        Assert.Equal(waits, subscription.Story == Numbers(1, 200));
+        Assert.Equal(waits, subscription.Story == Numbers(1, 60));
         Assert.Equal(
             !waits,
             from.Process.Log.Entries(92).Any(entry => entry.Message.Contains("WaitForSlowSubscribers"))

@@ -104,7 +104,7 @@ public sealed class WitnessCacheTests : CacheTest
         Cluster.Database = null;
         var old = Start();
         Read(15);
-        Cluster.Split(old.Machine);
+        Cluster.Split(old.Machine, all[1].Machine);
         Read(40);
 
         AssertRemovalTakesEffect(old, all[0]);
