@@ -24,6 +24,8 @@ public sealed class FeaturePageTests
             (await agent.PostAsync("pages/jobs/run?argument=report")).Body
         );
 
+        // The shared history may still show that run as running.
+        await shop.Dashboards[0].UntilAsync("pages/jobs", page => page.HasRow("jobs", "report", "ok"));
         shop.Work["report"] = stop => Task.Delay(Timeout.Infinite, stop);
         _ = ClusterJob.RunNowAsync(shop.Bare, "report", Deadline.Token);
         await shop.Dashboards[0].UntilAsync("pages/jobs", page => page.HasRow("jobs", "report", "running"));
