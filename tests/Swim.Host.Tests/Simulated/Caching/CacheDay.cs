@@ -24,7 +24,6 @@ internal sealed class CacheDay
     public CacheDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
-        SideFaults.Add(_cluster, randomSeed);
         _isStormy = randomSeed % 3 != 0;
         _options = new ClusterCacheOptions
         {
@@ -32,6 +31,7 @@ internal sealed class CacheDay
             MaxPartitionTime = TimeSpan.FromSeconds(50),
         };
         History = new CacheHistory(_options.MaxStaleTime.TotalSeconds);
+        SideFaults.Add(_cluster, randomSeed, DropsTcp);
     }
 
     private enum Fault
@@ -198,6 +198,17 @@ internal sealed class CacheDay
 
     private void Tell(string what) => Story.Add($"{Now:0.000} {what}");
 
+    /// <summary>Without TCP a join waits for a sync in vain, which costs the others a clearing.</summary>
+    private bool DropsTcp(int seconds)
+    {
+        if (_isStormy)
+        {
+            History.TroubleUntil = Math.Max(History.TroubleUntil, Now + seconds + RecoverySeconds);
+        }
+
+        return _isStormy;
+    }
+
     private void Disturb()
     {
         var victim = _cluster.Draw(Available);
@@ -237,7 +248,7 @@ internal sealed class CacheDay
         // An instance that has started in this very moment has not sent a packet yet.
         _startedInFault.UnionWith(_startedAt == Now ? [_caches[^1]] : []);
         _faultUntil = Now + seconds;
-        History.TroubleUntil = _faultUntil + RecoverySeconds;
+        History.TroubleUntil = Math.Max(History.TroubleUntil, _faultUntil + RecoverySeconds);
         _cluster.After(seconds, _cluster.Network.Heal);
         _cluster.After(seconds, () => _cluster.Degrade(0));
     }

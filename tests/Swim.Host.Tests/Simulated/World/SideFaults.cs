@@ -1,18 +1,21 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
-/// Faults that come and go beside those of a random day, and that its judge is not told of, because no member may notice them: a thread pool
-/// starves (R20.13), and a firewall drops TCP (R20.14). They have their own random numbers.
+/// Faults that come and go beside those of a random day: a thread pool starves (R20.13), and a firewall drops TCP (R20.14).
+/// They have their own random numbers.
 /// </summary>
-internal sealed class SideFaults(VirtualCluster cluster, int randomSeed)
+internal sealed class SideFaults(VirtualCluster cluster, int randomSeed, Func<int, bool>? dropsTcp)
 {
     private readonly Random _random = new(~randomSeed);
     private bool _hasEnded;
 
     /// <summary>Gives a quarter of the days each of these faults, and another quarter members whose channels need TCP.</summary>
-    public static SideFaults Add(VirtualCluster cluster, int randomSeed)
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="randomSeed">The seed of the day.</param>
+    /// <param name="dropsTcp">Is told for how many seconds TCP is dropped, which makes joins slow, and says whether that may happen.</param>
+    public static SideFaults Add(VirtualCluster cluster, int randomSeed, Func<int, bool>? dropsTcp = null)
     {
-        var faults = new SideFaults(cluster, randomSeed);
+        var faults = new SideFaults(cluster, randomSeed, dropsTcp);
 
         switch (randomSeed % 8)
         {
@@ -39,8 +42,8 @@ internal sealed class SideFaults(VirtualCluster cluster, int randomSeed)
 
     private void DropTcp()
     {
-        cluster.Network.HasStreams = _hasEnded;
         var seconds = 20 + _random.Next(200);
+        cluster.Network.HasStreams = _hasEnded || dropsTcp?.Invoke(seconds) == false;
         cluster.After(seconds, () => cluster.Network.HasStreams = true);
         cluster.After(seconds + _random.Next(40), DropTcp);
     }
