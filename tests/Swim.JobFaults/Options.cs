@@ -2,9 +2,6 @@ using System.Globalization;
 
 namespace Swim.JobFaults;
 
-/// <summary>The arguments are wrong, or the machine lacks something. It says nothing about the product.</summary>
-internal sealed class CannotRunException(string message) : Exception(message);
-
 /// <summary>What the command line asks for.</summary>
 internal sealed record Options
 {

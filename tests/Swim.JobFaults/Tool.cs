@@ -3,6 +3,9 @@ using System.Diagnostics;
 
 namespace Swim.JobFaults;
 
+/// <summary>The arguments are wrong, or the machine lacks something. It says nothing about the product.</summary>
+internal sealed class CannotRunException(string message) : Exception(message);
+
 /// <summary>Starts other programs.</summary>
 internal static class Tool
 {
