@@ -143,7 +143,7 @@ Hear(s, e, sender, asked) ==
 
 Grants(s, sender, asked) ==
     /\ IsFreeFor(s, sender)
-    /\ sender = s.me \/ s.me \notin Gone(s)
+    /\ sender = s.me \/ (s.me \notin Gone(s) /\ s.role # "holding")
     /\ asked.kind = "claim" => (s.runs = 0 /\ asked.number > s.highestGranted)
     /\ asked.kind = "renew" => (~IsNewer(s.electorate.version, asked.news.electorate.version) /\ asked.number # s.released)
 

@@ -161,7 +161,10 @@ let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply
         step.Vote <- { step.Vote with LongestPromise = asked.PromiseTime }
 
     // The others no longer count the vote of a member that has left. Only its own run may still need the lease.
-    let isFree = isFreeFor step sender && (sender = step.Self || not (isGone step step.Self))
+    // A holder that is the only voter keeps its lease through a pause, in which its promise to itself runs out.
+    let isFree =
+        isFreeFor step sender
+        && (sender = step.Self || not (isGone step step.Self || step.Role.IsHolding))
 
     let isGranted =
         isFree
