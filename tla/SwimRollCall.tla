@@ -1,7 +1,8 @@
 ---------------------------- MODULE SwimRollCall ----------------------------
 (***************************************************************************)
-(* The roll call and the witness (R14.7, R14.8): one prober whose peers    *)
-(* crash, or that is cut off, or that hears and is not heard.              *)
+(* The roll call and the witness (R14.7, R14.8, R14.10, R14.11): one       *)
+(* prober whose peers crash, or that is cut off, or that hears and is not  *)
+(* heard.                                                                  *)
 (*                                                                         *)
 (* A probe period has three steps: the pings, the question to the helpers, *)
 (* and the conclusion.  An answer comes within the step or never; stale    *)
@@ -13,7 +14,9 @@ EXTENDS Integers, FiniteSets
 CONSTANTS
     Peer,            \* the other members, from 1 on
     Network,         \* "good"; "cut": no packet arrives; "mute": none of ours does;
-                     \* "slow": only the witness, or one helper, answers within the period
+                     \* "slow": only the witness, or one helper, answers within the period;
+                     \* "late": no answer comes before its probe is over;
+                     \* "blackout": cut, and good from any moment on
     Survivors,       \* how many peers run at the beginning: one of these
     Crashes,         \* how often some more crash together, between two probes
     IndirectProbes,  \* how many helpers are asked
@@ -21,13 +24,17 @@ CONSTANTS
     DownsPerRound,   \* how many it declares Down
     WitnessPeriods,  \* the probe periods that a witness stays
     Shortest,        \* the probe periods of the shortest suspicion
+    Patience,        \* the most rounds that doubt can ask for
+    Few,             \* so many silent peers need no longer silence than one
     Deadline,        \* the probe periods after which a member that is not heard must know
-    Fix              \* the rules that are on, of R14.7, R14.8 and "late": excused silence may count
+    Fix              \* the rules that are on, of R14.7, R14.8, R14.10, R14.11 and
+                     \* "late": excused silence may count
 
 On(rule) == rule \in Fix
 
 NoOne == 0
 Passes == 2
+RoundsPerMember == 3
 Poor == 3  \* also the worst score here
 
 VARIABLES
@@ -35,9 +42,11 @@ VARIABLES
     probe,    \* the probe in progress
     running,  \* the peers that did not crash
     crashes,  \* what is left of Crashes
+    healed,   \* whether the blackout is over
+    spared,   \* the peers that were active when a packet arrived after the blackout
     unheard   \* the probe periods in which no peer could hear us, up to Deadline
 
-vars == <<me, probe, running, crashes, unheard>>
+vars == <<me, probe, running, crashes, healed, spared, unheard>>
 
 Least(a, b) == IF a < b THEN a ELSE b
 Most(a, b) == IF a > b THEN a ELSE b
@@ -61,10 +70,13 @@ Update(s, members, new) ==
     [s EXCEPT !.status = [p \in Peer |-> IF p \in members THEN new ELSE s.status[p]],
               !.told = IF new = "ours" THEN s.told ELSE s.told \cup {<<p, new>> : p \in members \cap running}]
 
+(* RollCall.ended *)
+Ended(s) == [s EXCEPT !.round = 0, !.isOneWay = FALSE]
+
 (* R4.3: an Idle member has no roll call.  ConnectionRules.adjust *)
 Adjust(s) ==
     IF Active(s) # {} THEN s
-    ELSE [s EXCEPT !.round = 0, !.isAnswered = FALSE, !.witness = NoOne, !.periods = 0, !.excused = {}]
+    ELSE [Ended(s) EXCEPT !.isAnswered = FALSE, !.witness = NoOne, !.periods = 0, !.excused = {}]
 
 (* RollCall.withWitness *)
 WithWitness(s, heard) == [s EXCEPT !.witness = heard, !.periods = WitnessPeriods]
@@ -83,10 +95,17 @@ HearExcused(s, sender) ==
     IF sender \notin s.excused THEN s
     ELSE Change([s EXCEPT !.excused = s.excused \ {sender}], IF On("late") THEN 1 ELSE 0)
 
-(* R14.7: a packet of an active member ends the roll call.  CallingRoll.hear *)
+(* R14.7: an answer of an active member ends the roll call.  CallingRoll.hear *)
 Hear(s, sender) ==
     IF s.round = 0 \/ sender = NoOne THEN HearExcused(s, sender)
-    ELSE HearExcused(WithWitness([s EXCEPT !.round = 0, !.isAnswered = TRUE], sender), sender)
+    ELSE HearExcused(WithWitness([Ended(s) EXCEPT !.isAnswered = TRUE], sender), sender)
+
+(* R14.10: another packet does not, but the first begins it again.         *)
+(* CallingRoll.hear                                                        *)
+Overhear(s, sender) ==
+    IF s.round = 0 \/ ~On("R14.10") THEN Hear(s, sender)
+    ELSE LET again == IF s.isOneWay THEN s ELSE [s EXCEPT !.round = 1, !.isOneWay = TRUE]
+         IN HearExcused(WithWitness(again, sender), sender)
 
 (* R14.1, R14.8: a probe was answered.  CallingRoll.forgetExcused *)
 Succeed(s) == Change([s EXCEPT !.excused = {}], -1)
@@ -100,14 +119,20 @@ Call(s) ==
     ELSE LET positions == {c % Others(s) : c \in Calls(s, s.round - 1) .. (Calls(s, s.round) - 1)}
          IN {p \in Active(s) : Position(s, p) \in positions}
 
-(* RollCall.isComplete *)
-IsComplete(s) == Calls(s, s.round) >= Passes * Others(s) /\ s.round >= Shortest
+(* R14.7, R14.10.  RollCall.isTelling *)
+IsTelling(s) == s.round >= Shortest /\ (s.isOneWay => s.round >= Patience)
 
-(* R14.7: a round went by without a packet.  CallingRoll.endRound *)
+(* R14.11.  RollCall.outlastsBlackout *)
+OutlastsBlackout(s) == On("R14.11") => s.round >= Least(RoundsPerMember * (Others(s) - Few), Patience)
+
+(* RollCall.isComplete *)
+IsComplete(s) == Calls(s, s.round) >= Passes * Others(s) /\ IsTelling(s) /\ OutlastsBlackout(s)
+
+(* R14.7: a round went by without an answer.  CallingRoll.endRound *)
 EndRound(s) ==
     LET next == [s EXCEPT !.round = s.round + 1]
         last == {p \in Active(s) : Position(s, p) >= Others(s) - DownsPerRound}
-    IN IF ~IsOfUse(s) THEN [s EXCEPT !.round = 0]
+    IN IF ~IsOfUse(s) THEN Ended(s)
        ELSE IF IsComplete(s) THEN Adjust(Update(next, last, "ours"))
        ELSE next
 
@@ -148,8 +173,9 @@ MayJudge(s) == s.round <= 1
 -----------------------------------------------------------------------------
 (* Part 2: the world. *)
 
-Answering == IF Network = "good" THEN running ELSE {}
-Audible == IF Network = "cut" THEN {} ELSE running \cap Active(me)
+IsCut == Network = "cut" \/ (Network = "blackout" /\ ~healed)
+Answering == IF Network = "good" \/ healed THEN running ELSE {}
+Audible == IF IsCut THEN {} ELSE running \cap Active(me)
 OneOf(members) == IF members = {} THEN {NoOne} ELSE members
 
 (* Those of the helpers whose Nacks come in time. *)
@@ -160,9 +186,10 @@ Nacking(helpers) ==
 
 Init ==
     /\ me = [status |-> [p \in Peer |-> "alive"], told |-> {}, score |-> 0,
-             round |-> 0, isAnswered |-> FALSE, witness |-> NoOne, periods |-> 0, excused |-> {}]
+             round |-> 0, isOneWay |-> FALSE, isAnswered |-> FALSE,
+             witness |-> NoOne, periods |-> 0, excused |-> {}]
     /\ running \in {r \in SUBSET Peer : Cardinality(r) \in Survivors}
-    /\ probe = NoProbe /\ crashes = Crashes /\ unheard = 0
+    /\ probe = NoProbe /\ crashes = Crashes /\ healed = FALSE /\ spared = {} /\ unheard = 0
 
 (* The probe and the round begin, and any answer is the first.  If the     *)
 (* target answers, the period holds nothing else.  Probing.start           *)
@@ -171,7 +198,7 @@ Ping(target) ==
     /\ \E first \in OneOf((Call(me) \cup {target}) \cap Answering) :
           me' = IF target \in Answering THEN EndPeriod(Succeed(Hear(me, first))) ELSE Hear(me, first)
     /\ probe' = IF target \in Answering THEN NoProbe ELSE [phase |-> "pinged", target |-> target, helpers |-> {}]
-    /\ UNCHANGED <<running, crashes, unheard>>
+    /\ UNCHANGED <<running, crashes, healed, spared, unheard>>
 
 (* Helpers are asked, and those that hear it send a Nack.  Probing.sendIndirect *)
 Ask ==
@@ -179,26 +206,30 @@ Ask ==
     /\ \E chosen \in Helpers(me, probe.target) : \E first \in OneOf(chosen \cap Answering) :
           /\ probe' = [probe EXCEPT !.phase = "asked", !.helpers = chosen]
           /\ me' = Hear(me, first)
-    /\ UNCHANGED <<running, crashes, unheard>>
+    /\ UNCHANGED <<running, crashes, healed, spared, unheard>>
 
-(* A peer sends something by itself, before or after helpers are asked. *)
+(* A packet arrives before or after helpers are asked: a late answer, or   *)
+(* else one that a peer sends by itself.                                   *)
 Receive(sender) ==
     /\ probe.phase # "none" /\ (me.round > 0 \/ sender \in me.excused) /\ sender \in Audible
-    /\ me' = Hear(me, sender)
-    /\ UNCHANGED <<probe, running, crashes, unheard>>
+    /\ me' = IF Network = "late" THEN Hear(me, sender) ELSE Overhear(me, sender)
+    /\ spared' = IF healed THEN Active(me) ELSE {}
+    /\ UNCHANGED <<probe, running, crashes, healed, unheard>>
 
-(* The period is over.  A mute member is assumed to get a packet in each:  *)
-(* one that gets none is cut off.  Slow helpers are heard one period late. *)
+(* The period is over.  A mute member is assumed to get a packet in the    *)
+(* first round: one that gets none is cut off.  Late answers come in each  *)
+(* round, and slow helpers are heard one period late.                      *)
 (* Probing.probeRandomMember                                               *)
 Conclude ==
     /\ probe.phase = "asked"
-    /\ Network = "mute" => me.round = 0
+    /\ Network = "mute" => (me.round = 0 \/ me.isOneWay)
+    /\ Network = "late" => me.round = 0
     /\ Network = "slow" => me.excused = {}
     /\ \E nacks \in Nacking(probe.helpers) : \E heard \in OneOf(nacks) :
           me' = EndPeriod(Fail(me, probe.target, probe.helpers, nacks, heard))
     /\ probe' = NoProbe
     /\ unheard' = IF Answering = {} THEN Least(Deadline, unheard + 1) ELSE 0
-    /\ UNCHANGED <<running, crashes>>
+    /\ UNCHANGED <<running, crashes, healed, spared>>
 
 (* R7.5: the suspicion of a crashed peer expires, confirmed or not.  That  *)
 (* of a peer that runs is assumed to last.  Merging.expire                 *)
@@ -206,15 +237,19 @@ Expire(member) ==
     /\ probe.phase = "asked" /\ me.status[member] = "suspect" /\ member \notin running /\ MayJudge(me)
     /\ \E new \in {"down", "ours"} : me' = Adjust(Update(me, {member}, new))
     /\ probe' = IF Active(me) = {member} THEN NoProbe ELSE probe
-    /\ UNCHANGED <<running, crashes, unheard>>
+    /\ UNCHANGED <<running, crashes, healed, spared, unheard>>
 
 Crash ==
     /\ probe.phase = "none" /\ crashes > 0 /\ crashes' = crashes - 1
     /\ running' \in (SUBSET running) \ {running}
-    /\ UNCHANGED <<me, probe, unheard>>
+    /\ UNCHANGED <<me, probe, healed, spared, unheard>>
+
+Heal ==
+    /\ Network = "blackout" /\ ~healed /\ healed' = TRUE
+    /\ UNCHANGED <<me, probe, running, crashes, spared, unheard>>
 
 Next ==
-    \/ Ask \/ Conclude \/ Crash
+    \/ Ask \/ Conclude \/ Crash \/ Heal
     \/ \E p \in Peer : Ping(p) \/ Receive(p) \/ Expire(p)
 
 Spec == Init /\ [][Next]_vars
@@ -225,14 +260,15 @@ RollCallsAreBounded ==
     /\ me.round \in 0 .. Deadline /\ me.periods \in 0 .. WitnessPeriods
     /\ (me.witness # NoOne) = (me.periods > 0)
     /\ me.isAnswered => (me.witness # NoOne /\ me.round = 0)
+    /\ me.isOneWay => me.round > 0
     /\ me.round > 0 => Active(me) # {}
 
 (* While one peer can answer, our health is worse by one at the most for   *)
 (* each time that peers crashed, however many did (R14.8).                 *)
-SurvivorsStayWell == Answering # {} => me.score <= 1 + Crashes - crashes
+SurvivorsStayWell == (Network = "good" /\ running # {}) => me.score <= 1 + Crashes - crashes
 
 (* A peer that can answer stays Alive, however many others crash (R14.7). *)
-SurvivorsAreNotAlone == \A p \in Answering : me.status[p] = "alive"
+SurvivorsAreNotAlone == Network = "good" => \A p \in running : me.status[p] = "alive"
 
 (* A member that hears none has all others Down by the deadline, unless    *)
 (* the cluster had shrunk to two (R14.7).                                  *)
@@ -241,14 +277,27 @@ TheLoneKnowInTime ==
         (Active(me) = {} \/ Cardinality(Peer \ Having(me, {"down"})) = 1)
 
 (* To be cut off for no longer than a suspicion makes no peer Down (R14.7). *)
-TheLoneAreNotHasty == unheard <= Shortest => running \subseteq Active(me)
+TheLoneAreNotHasty == (~healed /\ unheard <= Shortest) => running \subseteq Active(me)
 
 (* All that a member has to tell after it was cut off is one suspicion (R14.7). *)
 TheLoneTellNoOther ==
     Network = "cut" => (Cardinality(me.told) <= 1 /\ \A update \in me.told : update[2] = "suspect")
 
-(* A member that hears and is not heard has poor health by the deadline (R14.8). *)
-TheMuteGetPoorHealth == (Network = "mute" /\ unheard = Deadline) => me.score = Poor
+(* A member that hears and is not heard has all others Down by the deadline (R14.10). *)
+TheMuteKnowInTime == (Network = "mute" /\ unheard = Deadline) => Active(me) = {}
+
+(* While packets arrive, answers may only be unlucky, and get the longest time (R14.10). *)
+TheMuteArePatient == (Network = "mute" /\ unheard <= Patience) => running \subseteq Active(me)
+
+(* Once a packet has shown that the blackout is over, no more peers become Down (R14.10). *)
+TheHeardAreSpared == spared \subseteq Active(me)
+
+(* The more peers there are, the longer a blackout may last without a Down (R14.11). *)
+BlackoutsAreOutlasted ==
+    (IsCut /\ unheard <= Patience /\ unheard <= 3 * (Cardinality(Peer) - Few)) => running \subseteq Active(me)
+
+(* A member whose answers are all late has poor health by the deadline (R14.8). *)
+TheLateGetPoorHealth == (Network = "late" /\ unheard = Deadline) => me.score = Poor
 
 (* A member whose helpers answer late slows down, as by R14.1 (R14.8). *)
 TheSlowBackOff == (Network = "slow" /\ unheard = Deadline) => me.score > 0

@@ -36,7 +36,8 @@ FreshExtra(settings) ==
      target |-> NoTarget,   \* the probe in progress
      helped |-> {},         \* <<origin, number>> of the requests for help that await an answer
      round |-> 0,           \* the round of the roll call, or 0
-     wasHeard |-> FALSE,    \* whether a packet ended a roll call during this probe
+     isOneWay |-> FALSE,    \* whether the latest had packets that were no answers (R14.10)
+     wasHeard |-> FALSE,    \* whether an answer ended a roll call during this probe
      witness |-> FALSE,     \* whether there is a witness (R14.8)
      reunion |-> 0,         \* the probe periods that are left of a reunion (R14.9)
      impaired |-> FALSE,    \* whether the host runs late (R14.4)
@@ -212,7 +213,7 @@ WeighSilence(step, line, failed) ==
     LET isSilence == failed.helpers # {} \/ Knows(step.state, failed.id)
     IN IF ~MayCallRoll(step) THEN step
        ELSE IF failed.nacks # {} THEN [step EXCEPT !.extra.witness = @ \/ line.after.witness]
-       ELSE IF isSilence /\ ~step.extra.wasHeard THEN [step EXCEPT !.extra.round = 1]
+       ELSE IF isSilence /\ ~step.extra.wasHeard THEN [step EXCEPT !.extra.round = 1, !.extra.isOneWay = FALSE]
        ELSE step
 
 (* R7.2: the target of a failed probe is suspected, with us as the accuser.*)
@@ -233,8 +234,14 @@ RECURSIVE GiveUpAll(_, _)
 GiveUpAll(step, addresses) ==
     IF addresses = <<>> THEN step ELSE GiveUpAll(GiveUp(step, Head(addresses)), Tail(addresses))
 
+(* R14.10, R14.11: the rounds that doubt asks for.  RollCall.isComplete    *)
+RoundsOfDoubt(step) ==
+    IF step.extra.isOneWay THEN step.extra.settings.patience
+    ELSE Smaller(3 * (Cardinality(ActiveOf(step.state)) - 4), step.extra.settings.patience)
+
 IsRollCallOver(step) ==
     /\ step.extra.round >= 2 /\ step.extra.round >= step.extra.settings.rounds
+    /\ step.extra.round >= RoundsOfDoubt(step)
     /\ step.extra.target.asked /\ ~step.extra.target.answered /\ MayCallRoll(step)
 
 (* R7.2: concludes the probe in progress.  Probing.conclude                *)
@@ -341,11 +348,15 @@ React(step, line, traced) ==
          [] traced.k = "indirectack" -> [step EXCEPT !.extra.helped = @ \ {<<traced.to, traced.n>>}]
          [] OTHER                    -> step
 
-(* R14.7, R14.8: a packet of an active member ends the roll call, and its  *)
-(* sender is the witness.  CallingRoll.hear                                *)
-Believed(step) ==
+(* R14.8, R14.10: a packet of an active member makes it the witness.  An   *)
+(* answer ends the roll call, and the first other packet begins it again.  *)
+(* CallingRoll.hear                                                        *)
+Believed(step, kind) ==
     IF step.extra.round = 0 THEN [step EXCEPT !.isBelieved = TRUE]
-    ELSE [step EXCEPT !.isBelieved = TRUE, !.extra.round = 0, !.extra.wasHeard = TRUE, !.extra.witness = TRUE]
+    ELSE IF kind \in {"ack", "nack", "indirectack", "forwardedack"}
+    THEN [step EXCEPT !.isBelieved = TRUE, !.extra.round = 0, !.extra.wasHeard = TRUE, !.extra.witness = TRUE]
+    ELSE [step EXCEPT !.isBelieved = TRUE, !.extra.round = IF step.extra.isOneWay THEN @ ELSE 1,
+                      !.extra.isOneWay = TRUE, !.extra.witness = TRUE]
 
 Believe(step, line, traced, packet) ==
     IF packet.k = "turnundead" THEN Settled(step, HandleTurnUndead(step, packet))
@@ -363,7 +374,7 @@ Arrival(step, line, traced) ==
         sender == Rec(packet.src.g, packet.si, "alive")
         heard == Recorded(step, Update(step, from, sender, TRUE, mayReturn, FALSE), from, NoId)
     IN IF from = me.id.a \/ ~IsFor(me, traced) \/ packet.to.a = me.id.a THEN Then(step, Receive(me, packet))
-       ELSE IF Knows(heard.state, packet.src) THEN Believe(Believed(heard), line, traced, packet)
+       ELSE IF Knows(heard.state, packet.src) THEN Believe(Believed(heard, traced.k), line, traced, packet)
        ELSE Settled(heard, Distrust(heard, packet))
 
 -----------------------------------------------------------------------------

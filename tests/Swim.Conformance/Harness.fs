@@ -135,6 +135,8 @@ let defaultRuns: (string * uint64 * Scenario) list =
         "local-partition",
         15UL,
         preset local 5 18.0 [ 2.5, ScenarioAction.Split [ [ 1; 2 ] ]; 14.0, ScenarioAction.Heal ]
+        // Member 3 hears the others, but gets no answer.
+        "local-mute", 19UL, preset local 3 29.0 [ 1.5, ScenarioAction.Cut([ 3 ], [ 1; 2 ]) ]
         "local-forgotten",
         16UL,
         preset { local with RemoveDownAfter = seconds 0.5 } 3 16.0 [ 1.5, ScenarioAction.Split [ [ 3 ] ] ]

@@ -10,6 +10,8 @@ type TraceSettings =
         Confirmations: int
         /// The probe periods that the shortest suspicion lasts, and so a roll call (R14.7).
         Rounds: int
+        /// The most rounds that R14.10 and R14.11 ask for.
+        Patience: int
     }
 
 /// The progress of a suspicion (R14.2).
@@ -59,6 +61,8 @@ module TraceExtras =
                     Fanout = config.IndirectProbes
                     Confirmations = config.SuspicionConfirmations
                     Rounds = int (ceil (config.SuspectToDownAfter / config.ProbePeriod))
+                    Patience =
+                        int (ceil (config.SuspectToDownAfter * float config.MaxSuspicionFactor / config.ProbePeriod))
                 }
 
     /// The lists are sorted, so that a line does not depend on the order of the table.

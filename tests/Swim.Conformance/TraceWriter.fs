@@ -266,6 +266,7 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
                 json.WriteNumber("fanout", settings.Fanout)
                 json.WriteNumber("confirmations", settings.Confirmations)
                 json.WriteNumber("rounds", settings.Rounds)
+                json.WriteNumber("patience", settings.Patience)
 
             json.WriteEndObject()
 

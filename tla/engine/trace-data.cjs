@@ -239,7 +239,7 @@ class DefaultWriter extends Writer {
   argument(op, argument) {
     switch (op) {
       case "Start":
-        return `[fanout |-> ${argument.fanout}, confirmations |-> ${argument.confirmations}, rounds |-> ${argument.rounds}]`;
+        return `[fanout |-> ${argument.fanout}, confirmations |-> ${argument.confirmations}, rounds |-> ${argument.rounds}, patience |-> ${argument.patience}]`;
       case "Probe": {
         const target = argument.target === null ? 0 : this.at(argument.target);
         return `[silent |-> ${tuple(argument.silent.map(this.at))}, target |-> ${target}, n |-> ${this.number(argument.n)}]`;

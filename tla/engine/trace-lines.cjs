@@ -144,7 +144,7 @@ const defaultState = object({
 
 const DEFAULT_ARGUMENTS = {
   ...ARGUMENTS,
-  Start: object({ renewable: boolean, fanout: count, confirmations: count, rounds: count }),
+  Start: object({ renewable: boolean, fanout: count, confirmations: count, rounds: count, patience: count }),
   Receive: defaultPacket,
   Probe: object({ silent: addresses, target: maybe(address), n: probeNumber }),
   Nack: object({ origin: identity, n: probeNumber }),

@@ -22,8 +22,8 @@ internal sealed record RecordingHeader(
 /// <typeparam name="TIdentity">The identity of members.</typeparam>
 internal abstract record RecordingEntry<TIdentity>(long Number, int Member, long Microseconds)
 {
-    /// <summary>Of a start or a checkpoint: whether the member takes its steps without R14.7 to R14.9.</summary>
-    public bool PredatesRollCall { get; init; }
+    /// <summary>Of a start or a checkpoint: the rules of the roll call with which the member takes its steps.</summary>
+    public RollCallEdition RollCallEdition { get; init; }
 }
 
 /// <summary>

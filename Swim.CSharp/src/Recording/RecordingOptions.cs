@@ -1,4 +1,5 @@
 using System.Reflection;
+using Swim.Recording.Format;
 
 namespace Swim.Recording;
 
@@ -19,8 +20,8 @@ internal sealed record RecordingOptions
     /// <summary>What its members speak, as <see cref="WireProtocol{TIdentity}.Name"/> has it: sizes of packets depend on that.</summary>
     public string Wire { get; init; } = "";
 
-    /// <summary>Whether it copies steps of members without R14.7 to R14.9, and so has their version of the format.</summary>
-    public bool PredatesRollCall { get; init; }
+    /// <summary>The version of the format. A copy of an earlier release's steps keeps theirs, because it decides which rules replay them.</summary>
+    public byte FormatVersion { get; init; } = RecordingFormat.Version;
 
     /// <summary>The version that writes it; by default that of this library, without its commit.</summary>
     public string ProductVersion { get; init; } =

@@ -58,8 +58,10 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
     /// <summary>The header of the recording; null if it cannot be read.</summary>
     public RecordingHeader? Header { get; }
 
-    /// <summary>Whether members wrote it that did not have R14.7 to R14.9.</summary>
-    public bool PredatesRollCall => _entries.Version == RecordingFormat.VersionBeforeRollCall;
+    /// <summary>The version of its format, which also says which rules its members had.</summary>
+    public byte FormatVersion => _entries.Version;
+
+    private RollCallEdition RollCallEdition => RecordingFormat.EditionOf(FormatVersion);
 
     /// <summary>The number of entries that were read, without the header.</summary>
     public long GoodEntries { get; private set; }
@@ -207,7 +209,7 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
                     ConfigBytes.Read(ref reader)
                 )
                 {
-                    PredatesRollCall = PredatesRollCall,
+                    RollCallEdition = RollCallEdition,
                 };
             case EntryKind.Step:
                 var answers = reader.Bits();
@@ -226,10 +228,10 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
                     member,
                     time,
                     ConfigBytes.Read(ref reader),
-                    _checkpoints.Read(ref reader, PredatesRollCall)
+                    _checkpoints.Read(ref reader, RollCallEdition)
                 )
                 {
-                    PredatesRollCall = PredatesRollCall,
+                    RollCallEdition = RollCallEdition,
                 };
             default:
                 return null;

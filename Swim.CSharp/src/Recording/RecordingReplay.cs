@@ -82,7 +82,7 @@ internal sealed class RecordingReplay<TIdentity>(
 
     private void Start(RecordingEntry<TIdentity> entry, SwimConfig config, State<TIdentity> state)
     {
-        state.PredatesRollCall = entry.PredatesRollCall;
+        state.RollCallEdition = entry.RollCallEdition;
         _members.Start(entry.Member, config, state);
     }
 

@@ -2,7 +2,7 @@ namespace Swim.Core
 
 open Swim
 
-/// Checks of the roll call (R14.7), the witness (R14.8) and the reunion (R14.9).
+/// Checks of the roll call (R14.7, R14.10, R14.11), the witness (R14.8) and the reunion (R14.9).
 [<RequireQualifiedAccess>]
 module internal RollCallChecks =
 
@@ -43,9 +43,11 @@ module internal RollCallChecks =
 
     /// R14.7: whether this step ends a round after which we are alone.
     let isAlone (seen: Observation<'Id>) : bool =
+        let before = seen.Before
+
         isFailure seen
         && mayCall seen
-        && RollCall.isComplete &seen.Rules.Config seen.Before.Members.ActiveCount seen.Before.SilentPeriods
+        && RollCall.isComplete &seen.Rules.Config before.RollCallEdition before.Members.ActiveCount before.RollCall
 
     /// R14.8: how much worse our health gets by the probe that failed.
     let costOfSilence (seen: Observation<'Id>) : int =
@@ -67,18 +69,49 @@ module internal RollCallChecks =
             || (state.Connection = ConnectionState.Active && not state.Health.IsImpaired))
         && state.Members.OurViewAloneCount = countOurViewAlone state.Members
 
-    /// R14.7: each probe of which no member said anything is one more round, nothing else is, and a packet of an active
+    /// The kind of the packet of this step, if an active member sent it to us during a roll call.
+    let private heardInRollCall (seen: Observation<'Id>) : MessageKind voption =
+        match ReceiveChecks.packet seen with
+        | ValueSome packet when
+            seen.Before.SilentPeriods > 0
+            && ReceiveChecks.isForUs seen packet.Header
+            && ReceiveChecks.isFromActive seen packet.Header
+            ->
+            ValueSome packet.Header.Kind
+        | _ -> ValueNone
+
+    let private isEndedBy (seen: Observation<'Id>) (kind: MessageKind) : bool =
+        RollCall.isAnswer kind || seen.Before.RollCallEdition = RollCallEdition.First
+
+    /// R14.10: no packet but an answer ends a roll call. The first other one begins it again, and later ones do not.
+    let onlyAnswersEndRollCalls (seen: Observation<'Id>) : bool =
+        match heardInRollCall seen with
+        | ValueSome kind when not (isEndedBy seen kind) && seen.After.Token = seen.Before.Token ->
+            seen.After.RollCall.IsOneWay
+            && seen.After.SilentPeriods = (if seen.Before.RollCall.IsOneWay then seen.Before.SilentPeriods else 1)
+        | _ -> seen.Before.RollCall.IsOneWay || not seen.After.RollCall.IsOneWay
+
+    /// R14.10, R14.11: a roll call declares members Down only after three rounds for each beyond four, or after the longest wait.
+    /// If packets arrived meanwhile, it takes the longest wait.
+    let theLoneHaveWaited (seen: Observation<'Id>) : bool =
+        let before = seen.Before
+        let config = seen.Rules.Config
+        let longest = Sizing.longestSuspicion &config config.SuspectToDownAfter
+
+        before.RollCallEdition <> RollCallEdition.Current
+        || before.SilentPeriods = 0
+        || not (isFailure seen)
+        || seen.After.Members.ActiveCount = before.Members.ActiveCount
+        || int64 before.SilentPeriods * config.ProbePeriod.Ticks >= longest.Ticks
+        || (before.SilentPeriods >= 3 * (before.Members.ActiveCount - 4) && not before.RollCall.IsOneWay)
+
+    /// R14.7: each probe of which no member said anything is one more round, nothing else is, and an answer of an active
     /// member ends the roll call.
     let onlySilenceCounts (seen: Observation<'Id>) : bool =
         let before = seen.Before
 
-        match ReceiveChecks.packet seen with
-        | ValueSome packet when
-            before.SilentPeriods > 0
-            && ReceiveChecks.isForUs seen packet.Header
-            && ReceiveChecks.isFromActive seen packet.Header
-            ->
-            seen.After.SilentPeriods = 0
+        match heardInRollCall seen with
+        | ValueSome kind when isEndedBy seen kind -> seen.After.SilentPeriods = 0
         | _ when
             isFailure seen
             && mayCall seen

@@ -267,7 +267,7 @@ module Evidence =
         let isAlone state = isIdle state || Protocol.hearsNoMember rules state
 
         let isolation suspected =
-            let period = Sizing.probePeriod &rules.Config before.Health.Score
+            let period = before.ProbePeriod &rules.Config
 
             { about EvidenceKind.OwnIsolation (after.Self false) with
                 Wanted = before.Members.ActiveCount

@@ -1,6 +1,16 @@
 namespace Swim.Core
 
+open System
 open Swim
+
+/// The rules of the roll call that a member has. Only the replay of an earlier release's recording has older ones.
+type internal RollCallEdition =
+    /// R14.7 to R14.11.
+    | Current = 0uy
+    /// R14.7 to R14.9, where any packet ends a roll call.
+    | First = 1uy
+    /// None of these rules.
+    | Absent = 2uy
 
 /// What a member remembers while many others are silent: the roll call (R14.7), the witness (R14.8), the reunion (R14.9).
 [<NoEquality; NoComparison>]
@@ -8,7 +18,9 @@ type internal RollCall<'Id> =
     {
         /// The round that is being called, one for each probe period, from 1; 0 without a roll call.
         Round: int
-        /// Whether a packet ended a roll call during the probe in progress.
+        /// Whether packets arrived during this roll call, although none was an answer (R14.10).
+        IsOneWay: bool
+        /// Whether an answer ended a roll call during the probe in progress.
         IsAnswered: bool
         /// The member that was heard while others were silent.
         Witness: 'Id voption
@@ -20,7 +32,7 @@ type internal RollCall<'Id> =
         Excused: 'Id list
     }
 
-    /// Whether a whole round went by without a packet, so that no refutation could have reached us either.
+    /// Whether a whole round went by without an answer, so that a suspect could not have refuted our word either.
     member call.IsUnheard: bool = call.Round > 1
 
     /// Whether our Downs may be those of one side of a partition (R14.9).
@@ -37,6 +49,14 @@ module internal RollCall =
     /// How often each member is called at least: by a datagram, and over a stream.
     [<Literal>]
     let Passes = 2
+
+    /// So many members may well crash together, so their silence need not last longer than that of one (R14.11).
+    [<Literal>]
+    let FewMembers = 4
+
+    /// The rounds that it takes for each further member that is silent (R14.11).
+    [<Literal>]
+    let RoundsPerMember = 3
 
     /// The members that are declared Down in one step, whose cost must not grow with the cluster.
     [<Literal>]
@@ -58,12 +78,25 @@ module internal RollCall =
     let none<'Id> : RollCall<'Id> =
         {
             Round = 0
+            IsOneWay = false
             IsAnswered = false
             Witness = ValueNone
             WitnessPeriods = 0
             ReunionPeriods = 0
             Excused = []
         }
+
+    /// The roll call is over, if there was one.
+    let ended (call: RollCall<'Id>) : RollCall<'Id> = { call with Round = 0; IsOneWay = false }
+
+    /// R14.10: whether a packet of this kind shows that its sender hears us.
+    let isAnswer (kind: MessageKind) : bool =
+        match kind with
+        | MessageKind.Ack
+        | MessageKind.Nack
+        | MessageKind.IndirectAck
+        | MessageKind.ForwardedAck -> true
+        | _ -> false
 
     /// This member was heard while others were silent.
     let withWitness (witness: 'Id) (call: RollCall<'Id>) : RollCall<'Id> =
@@ -81,6 +114,7 @@ module internal RollCall =
     /// Whether its numbers are within their bounds, and agree with each other.
     let isBounded (call: RollCall<'Id>) : bool =
         call.Round >= 0
+        && (call.Round > 0 || not call.IsOneWay)
         && call.WitnessPeriods >= 0
         && call.WitnessPeriods <= WitnessPeriods
         && call.Witness.IsSome = (call.WitnessPeriods > 0)
@@ -89,15 +123,33 @@ module internal RollCall =
         && call.ReunionPeriods <= ReunionPeriods
         && call.Excused.Length <= MaxExcused
 
-    /// Whether so many rounds last as long as the shortest suspicion among so many other members.
-    let outlastsSuspicion (config: inref<SwimConfig>) (others: int) (rounds: int) : bool =
-        let period = config.ProbePeriod.Ticks
-        int64 rounds >= ((Sizing.suspicion &config (others + 1)).Ticks + period - 1L) / period
+    let private periodsIn (config: inref<SwimConfig>) (time: TimeSpan) : int64 =
+        (time.Ticks + config.ProbePeriod.Ticks - 1L) / config.ProbePeriod.Ticks
+
+    /// R14.10, R14.11: the most rounds that doubt can ask for. They do not grow with the cluster.
+    let private patience (config: inref<SwimConfig>) : int64 =
+        periodsIn &config (Sizing.longestSuspicion &config config.SuspectToDownAfter)
+
+    /// Whether so many rounds without an answer are more than bad luck. They must last as long as the shortest suspicion,
+    /// and longer while packets arrive, because a link that loses most packets loses nearly all round trips (R14.10).
+    let isTelling (config: inref<SwimConfig>) (others: int) (isOneWay: bool) (rounds: int) : bool =
+        int64 rounds >= periodsIn &config (Sizing.suspicion &config (others + 1))
+        && (not isOneWay || int64 rounds >= patience &config)
 
     /// The calls that so many rounds make.
     let calls (others: int) (rounds: int) : int64 = int64 rounds * int64 (min CallsPerRound others)
 
-    /// Whether so many rounds without a packet show that we are alone.
-    let isComplete (config: inref<SwimConfig>) (others: int) (rounds: int) : bool =
-        calls others rounds >= int64 Passes * int64 others
-        && outlastsSuspicion &config others rounds
+    /// R14.11: the more members are silent at once, the likelier it is that the network failed, and will be back.
+    let private outlastsBlackout (config: inref<SwimConfig>) (others: int) (rounds: int) : bool =
+        int64 rounds >= min (int64 RoundsPerMember * int64 (others - FewMembers)) (patience &config)
+
+    /// Whether we are alone if the round in progress gets no answer.
+    let isComplete
+        (config: inref<SwimConfig>)
+        (edition: RollCallEdition)
+        (others: int)
+        (call: RollCall<'Id>)
+        : bool =
+        calls others call.Round >= int64 Passes * int64 others
+        && isTelling &config others call.IsOneWay call.Round
+        && (edition <> RollCallEdition.Current || outlastsBlackout &config others call.Round)

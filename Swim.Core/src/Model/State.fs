@@ -145,20 +145,28 @@ type State<'Id> internal (source: State<'Id>) =
     /// The local member's estimate of its own health, which worsens when it gets few answers or runs late.
     member val Health: LocalHealth<'Id> = source.Health with get, internal set
 
-    /// What we remember while many others are silent (R14.7 to R14.9).
+    /// What we remember while many others are silent (R14.7 to R14.11).
     member val internal RollCall: RollCall<'Id> = source.RollCall with get, set
 
-    /// Whether this is a member of a release without R14.7 to R14.9, whose recording is replayed.
-    member val internal PredatesRollCall: bool = source.PredatesRollCall with get, set
+    /// Which of R14.7 to R14.11 this member has: all, unless the recording of an earlier release is replayed.
+    member val internal RollCallEdition: RollCallEdition = source.RollCallEdition with get, set
 
-    /// Whether R14.7 to R14.9 hold. What a roll call concludes must be open to refutation, and its members must be asked
+    /// Whether there are roll calls. What a roll call concludes must be open to refutation, and its members must be asked
     /// again: else a short blackout would leave every member alone for good.
     member internal state.HasRollCall(config: inref<SwimConfig>) : bool =
         config.MaxLocalHealth > 0
         && config.AccountableAccusers
         && config.PeriodicAnnounceToDown.HasValue
         && not config.DownIsFinal
-        && not state.PredatesRollCall
+        && state.RollCallEdition <> RollCallEdition.Absent
+
+    /// R14.1, R14.11: how long a probe period lasts that begins now. Rounds measure time, so health does not stretch them
+    /// once it is clear that answers are not merely late.
+    member internal state.ProbePeriod(config: inref<SwimConfig>) : TimeSpan =
+        if state.RollCall.IsUnheard && state.RollCallEdition = RollCallEdition.Current then
+            config.ProbePeriod
+        else
+            Sizing.probePeriod &config state.Health.Score
 
     // R14.7
     /// The number of consecutive probe periods in which no member answered a roll call (a ping of several

@@ -75,13 +75,18 @@ module internal CallingRoll =
         if call.WitnessPeriods + call.ReunionPeriods > 0 then
             step.Change().RollCall <- RollCall.aged call
 
-    /// A packet of an active member ends the roll call, and its sender is the witness.
-    let hear (step: StepContext<'Id>) (sender: 'Id) : unit =
+    /// R14.8, R14.10: a packet of an active member makes its sender the witness, but only an answer ends the roll call. The
+    /// first other packet begins it again, because the network may just have come back, or the sender may be new.
+    let hear (step: StepContext<'Id>) (sender: 'Id) (kind: MessageKind) : unit =
+        let call = RollCall.withWitness sender step.State.RollCall
+
         step.Change().RollCall <-
-            { RollCall.withWitness sender step.State.RollCall with
-                Round = 0
-                IsAnswered = true
-            }
+            if RollCall.isAnswer kind || step.State.RollCallEdition = RollCallEdition.First then
+                { RollCall.ended call with IsAnswered = true }
+            elif call.IsOneWay then
+                call
+            else
+                { call with Round = 1; IsOneWay = true }
 
     /// Pings the members of this round, but for the one that is being probed. The draw of the next probe moves members
     /// only to later positions, or probes them, so it makes a pass from the first position on miss none.
@@ -102,14 +107,14 @@ module internal CallingRoll =
             else
                 Sending.sendPing step identity ping
 
-    /// A round went by without a packet.
+    /// A round went by without an answer.
     let endRound (step: StepContext<'Id>) : unit =
         let call = step.State.RollCall
         let others = step.State.Members.ActiveCount
         let continues = isOfUse step
-        step.Change().RollCall <- { call with Round = (if continues then call.Round + 1 else 0) }
+        step.Change().RollCall <- if continues then { call with Round = call.Round + 1 } else RollCall.ended call
 
-        if continues && RollCall.isComplete &step.Rules.Config others call.Round then
+        if continues && RollCall.isComplete &step.Rules.Config step.State.RollCallEdition others call then
             for position in others - 1 .. -1 .. max 0 (others - RollCall.DownsPerRound) do
                 let known = step.State.Members[position]
                 let record = MemberRecord.down known.Identity known.Incarnation

@@ -27,7 +27,7 @@ module internal Health =
 
             if not isHealthy || step.State.Health.IsImpaired then
                 step.Change().Probe <- Probe.none step.State.Probe.Number
-                step.Change().RollCall <- { step.State.RollCall with Round = 0 }
+                step.Change().RollCall <- RollCall.ended step.State.RollCall
 
             if step.State.Health.IsImpaired = isHealthy then
                 step.Change().Health <- { step.State.Health with IsImpaired = not isHealthy }

@@ -30,12 +30,14 @@ module Protocol =
 
     // R14.7
     /// Whether the local member seems isolated: no member has answered its roll call (a ping of several
-    /// members at once) for the minimum suspicion timeout. Either it is cut off, or all others are gone. The
-    /// result is false again once it has declared them Down and is Idle, which in a small cluster happens at
-    /// once.
+    /// members at once) for the minimum suspicion timeout. Either it is cut off, or all others are gone. If
+    /// other packets still arrive, the time is `SuspectToDownAfter` times `MaxSuspicionFactor`. The result is
+    /// false again once it has declared the others Down and is Idle, which among three members happens at once.
     let hearsNoMember (rules: Rules<'Id>) (state: State<'Id>) : bool =
-        state.RollCall.IsUnheard
-        && RollCall.outlastsSuspicion &rules.Config state.Members.ActiveCount (state.RollCall.Round - 1)
+        let call = state.RollCall
+
+        call.IsUnheard
+        && RollCall.isTelling &rules.Config state.Members.ActiveCount call.IsOneWay (call.Round - 1)
 
     let private acceptBroadcast (step: StepContext<'Id>) (state: State<'Id>) key (payload: Payload) =
         if payload.Length = 0 then

@@ -265,7 +265,7 @@ module internal Receiving =
                 distrust step &packet
             else
                 if step.State.RollCall.Round > 0 then
-                    CallingRoll.hear step header.Source
+                    CallingRoll.hear step header.Source header.Kind
 
                 if not step.State.RollCall.Excused.IsEmpty then
                     CallingRoll.hearExcused step header.Source

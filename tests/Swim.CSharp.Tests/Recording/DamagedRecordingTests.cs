@@ -64,13 +64,13 @@ public sealed class DamagedRecordingTests
                 case < RecordingFormat.PreludeSize - 1:
                     Assert.Contains("is no recording", damage!.Message);
                     break;
-                case RecordingFormat.PreludeSize - 1 when bytes[at] == RecordingFormat.VersionBeforeRollCall:
+                case RecordingFormat.PreludeSize - 1 when bytes[at] is RecordingFormat.VersionBeforeRollCall or RecordingFormat.VersionOfFirstRollCall:
                     // A checkpoint of that version is shorter.
                     Assert.EndsWith("contents", damage!.Message);
                     break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
-                        $"tape is a recording of version {3 ^ flipped}; only versions 2 to 3 can be read, so open it with the release that wrote it",
+                        $"tape is a recording of version {4 ^ flipped}; only versions 2 to 4 can be read, so open it with the release that wrote it",
                         damage!.Message
                     );
                     break;

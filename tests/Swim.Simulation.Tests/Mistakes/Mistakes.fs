@@ -144,6 +144,12 @@ let private overlooksRollCall (rules: Rules<'Id>, state: State<'Id>, event: Even
     let struct (after, effects) = real (rules, having RollCall.none state, event)
     struct (having state.RollCall after, effects)
 
+/// Takes a step without R14.10 and R14.11.
+let private takesFirstEdition (rules: Rules<'Id>, state: State<'Id>, event: Event<'Id>) =
+    let having edition = changed (fun (copy: State<'Id>) -> copy.RollCallEdition <- edition)
+    let struct (after, effects) = real (rules, having RollCallEdition.First state, event)
+    struct (having state.RollCallEdition after, effects)
+
 let private ofHealth () : (string * Step<'Id>) list =
     [
         "R14.1 local health exceeds its bound",
@@ -188,8 +194,12 @@ let private ofHealth () : (string * Step<'Id>) list =
         |> onTimer _.IsProbeRandomMember
         "R14.6 Suspect members are asked to help",
         onTimer _.IsSendIndirectProbe (configured (fun config -> { config with MaxLocalHealth = 0 }))
-        "R14.7 a packet does not end the roll call", onPacket (fun _ -> true) overlooksRollCall
+        "R14.7 an answer does not end the roll call",
+        onPacket (fun header -> RollCall.isAnswer header.Kind) overlooksRollCall
         "R14.8 the witness is not asked to help", onTimer _.IsSendIndirectProbe overlooksRollCall
+        "R14.10 any packet ends the roll call", onPacket (fun _ -> true) takesFirstEdition
+        "R14.11 many silent members need no longer silence",
+        onlyIf (fun (_, state, _) -> state.Health.Score = 0) (onTimer _.IsProbeRandomMember takesFirstEdition)
     ]
 
 let private ofSyncs () : (string * Step<'Id>) list =

@@ -86,7 +86,7 @@ let private manyGoTests =
     [
         areKnownWithin 12.0 "most-crash.txt" (scenario "most-crash")
 
-        for crashed, members, seconds in [ 2, 3, 7.0; 4, 5, 7.0; 24, 32, 15.0; 5, 20, 8.0 ] do
+        for crashed, members, seconds in [ 2, 3, 7.0; 4, 5, 7.0; 11, 12, 23.0; 24, 32, 15.0; 5, 20, 8.0 ] do
             let crashes =
                 [ for node in 1..crashed -> TimeSpan.FromSeconds 20.0, ScenarioAction.Crash node ]
 
@@ -97,13 +97,13 @@ let private manyGoTests =
 
         isLeftInPeace "alone" true
 
-        testCase "alone.txt: the member knows within 7 s that it is alone, and is back within 5 s"
+        testCase "alone.txt: the member has all others Down within 11 s, and is back within 5 s"
         <| fun () ->
             for randomSeed in randomSeeds do
                 let known =
                     [
                         for by, about, at in downs (scenario "alone") randomSeed do
-                            if by = 8 && at <= 17.0 then
+                            if by = 8 && at <= 21.0 then
                                 about
                     ]
 
@@ -132,6 +132,31 @@ let private manyGoTests =
                         $"whole with random seed {randomSeed}"
     ]
 
+let private silenceTests =
+    [
+        testCase "R14.10 heard-by-no-other.txt: the member has all others Down within 28 s, and is back within 5 s"
+        <| fun () ->
+            let scenario = scenario "heard-by-no-other"
+
+            for randomSeed in randomSeeds do
+                let known = downs scenario randomSeed |> List.filter (fun (by, _, at) -> by = 8 && at <= 38.0)
+                Expect.hasLength known 7 $"Down with random seed {randomSeed}"
+                Expect.isTrue (isWholeAt 55.0 scenario randomSeed) $"whole with random seed {randomSeed}"
+
+        isLeftInPeace "heard-by-no-other" true
+
+        long testCase "R14.10 loses-four-of-five.txt: the sick member seldom has a healthy one Down"
+        <| fun () ->
+            let run = Measure.run (Measure.options IdentityScheme.node) (scenario "loses-four-of-five")
+            let total = List.sum [ for randomSeed in 1UL .. 20UL -> (run randomSeed).FalsePositives.AboutHealthy ]
+            Expect.isLessThanOrEqual total 24L "in 20 runs"
+
+        testCase "R14.11 blackout.txt: no member is Down"
+        <| fun () ->
+            for randomSeed in randomSeeds do
+                Expect.isEmpty (downs (scenario "blackout") randomSeed) $"random seed {randomSeed}"
+    ]
+
 let tests =
     testList
         "spec/scenarios"
@@ -154,6 +179,7 @@ let tests =
             // It answers in time, and only what it does by itself is late.
             isLeftInPeace "starved" false
             yield! manyGoTests
+            yield! silenceTests
 
             long
                 testCase

@@ -13,7 +13,7 @@ namespace Swim.Recording.Format;
 internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
 {
     // Arguments are evaluated from left to right, in the order in which they were written.
-    public Checkpoint<TIdentity> Read(ref ByteReader reader, bool predatesRollCall) =>
+    public Checkpoint<TIdentity> Read(ref ByteReader reader, RollCallEdition edition) =>
         new(
             reader.ReadIdentity(codec),
             reader.UInt16(),
@@ -49,12 +49,13 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
                 ReadPiles(ref reader)
             ),
             reader.Varint(),
-            predatesRollCall ? RollCall.none<TIdentity>() : ReadRollCall(ref reader)
+            edition == RollCallEdition.Absent ? RollCall.none<TIdentity>() : ReadRollCall(ref reader, edition)
         );
 
-    private RollCall<TIdentity> ReadRollCall(ref ByteReader reader) =>
+    private RollCall<TIdentity> ReadRollCall(ref ByteReader reader, RollCallEdition edition) =>
         new(
             reader.Int32(),
+            edition == RollCallEdition.Current && reader.Flag(),
             reader.Flag(),
             ReadIdentityIfAny(ref reader),
             reader.Int32(),

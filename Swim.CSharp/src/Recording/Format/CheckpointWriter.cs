@@ -42,15 +42,21 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
         WriteSync(writer, image.Sync);
         WriteShared(writer, image);
 
-        if (!state.PredatesRollCall)
+        if (state.RollCallEdition != RollCallEdition.Absent)
         {
-            WriteRollCall(writer, image.RollCall);
+            WriteRollCall(writer, image.RollCall, state.RollCallEdition);
         }
     }
 
-    private void WriteRollCall(ByteWriter writer, RollCall<TIdentity> call)
+    private void WriteRollCall(ByteWriter writer, RollCall<TIdentity> call, RollCallEdition edition)
     {
         writer.Varint((ulong)call.Round);
+
+        if (edition == RollCallEdition.Current)
+        {
+            writer.Flag(call.IsOneWay);
+        }
+
         writer.Flag(call.IsAnswered);
         WriteIdentityIfAny(writer, call.Witness);
         writer.Varint((ulong)call.WitnessPeriods);

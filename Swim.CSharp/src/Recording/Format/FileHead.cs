@@ -16,9 +16,7 @@ internal sealed class FileHead<TIdentity>
     {
         ArgumentOutOfRangeException.ThrowIfNegative(options.StartedAt);
         _bytes.Write(RecordingFormat.Magic);
-        _bytes.Write([
-            options.PredatesRollCall ? RecordingFormat.VersionBeforeRollCall : RecordingFormat.Version,
-        ]);
+        _bytes.Write([options.FormatVersion]);
         _entry.Begin(EntryKind.Header);
         _entry.Payload.Varint((ulong)options.StartedAt);
         _entry.Payload.Text(

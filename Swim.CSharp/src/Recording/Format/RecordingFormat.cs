@@ -9,10 +9,13 @@ namespace Swim.Recording.Format;
 internal static class RecordingFormat
 {
     /// <summary>The version of the format that is written.</summary>
-    public const byte Version = 3;
+    public const byte Version = 4;
 
-    /// <summary>The oldest version that can be read: that of members without R14.7 to R14.9.</summary>
+    /// <summary>The oldest version that can be read: that of members without R14.7 to R14.11.</summary>
     public const byte VersionBeforeRollCall = 2;
+
+    /// <summary>The version of members without R14.10 and R14.11.</summary>
+    public const byte VersionOfFirstRollCall = 3;
 
     /// <summary>The bytes of the magic and the version, before the first entry.</summary>
     public const int PreludeSize = 8;
@@ -35,6 +38,15 @@ internal static class RecordingFormat
     /// <summary>The renewals and the waits (R13.5) in one number.</summary>
     public static ulong Renewals<TIdentity>(AddressClaims<TIdentity> claims) =>
         (ulong)((claims.Waits * RenewalsOfWait) + claims.Renewals);
+
+    /// <summary>The rules of the roll call that the members had which wrote this version.</summary>
+    public static RollCallEdition EditionOf(byte version) =>
+        version switch
+        {
+            VersionBeforeRollCall => RollCallEdition.Absent,
+            VersionOfFirstRollCall => RollCallEdition.First,
+            _ => RollCallEdition.Current,
+        };
 }
 
 /// <summary>The first byte of each entry's payload.</summary>

@@ -272,8 +272,8 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
     /// How many steps were passed over.
     member _.PassedOver = passedOver
 
-    /// Whether its members did not have R14.7 to R14.9, so that their steps are taken without them.
-    member _.PredatesRollCall: bool = reader.PredatesRollCall
+    /// The version of its format, which also says with which rules its steps are taken.
+    member _.FormatVersion: byte = reader.FormatVersion
 
     /// The rules that changed since the recording.
     member _.RuleChanges = changed

@@ -39,7 +39,7 @@ type RecordedCase(path: string) =
                     NodeIdentityCodec.Instance,
                     RecordingOptions(
                         StartedAt = startedAt,
-                        PredatesRollCall = replay.PredatesRollCall,
+                        FormatVersion = replay.FormatVersion,
                         Wire = (replay.Header |> Option.map _.Wire |> Option.defaultValue "")
                     )
                 )

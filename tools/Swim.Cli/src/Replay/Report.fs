@@ -6,6 +6,7 @@ open System.IO
 open System.Text
 open System.Text.Json
 open Swim.Cli
+open Swim.Recording.Format
 open Swim.Simulation
 
 /// The summary of a replay: what the recording contains, and what is wrong with it.
@@ -66,8 +67,10 @@ module Report =
             [
                 $"{replay.Name}: written by version {header.ProductVersion}, {when'}"
 
-                if replay.PredatesRollCall then
-                    "rules R14.7 to R14.9 came after that version, so its steps are taken without them"
+                if replay.FormatVersion = RecordingFormat.VersionBeforeRollCall then
+                    "rules R14.7 to R14.11 came after that version, so its steps are taken without them"
+                elif replay.FormatVersion = RecordingFormat.VersionOfFirstRollCall then
+                    "rules R14.10 and R14.11 came after that version, so its steps are taken without them"
             ]
 
     let private earlierPart (replay: CheckedReplay) =
