@@ -25,6 +25,7 @@ let private all =
             ConfirmationRules.tests
             LocalHealthRules.tests
             RollCallRules.tests
+            PatienceRules.tests
             SizingRules.tests
             SyncRules.tests
             CorrectionRules.tests

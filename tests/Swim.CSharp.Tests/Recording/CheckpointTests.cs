@@ -105,6 +105,26 @@ public sealed class CheckpointTests
     }
 
     [Fact]
+    public void A_one_way_roll_call_keeps_its_patience_across_a_checkpoint()
+    {
+        var config = SwimConfig.Lan();
+
+        var bytes = Tape.Write(tape =>
+        {
+            var one = new TapedMember(tape, Self, config);
+            one.Step(CoreEvent.NewApplyMany(new[] { Alive(At(2)), Alive(At(3)) }, true));
+            one.Step(CoreEvent.NewTimerFired(CoreTimer.NewProbeRandomMember(one.State.Token)));
+            FailProbes(one, 1);
+            one.Step(CoreEvent.NewPacketReceived(Wire.Of(Header(MessageKind.Gossip, At(2), Self), [])));
+            tape.Checkpoint(0, 0, config, one.State);
+            FailProbes(one, 8);
+            Assert.Equal(9, one.State.SilentPeriods);
+        });
+
+        Assert.All(Tape.Replayed(bytes), step => Assert.Null(step.Difference));
+    }
+
+    [Fact]
     public void Payloads_are_in_a_checkpoint_only_if_asked_for()
     {
         var config = SwimConfig.Simple();
@@ -121,6 +141,16 @@ public sealed class CheckpointTests
             var options = new RecordingOptions { KeepsPayloads = keepsPayloads };
             var bytes = Tape.Write(tape => tape.Checkpoint(0, 0, config, state), options);
             Assert.Equal(keepsPayloads, bytes.AsSpan().IndexOf(secret) >= 0);
+        }
+    }
+
+    private static void FailProbes(TapedMember one, int count)
+    {
+        for (var failed = 0; failed < count; failed++)
+        {
+            var target = one.State.Probe.Target.Value.Identity;
+            one.Step(CoreEvent.NewTimerFired(CoreTimer.NewSendIndirectProbe(target, one.State.Token)));
+            one.Step(CoreEvent.NewTimerFired(CoreTimer.NewProbeRandomMember(one.State.Token)));
         }
     }
 
