@@ -307,7 +307,7 @@ let private reunionTests =
         testCase "R14.9 a member that was alone tells a few more for each that comes back"
         <| fun () ->
             let core = calling [ 2..9 ]
-            failProbes 4 core |> ignore
+            failProbes 12 core |> ignore
             Expect.hasLength (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) 3 "they can refute"
             Expect.isEmpty (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) "not for each packet"
 
