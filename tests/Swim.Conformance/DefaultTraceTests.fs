@@ -68,7 +68,10 @@ let private wanted: (string * (Step -> bool)) list =
         "R14.10 a roll call that a ping does not end",
         (fun step -> receives "ping" step && text "round" step.Before <> "0" && not (changes "round" step))
         "R14.10 a roll call that lasts for the longest time",
-        (fun step -> text "round" step.Before = "24" && not (items "argument.silent" step.Json).IsEmpty)
+        (fun step ->
+            step.Op = "Probe"
+            && text "round" step.Before = "24"
+            && not (items "argument.silent" step.Json).IsEmpty)
         "R14.9 a Down that a witness keeps out of the backlog",
         (fun step ->
             text "witness" step.Before = "True" && has "notes" "down" step && not (changes "up" step))

@@ -62,7 +62,12 @@ module TraceExtras =
                     Confirmations = config.SuspicionConfirmations
                     Rounds = int (ceil (config.SuspectToDownAfter / config.ProbePeriod))
                     Patience =
-                        int (ceil (config.SuspectToDownAfter * float config.MaxSuspicionFactor / config.ProbePeriod))
+                        int (
+                            ceil (
+                                config.SuspectToDownAfter * float config.MaxSuspicionFactor
+                                / config.ProbePeriod
+                            )
+                        )
                 }
 
     /// The lists are sorted, so that a line does not depend on the order of the table.

@@ -54,13 +54,21 @@ let tests =
                     let core = calling [ 2..6 ]
                     hear message core
                     Expect.equal core.State.SilentPeriods round $"{message.Kind}"
-                    Expect.equal core.State.RollCall.Witness (ValueSome(Given.peer 2)) "its sender is the witness"
+
+                    Expect.equal
+                        core.State.RollCall.Witness
+                        (ValueSome(Given.peer 2))
+                        "its sender is the witness"
 
             testCase "R14.10 a member that hears and is not heard is alone after the longest wait"
             <| fun () ->
                 for last in [ 3; 8; 50 ] do
                     let core = calling [ 2..last ]
-                    Expect.equal (roundsUntilDown (fun () -> hear Message.gossip core) core) 24 $"{last} members"
+
+                    Expect.equal
+                        (roundsUntilDown (fun () -> hear Message.gossip core) core)
+                        24
+                        $"{last} members"
 
             testCase "R14.10 a packet in the last round begins the roll call again"
             <| fun () ->
@@ -76,12 +84,28 @@ let tests =
                 failProbes 23 core |> ignore
                 Expect.isFalse (Protocol.hearsNoMember core.Rules core.State) "answers may only be unlucky"
                 failProbe core |> ignore
-                Expect.isTrue (Protocol.hearsNoMember core.Rules core.State) "long before all were called twice"
+
+                Expect.isTrue
+                    (Protocol.hearsNoMember core.Rules core.State)
+                    "long before all were called twice"
+
+            testCase
+                "R14.10 a member that was heard only when the roll call began does not count as still heard"
+            <| fun () ->
+                let core = calling [ 2..6 ]
+                hear Message.gossip core
+                failProbes 20 core |> ignore
+                Expect.equal (RollCall.stillHeard core.State.RollCall) ValueNone "it may have crashed"
+                hear Message.gossip core
+                Expect.equal (RollCall.stillHeard core.State.RollCall) (ValueSome(Given.peer 2)) "it has not"
 
             testCase "R14.11 the more members are silent, the longer the silence must last, up to a bound"
             <| fun () ->
                 Expect.equal
-                    [ for others in [ 2; 5; 6; 7; 11; 12; 90 ] -> roundsUntilDown ignore (calling [ 2 .. others + 1 ]) ]
+                    [
+                        for others in [ 2; 5; 6; 7; 11; 12; 90 ] ->
+                            roundsUntilDown ignore (calling [ 2 .. others + 1 ])
+                    ]
                     [ 4; 4; 6; 9; 21; 24; 24 ]
                     "rounds"
 

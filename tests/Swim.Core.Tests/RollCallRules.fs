@@ -226,7 +226,8 @@ let private witnessTests =
             Expect.contains receivers witness.Address "a receiver"
             Expect.hasLength receivers 3 "in the place of another"
 
-        testCase "R14.8 a member whose probes fail although it is answered gets poor health, until the witness answers"
+        testCase
+            "R14.8 a member whose probes fail although it is answered gets poor health, until the witness answers"
         <| fun () ->
             let core = calling [ 2..200 ]
             let witness = hearWitness core

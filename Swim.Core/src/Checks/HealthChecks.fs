@@ -138,13 +138,15 @@ module internal HealthChecks =
 
     /// R14.1: the worse our health, the longer the next probe period. R14.11: but not from the second round of a roll call on.
     let healthStretchesPeriods (seen: Observation<'Id>) =
-        let isTimed = seen.After.SilentPeriods > 1 && seen.After.RollCallEdition = RollCallEdition.Current
+        let isTimed =
+            seen.After.SilentPeriods > 1 && seen.After.RollCallEdition = RollCallEdition.Current
 
         not (Observation.isConclusion seen)
         || Observation.forAll 0 seen.Effects.Count (fun index ->
             match seen.Effects[index] with
             | Schedule(ProbeRandomMember _, after) ->
-                after = Sizing.probePeriod &seen.Rules.Config (if isTimed then 0 else seen.After.Health.Score)
+                after =
+                    Sizing.probePeriod &seen.Rules.Config (if isTimed then 0 else seen.After.Health.Score)
             | _ -> true)
 
     /// R14.5: a link is impaired by the third probe in a row that only helpers answered, and restored by a direct

@@ -47,7 +47,11 @@ module internal RollCallChecks =
 
         isFailure seen
         && mayCall seen
-        && RollCall.isComplete &seen.Rules.Config before.RollCallEdition before.Members.ActiveCount before.RollCall
+        && RollCall.isComplete
+            &seen.Rules.Config
+            before.RollCallEdition
+            before.Members.ActiveCount
+            before.RollCall
 
     /// R14.8: how much worse our health gets by the probe that failed.
     let costOfSilence (seen: Observation<'Id>) : int =
@@ -88,7 +92,8 @@ module internal RollCallChecks =
         match heardInRollCall seen with
         | ValueSome kind when not (isEndedBy seen kind) && seen.After.Token = seen.Before.Token ->
             seen.After.RollCall.IsOneWay
-            && seen.After.SilentPeriods = (if seen.Before.RollCall.IsOneWay then seen.Before.SilentPeriods else 1)
+            && seen.After.SilentPeriods =
+                (if seen.Before.RollCall.IsOneWay then seen.Before.SilentPeriods else 1)
         | _ -> seen.Before.RollCall.IsOneWay || not seen.After.RollCall.IsOneWay
 
     /// R14.10, R14.11: a roll call declares members Down only after three rounds for each beyond four, or after the longest wait.
@@ -103,7 +108,8 @@ module internal RollCallChecks =
         || not (isFailure seen)
         || seen.After.Members.ActiveCount = before.Members.ActiveCount
         || int64 before.SilentPeriods * config.ProbePeriod.Ticks >= longest.Ticks
-        || (before.SilentPeriods >= 3 * (before.Members.ActiveCount - 4) && not before.RollCall.IsOneWay)
+        || (before.SilentPeriods >= 3 * (before.Members.ActiveCount - 4)
+            && not before.RollCall.IsOneWay)
 
     /// R14.7: each probe of which no member said anything is one more round, nothing else is, and an answer of an active
     /// member ends the roll call.

@@ -270,6 +270,7 @@ module Evidence =
             let period = before.ProbePeriod &rules.Config
 
             { about EvidenceKind.OwnIsolation (after.Self false) with
+                Witnesses = ValueOption.toList (RollCall.stillHeard before.RollCall)
                 Wanted = before.Members.ActiveCount
                 Allowed = suspected + period * float (before.SilentPeriods + 1)
             }

@@ -65,7 +65,7 @@ type EvidenceKind =
     // R14.7
     /// No other member answers the observer: a roll call got no answer, or the suspicion of the last member
     /// timed out. In the evidence, `Wanted` is the number of members that were active, and `Allowed` is the
-    /// time since the last packet.
+    /// time since the last packet. If packets still arrived, the witness is a member that sent one.
     | OwnIsolation = 19uy
     /// The observer was isolated and now receives packets from the member that the evidence names as its
     /// witness. If there is no witness, the observer only ended its roll call.

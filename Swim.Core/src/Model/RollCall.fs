@@ -130,6 +130,14 @@ module internal RollCall =
     let private patience (config: inref<SwimConfig>) : int64 =
         periodsIn &config (Sizing.longestSuspicion &config config.SuspectToDownAfter)
 
+    /// R14.10: the member whose packets still arrived in the later half of a one-way roll call. One that was only heard at the
+    /// beginning may have crashed since.
+    let stillHeard (call: RollCall<'Id>) : 'Id voption =
+        if call.IsOneWay && WitnessPeriods - call.WitnessPeriods < call.Round / 2 then
+            call.Witness
+        else
+            ValueNone
+
     /// Whether so many rounds without an answer are more than bad luck. They must last as long as the shortest suspicion,
     /// and longer while packets arrive, because a link that loses most packets loses nearly all round trips (R14.10).
     let isTelling (config: inref<SwimConfig>) (others: int) (isOneWay: bool) (rounds: int) : bool =
@@ -141,7 +149,8 @@ module internal RollCall =
 
     /// R14.11: the more members are silent at once, the likelier it is that the network failed, and will be back.
     let private outlastsBlackout (config: inref<SwimConfig>) (others: int) (rounds: int) : bool =
-        int64 rounds >= min (int64 RoundsPerMember * int64 (others - FewMembers)) (patience &config)
+        int64 rounds
+        >= min (int64 RoundsPerMember * int64 (others - FewMembers)) (patience &config)
 
     /// Whether we are alone if the round in progress gets no answer.
     let isComplete

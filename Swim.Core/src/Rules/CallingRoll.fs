@@ -112,7 +112,9 @@ module internal CallingRoll =
         let call = step.State.RollCall
         let others = step.State.Members.ActiveCount
         let continues = isOfUse step
-        step.Change().RollCall <- if continues then { call with Round = call.Round + 1 } else RollCall.ended call
+
+        step.Change().RollCall <-
+            if continues then { call with Round = call.Round + 1 } else RollCall.ended call
 
         if continues && RollCall.isComplete &step.Rules.Config step.State.RollCallEdition others call then
             for position in others - 1 .. -1 .. max 0 (others - RollCall.DownsPerRound) do

@@ -88,7 +88,10 @@ module internal Probing =
                     if not step.Rules.Config.PeriodicGossip.HasValue then
                         Sharing.gossip step 1
 
-                    step.Schedule(ProbeRandomMember step.State.Token, step.State.ProbePeriod &step.Rules.Config)
+                    step.Schedule(
+                        ProbeRandomMember step.State.Token,
+                        step.State.ProbePeriod &step.Rules.Config
+                    )
 
     /// R7.3: no direct answer came in time: asks a few helpers.
     let sendIndirect (step: StepContext<'Id>) (probed: 'Id) (token: uint64) : unit =

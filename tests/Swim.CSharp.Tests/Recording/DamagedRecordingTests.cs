@@ -64,7 +64,10 @@ public sealed class DamagedRecordingTests
                 case < RecordingFormat.PreludeSize - 1:
                     Assert.Contains("is no recording", damage!.Message);
                     break;
-                case RecordingFormat.PreludeSize - 1 when bytes[at] is RecordingFormat.VersionBeforeRollCall or RecordingFormat.VersionOfFirstRollCall:
+                case RecordingFormat.PreludeSize - 1
+                    when bytes[at]
+                        is RecordingFormat.VersionBeforeRollCall
+                            or RecordingFormat.VersionOfFirstRollCall:
                     // A checkpoint of that version is shorter.
                     Assert.EndsWith("contents", damage!.Message);
                     break;

@@ -12,7 +12,7 @@ public sealed class BlackoutTests
     [InlineData(3, 20)]
     [InlineData(5, 20)]
     [InlineData(5, 110)]
-    [InlineData(12, 20)]
+    [InlineData(12, 30)]
     [InlineData(40, 60)]
     public void A_blackout_begins_no_second_run(int size, int seconds)
     {

@@ -194,6 +194,36 @@ public sealed class OutageTests
         Assert.Equal(afterwards, all[0].Why(all[0]));
     }
 
+    [Fact]
+    public void A_member_that_no_other_hears_says_within_half_a_minute_that_it_is_cut_off()
+    {
+        var all = _cluster.Form(8);
+        _cluster.Network.Mute(8, 1_000_000);
+        _cluster.Within(30, () => all[7].Sees());
+        _cluster.Run(120);
+        Assert.Contains("still arrived", all[7].Hint(SwimHintKind.CutOff)?.Text);
+        _cluster.Network.Heal();
+        _cluster.Within(60, () => _cluster.IsWhole);
+        Assert.Empty(all[7].Hints);
+    }
+
+    [Fact]
+    public void A_short_blackout_of_many_members_gives_an_early_hint_and_no_down()
+    {
+        var all = _cluster.Form(12);
+        Array.ForEach(all, one => one.HasRoute = false);
+        _cluster.Run(8);
+        Assert.All(all, one => Assert.NotNull(one.Hint(SwimHintKind.CutOff)));
+        _cluster.Run(12);
+        Array.ForEach(all, one => one.HasRoute = true);
+        _cluster.Run(30);
+        Assert.All(all, one => Assert.Empty(one.Hints));
+        Assert.DoesNotContain(
+            all.SelectMany(one => one.Process.Events),
+            next => next.Kind == SwimEventKind.MemberDown
+        );
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

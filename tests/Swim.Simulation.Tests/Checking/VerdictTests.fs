@@ -65,7 +65,7 @@ let tests =
                 "Accuracy"
                 IdentityScheme.node
                 "R8.5 every eighth ping is not answered"
-                (Given.joined 4 3000.0 [])
+                (Given.joined 5 3000.0 [])
             reports
                 "BoundedMemory"
                 IdentityScheme.node

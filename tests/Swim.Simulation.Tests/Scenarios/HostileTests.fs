@@ -134,7 +134,8 @@ let private manyGoTests =
 
 let private silenceTests =
     [
-        testCase "R14.10 heard-by-no-other.txt: the member has all others Down within 28 s, and is back within 5 s"
+        testCase
+            "R14.10 heard-by-no-other.txt: the member has all others Down within 28 s, and is back within 5 s"
         <| fun () ->
             let scenario = scenario "heard-by-no-other"
 
@@ -148,7 +149,10 @@ let private silenceTests =
         long testCase "R14.10 loses-four-of-five.txt: the sick member seldom has a healthy one Down"
         <| fun () ->
             let run = Measure.run (Measure.options IdentityScheme.node) (scenario "loses-four-of-five")
-            let total = List.sum [ for randomSeed in 1UL .. 20UL -> (run randomSeed).FalsePositives.AboutHealthy ]
+
+            let total =
+                List.sum [ for randomSeed in 1UL .. 20UL -> (run randomSeed).FalsePositives.AboutHealthy ]
+
             Expect.isLessThanOrEqual total 24L "in 20 runs"
 
         testCase "R14.11 blackout.txt: no member is Down"

@@ -124,6 +124,9 @@ internal sealed class Isolation
             { same.Count: > 0 } => CutOff(
                 $"and then {Few(same)} answered again without a restart. Check its network, unless all others were paused."
             ),
+            _ when _noticed.Witnesses.Count > 0 => CutOff(
+                $"although packets of {Few(_noticed.Witnesses)} still arrived. Check what drops the packets that it sends."
+            ),
             { refusing.Count: > 0 } => OthersGone(
                 $"and connections to {Few(refusing)} were refused, so the network works and no process listened there. Find out why they stopped. If they are still running, a firewall rejects the packets."
             ),
