@@ -39,7 +39,8 @@ public enum SwimHintKind
     Stranger,
 
     /// <summary>
-    /// No other member answers, and the local operating system fails to send the member's packets.
+    /// No other member answers, and the local operating system fails to send the member's packets, or the
+    /// others' packets still arrive.
     /// </summary>
     CutOff,
 
