@@ -94,6 +94,8 @@ module internal RollCallChecks =
             seen.After.RollCall.IsOneWay
             && seen.After.SilentPeriods =
                 (if seen.Before.RollCall.IsOneWay then seen.Before.SilentPeriods else 1)
+        // Whether a full table had room for the sender cannot be told here.
+        | _ when seen.Event.IsPacketReceived && (ReceiveChecks.packet seen).IsNone -> true
         | _ -> seen.Before.RollCall.IsOneWay || not seen.After.RollCall.IsOneWay
 
     /// R14.10, R14.11: a roll call declares members Down only after three rounds for each beyond four, or after the longest wait.
