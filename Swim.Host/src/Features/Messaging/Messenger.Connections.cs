@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <content>Opens, accepts, resumes and closes the connections of channels (R20.2, R20.3).</content>
+/// <content>Accepts, resumes and closes the connections of channels (R20.2, R20.3).</content>
 internal sealed partial class Messenger
 {
     private const long HeartbeatPeriod = TimeSpan.TicksPerSecond;
@@ -9,11 +9,6 @@ internal sealed partial class Messenger
     private const long SilenceTimeout = 5 * TimeSpan.TicksPerSecond;
 
     private const long IdleTimeout = TimeSpan.TicksPerMinute;
-    private const long FirstRedialDelay = 10 * TimeSpan.TicksPerMillisecond;
-    private const long MaxRedialDelay = TimeSpan.TicksPerSecond;
-
-    // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
-    private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
 
     // The connections of processes that have not proved themselves yet. A further one displaces the oldest.
     private const int MaxHandshakes = 128;
@@ -21,41 +16,24 @@ internal sealed partial class Messenger
     private readonly HashSet<ChannelConnection> _connections = [];
     private readonly List<ChannelConnection> _unproved = [];
     private long _heartbeatAt;
+    private int _trials;
 
-    public int ConnectionCount => _connections.Count;
+    public int ConnectionCount => _connections.Count - _trials;
 
     private IReadOnlyList<SwimKey> Keys => _own!.Credentials.Keys.Accepted;
 
-    private bool HasRoomForConnection => _connections.Count - _unproved.Count < options.MaxConnections;
+    private bool HasRoomForConnection => ConnectionCount - _unproved.Count < options.MaxConnections;
 
     /// <summary>Another process connected, and sent this first frame. If it is refused, the socket is closed at once.</summary>
     public ChannelConnection Accept(IChannelSocket socket, ReadOnlySpan<byte> firstFrame)
     {
         var connection = new ChannelConnection(isOwn: false, Now) { Socket = socket };
 
-        if (
-            IsClosed
-            || _own is null
-            || ChannelGreeting.Read(firstFrame) is not { } greeting
-            || !IsWelcome(greeting)
-        )
+        if (TryWelcome(connection, firstFrame))
         {
-            telemetry.Refused(ChannelRefusal.Greeting);
-            Close(connection);
-            return connection;
+            TrackUnproved(connection);
         }
 
-        if (_unproved.Count >= MaxHandshakes)
-        {
-            telemetry.Refused(ChannelRefusal.TooManyConnections);
-            Close(_unproved[0]);
-        }
-
-        _unproved.Add(connection);
-        Track(connection);
-        connection.Key = Keys.FirstOrDefault(key => key.Number == greeting.Key);
-        SendGreeting(connection, greeting.From);
-        TakeGreeting(connection, greeting);
         return connection;
     }
 
@@ -79,6 +57,39 @@ internal sealed partial class Messenger
         {
             Close(connection);
         }
+    }
+
+    private void TrackUnproved(ChannelConnection connection)
+    {
+        if (_unproved.Count >= MaxHandshakes)
+        {
+            telemetry.Refused(ChannelRefusal.TooManyConnections);
+            Close(_unproved[0]);
+        }
+
+        _unproved.Add(connection);
+        Track(connection);
+    }
+
+    /// <summary>Answers the greeting of a process that has connected, or else closes the connection.</summary>
+    private bool TryWelcome(ChannelConnection connection, ReadOnlySpan<byte> frame)
+    {
+        if (
+            IsClosed
+            || _own is null
+            || ChannelGreeting.Read(frame) is not { } greeting
+            || !IsWelcome(greeting)
+        )
+        {
+            telemetry.Refused(ChannelRefusal.Greeting);
+            Close(connection);
+            return false;
+        }
+
+        connection.Key = Keys.FirstOrDefault(key => key.Number == greeting.Key);
+        SendGreeting(connection, greeting.From);
+        TakeGreeting(connection, greeting);
+        return true;
     }
 
     private bool IsWelcome(ChannelGreeting greeting) =>
@@ -116,6 +127,13 @@ internal sealed partial class Messenger
         )
         {
             return false;
+        }
+
+        if (connection.Channel!.Trial == connection && !TryPromote(connection))
+        {
+            // This is no fault of the other end.
+            Close(connection);
+            return true;
         }
 
         TakeGreeting(connection, answer);
@@ -180,12 +198,17 @@ internal sealed partial class Messenger
         var other = connection.OwnGreeting.To;
         var known = _peers.Find(other)?.Channel;
 
-        // If both ends connect at once, the connection of the older process wins. It must have been answered, because a firewall may let
-        // only the other one through. And it must be new, because otherwise the other end connects for having lost it.
+        // If both ends connect at once, TCP wins against datagrams, and then the connection of the older process. It must have been answered,
+        // because a firewall may let only the other one through. And it must be new, because otherwise the other end connects for having lost it.
+        // After slow handshakes it is new for longer, or each end would drop its own for that of the other, again and again.
         var keepsOwn =
             known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
-            && Now - own.CreatedAt < HeartbeatPeriod
-            && IsOlder(_own!.Identity, other);
+            && Now - own.CreatedAt < (known.Peer.SlowHandshakes > 0 ? HandshakeTimeout(own) : HeartbeatPeriod)
+            && (
+                own.UsesDatagrams == connection.UsesDatagrams
+                    ? IsOlder(_own!.Identity, other)
+                    : connection.UsesDatagrams
+            );
 
         if (keepsOwn || epoch < known?.PeerEpoch)
         {
@@ -233,12 +256,15 @@ internal sealed partial class Messenger
         connection.Stage = ConnectionStage.Open;
         channel.Outbox.Rewind();
         channel.FailedDials = 0;
+        channel.Peer.SlowHandshakes =
+            Now - connection.CreatedAt < HeartbeatPeriod ? 0 : channel.Peer.SlowHandshakes;
         channel.Closure = null;
         channel.Verdict = Fate.Unknown;
         channel.WasRefused = false;
         channel.UsedAt = Now;
         channel.IsStatusDue = true;
         channel.IsPingDue = channel.Started.Count > 0;
+        NoteCarrier(channel);
         Review(channel);
         MatchTopics(channel.Peer);
         AdmitWaiters(channel);
@@ -260,48 +286,6 @@ internal sealed partial class Messenger
         channel.Started.Clear();
         channel.FullThere.Clear();
         EndFeeds(channel);
-    }
-
-    private void DialIfNeeded(PeerChannel channel)
-    {
-        // Only members are dialled, so that a stranger cannot have this one connect to a victim.
-        if (
-            channel.Connection is not null
-            || !(channel.NeedsConnection || IsClosureUnexplained(channel))
-            || channel.Peer.Standing != Standing.Active
-        )
-        {
-            return;
-        }
-
-        if (Now >= channel.DialAt && !HasRoomForConnection)
-        {
-            CountFailedDial(channel, $"this member has reached MaxConnections ({options.MaxConnections})");
-        }
-
-        if (Now < channel.DialAt)
-        {
-            WakeAt(channel.DialAt);
-            return;
-        }
-
-        var connection = new ChannelConnection(isOwn: true, Now) { Channel = channel };
-        channel.Connection = connection;
-        Track(connection);
-        connection.Socket = effects.Connect(connection, channel.Peer.Identity);
-    }
-
-    private void CountFailedDial(PeerChannel channel, string reason)
-    {
-        channel.DialAt =
-            Now + Math.Min(FirstRedialDelay << Math.Min(channel.FailedDials, 16), MaxRedialDelay);
-        channel.WarnAt = channel.FailedDials++ == 0 ? Now + WarnAfter : channel.WarnAt;
-
-        if (Now >= channel.WarnAt && channel.Peer.Standing == Standing.Active)
-        {
-            channel.WarnAt = MemberClock.Never;
-            Log.ChannelFailed(logger, $"{channel.Peer}", reason);
-        }
     }
 
     private void Track(ChannelConnection connection)
@@ -337,8 +321,9 @@ internal sealed partial class Messenger
     }
 
     private bool IsSilent(ChannelConnection connection) =>
-        Now - (connection.Stage == ConnectionStage.Open ? connection.HeardAt : connection.CreatedAt)
-        > SilenceTimeout;
+        connection.Stage == ConnectionStage.Open
+            ? Now - connection.HeardAt > SilenceTimeout
+            : Now - connection.CreatedAt > HandshakeTimeout(connection);
 
     private bool IsIdle(ChannelConnection connection) =>
         connection is { Stage: ConnectionStage.Open, Channel: { } channel }
@@ -352,24 +337,37 @@ internal sealed partial class Messenger
             return;
         }
 
-        var hasLasted =
-            connection.Stage == ConnectionStage.Open && Now - connection.CreatedAt >= HeartbeatPeriod;
+        var wasOpen = connection.Stage == ConnectionStage.Open;
+        var hasLasted = wasOpen && Now - connection.CreatedAt >= HeartbeatPeriod;
+        var wasSlow = CountIfSlow(connection);
         connection.Stage = ConnectionStage.Closed;
         connection.Socket.Close();
         connection.Frames.Dispose();
         _connections.Remove(connection);
         _unproved.Remove(connection);
 
-        if (connection.Channel is { } channel && channel.Connection == connection)
+        if (connection.Channel is { } tried && tried.Trial == connection)
+        {
+            EndTrial(tried);
+            WakeAt(tried.TrialAt ?? MemberClock.Never);
+        }
+        else if (connection.Channel is { } channel && channel.Connection == connection)
         {
             channel.Connection = null;
             channel.Outbox.Trim();
+
+            if (wasOpen)
+            {
+                ForgetTrial(channel);
+            }
 
             if (!hasLasted)
             {
                 CountFailedDial(
                     channel,
-                    "no connection to it lasts. Do firewalls let TCP through to its port?"
+                    wasSlow
+                        ? "it accepts connections, but does not finish their handshakes in time. Is one of the two machines short of processor time?"
+                        : "no connection to it lasts. Do firewalls let TCP through to its port?"
                 );
             }
 

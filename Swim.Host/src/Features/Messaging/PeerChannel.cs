@@ -37,6 +37,17 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public int FailedDials { get; set; }
     public long WarnAt { get; set; }
 
+    /// <summary>R20.14: a connection of the other carrier, until its greeting is answered.</summary>
+    public ChannelConnection? Trial { get; set; }
+
+    /// <summary>When the next trial may begin; null until one is wanted.</summary>
+    public long? TrialAt { get; set; }
+
+    /// <summary>Whether the last open connection was one of datagrams.</summary>
+    public bool HasUsedDatagrams { get; set; }
+
+    public long WarnOfDatagramsAt { get; set; }
+
     /// <summary>When the last numbered record was sent or received.</summary>
     public long UsedAt { get; set; }
 
@@ -108,9 +119,8 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public bool NeedsConnection =>
         !Outbox.IsEmpty || Feeds.Count > 0 || OwnCalls.Count > 0 || Lanes.Count > 0;
 
-    /// <summary>A publish takes no credit, because a subscriber that reads slowly must not set the pace for all others.</summary>
-    public bool HasRoomInQueue(string name, RecordKind kind) =>
-        !FullThere.TryGetValue(name, out var credit) || (credit > 0 && kind != RecordKind.Published);
+    /// <summary>The bytes that may be sent to a name's full queue; null if that is not full.</summary>
+    public long? CreditFor(string name) => FullThere.TryGetValue(name, out var credit) ? credit : null;
 }
 
 /// <summary>The messages of one name that wait for room in a channel, and the count of those that have skipped it (R20.5).</summary>

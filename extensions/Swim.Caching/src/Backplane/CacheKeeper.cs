@@ -13,6 +13,7 @@ internal sealed class CacheKeeper : Extension
     private readonly ILogger _logger;
     private readonly CacheInstances _instances;
     private readonly Absences _absences;
+    private readonly WitnessCover _cover;
     private readonly CatchUp _catchUp;
     private readonly RemovalRelay _relay;
     private readonly EventTransport _events;
@@ -37,7 +38,8 @@ internal sealed class CacheKeeper : Extension
         Memory = new TrustedMemory(effects, options, logger);
         _instances = new CacheInstances(effects);
         _absences = new Absences(options, AbsenceEnded);
-        _catchUp = new CatchUp(effects, _instances, Memory, CaughtUp);
+        _cover = new WitnessCover(effects, options, _absences, Memory);
+        _catchUp = new CatchUp(effects, _instances, Memory, _cover.AskWhoIsAbsent, CaughtUp);
         _relay = new RemovalRelay(effects, _instances, Trust, options);
         _events = new EventTransport(effects, _instances, Memory, _absences, options, logger);
         Sender = new RemovalSender(effects, Memory, _events, logger);
@@ -69,6 +71,11 @@ internal sealed class CacheKeeper : Extension
 
     private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
 
+    /// <summary>An absence for which the witness vouches does not count.</summary>
+    private bool IsAnyAbsent => !_absences.IsEmpty && _cover.QuietUntil is null;
+
+    private bool MayMissInstances => IsAnyAbsent || (MayBeCutOff && _cover.QuietUntil is null);
+
     /// <summary>The host starts.</summary>
     public void Start()
     {
@@ -77,13 +84,23 @@ internal sealed class CacheKeeper : Extension
         Sender.Start();
     }
 
-    public void ClearIfExpired()
+    /// <summary>R21.2: drops a key if its time has come, or the whole memory if the key is null.</summary>
+    public void ExpireIfDue(string? key)
     {
-        Trust.Publish();
+        PublishTrust();
 
-        if (Trust.HasExpiredAt(Now.TimeOfDay.UtcTicks))
+        if (!Trust.IsDueAt(key, Now.TimeOfDay.UtcTicks))
+        {
+            return;
+        }
+
+        if (key is null)
         {
             Memory.Clear(ClearReason.Unconfirmed, $"{WhyUnconfirmed()} (MaxStaleTime)");
+        }
+        else
+        {
+            Memory.Expire(key);
         }
     }
 
@@ -175,10 +192,19 @@ internal sealed class CacheKeeper : Extension
     {
         var snapshot = _instances.Snapshot;
         PlanStep();
-        Trust.Publish();
+        Trust.Keys.Seed = (uint)snapshot.Identity.Generation ^ (uint)snapshot.Identity.EndPoint.Port;
+        Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor &= snapshot.Members.Count == 0;
+        _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
 
-        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, Trust.Now))
+        if (
+            _absences.Review(
+                snapshot,
+                () => _instances.Others.Count + _events.PeerCount + 1,
+                _cover,
+                Trust.Now
+            )
+        )
         {
             _catchUp.Require();
             Memory.Recover(_lastReturn);
@@ -195,11 +221,18 @@ internal sealed class CacheKeeper : Extension
 
         _events.Step(unconfirmed, Sender.IsReady);
         TakeConfirmation(unconfirmed);
+        PublishTrust();
         ReportTrust();
         Sender.ResendIfLost();
         _relay.DropOld();
         _catchUp.DropOld();
         _waits.CheckAll();
+    }
+
+    private void PublishTrust()
+    {
+        Trust.IsAnyAbsent = IsAnyAbsent;
+        Trust.Publish();
     }
 
     private void PlanStep()
@@ -222,7 +255,7 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
-        if (!Sender.IsReady || _catchUp.IsUnderWay || !_absences.IsEmpty || _events.IsInDoubt || MayBeCutOff)
+        if (!Sender.IsReady || _catchUp.IsUnderWay || _events.IsInDoubt || MayMissInstances)
         {
             return;
         }
@@ -232,11 +265,12 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
+        time = Math.Min(time, _cover.QuietUntil ?? time);
         _catchUp.IsDue |= time - Trust.ConfirmedAt > CacheInstances.StallTime.Ticks;
 
         if (_catchUp.IsDue)
         {
-            _catchUp.Begin(time);
+            _catchUp.Begin(time, _absences.Instances);
         }
         else
         {
@@ -251,7 +285,7 @@ internal sealed class CacheKeeper : Extension
         ReportTrust();
     }
 
-    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && _absences.IsEmpty);
+    private void ReportTrust() => _report.Update(isComplete: _catchUp.HasCaughtUp && !IsAnyAbsent);
 
     private string WhyUnconfirmed() =>
         View.Snapshot switch

@@ -2,14 +2,24 @@ using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
-/// <summary>Makes a new connection or member of a group wait until the peers send to its routes.</summary>
+/// <summary>
+/// Makes a new connection or member of a group wait until the peers send to its routes.
+/// <para>
+/// A silent peer is waited for only once. It is sent the start of a table that is never completed, which makes its copy unknown. After
+/// <see cref="HubPeers.TrustTime"/> it has either read that, or is so far behind that it trusts no copy. Either way it sends everything to
+/// this instance, until it asks for the table again.
+/// </para>
+/// </summary>
 internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers peers, Action<long> wakeAt)
 {
     // The margin covers clocks that run at different rates.
     private static readonly TimeSpan MaxWait = HubPeers.TrustTime * 1.05;
 
+    // A dismissal costs the transfer of the whole table, so a peer that is only a little late gets none.
+    private static readonly TimeSpan DismissAfter = TimeSpan.FromMilliseconds(500);
+
     // All waits are equally long, so the oldest expires first.
-    private readonly LinkedList<(long Deadline, TaskCompletionSource Ended)> _waits = [];
+    private readonly LinkedList<(long Deadline, Action Ended)> _waits = [];
     private bool _isStopped;
 
     /// <summary>Completes when every peer sends to the routes that this instance had at a version. Any thread may call it.</summary>
@@ -21,31 +31,12 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         }
 
         var ended = new TaskCompletionSource();
-        effects.Post(() => Begin(version, ended));
+        effects.Post(() => Confirm(version, () => effects.Defer(ended.SetResult)));
         return ended.Task;
     }
 
-    public void Expire()
-    {
-        while (_waits.First is { } oldest && (_isStopped || effects.Now.Ticks >= oldest.Value.Deadline))
-        {
-            End(oldest);
-        }
-
-        wakeAt(_waits.First?.Value.Deadline ?? MemberClock.Never);
-    }
-
-    /// <summary>No tick follows the stop, so nothing may wait for one.</summary>
-    public void Stop()
-    {
-        _isStopped = true;
-        Expire();
-    }
-
-    private HubPeer[] Lagging(ulong version) =>
-        Array.FindAll(peers.All, peer => !peer.Outage.IsActive && !peer.Rounds.HasConfirmed(version));
-
-    private void Begin(ulong version, TaskCompletionSource ended)
+    /// <summary>Does the same in a turn, and calls back in this one or a later one.</summary>
+    public void Confirm(ulong version, Action ended)
     {
         var lagging = Lagging(version);
         var missing = lagging.Length;
@@ -74,22 +65,104 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         }
     }
 
-    private void End(LinkedListNode<(long Deadline, TaskCompletionSource Ended)> wait)
+    public void Expire()
+    {
+        while (_waits.First is { } oldest && (_isStopped || effects.Now.Ticks >= oldest.Value.Deadline))
+        {
+            End(oldest);
+        }
+
+        wakeAt(_waits.First?.Value.Deadline ?? MemberClock.Never);
+    }
+
+    /// <summary>Dismisses the peers that have been silent for long enough, and ends the waits for those whose dismissal has taken effect.</summary>
+    public void ReviewSilent() => Array.ForEach(peers.All, Review);
+
+    /// <summary>No tick follows the stop, so nothing may wait for one.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        Expire();
+    }
+
+    private HubPeer[] Lagging(ulong version) =>
+        Array.FindAll(
+            peers.All,
+            peer =>
+                !peer.Outage.IsActive
+                && peer.Dismissal is not { HasTakenEffect: true }
+                && !peer.Rounds.HasConfirmed(version)
+        );
+
+    private void Review(HubPeer peer)
+    {
+        if (
+            peer.Dismissal is { EffectiveAt: { } effectiveAt, HasTakenEffect: false } dismissal
+            && IsOver(effectiveAt)
+        )
+        {
+            dismissal.HasTakenEffect = true;
+            peer.Rounds.ReleaseAll();
+        }
+        else if (
+            peer is { Dismissal: null, Rounds.SilentSince: { } since }
+            && IsOver(since + DismissAfter.Ticks)
+        )
+        {
+            Dismiss(peer);
+        }
+
+        bool IsOver(long time)
+        {
+            wakeAt(effects.Now.Ticks < time ? time : MemberClock.Never);
+            return effects.Now.Ticks >= time;
+        }
+    }
+
+    private void Dismiss(HubPeer peer)
+    {
+        var dismissal = new Dismissal();
+        var notice = HubFrameCodec.Write(new TablePart(Version: 0, Offset: 0, Total: 1, default));
+        peer.Dismissal = dismissal;
+        peer.Rounds.SilentSince = null;
+        effects.When(effects.Topic.SendAsync(peer.Identity, notice).AsTask(), Accepted);
+
+        void Accepted(Exception? failure)
+        {
+            if (failure is null)
+            {
+                dismissal.EffectiveAt = effects.Now.Ticks + MaxWait.Ticks;
+                Review(peer);
+            }
+            else if (peer.Dismissal == dismissal)
+            {
+                peer.Dismissal = null;
+            }
+        }
+    }
+
+    private void End(LinkedListNode<(long Deadline, Action Ended)> wait)
     {
         if (wait.List is not null)
         {
             _waits.Remove(wait);
-            effects.Defer(wait.Value.Ended.SetResult);
+            wait.Value.Ended();
         }
     }
 
-    private void Ask(HubPeer peer, ulong version, Action<bool> answered) =>
-        effects.Call(
-            peer.Identity,
-            HubFrameCodec.Write(new Confirmation(version)),
-            MaxWait,
-            end => answered(IsSettled(peer, end.Failure))
-        );
+    private void Ask(HubPeer peer, ulong version, Action<bool> answered)
+    {
+        peer.Rounds.SilentSince ??= effects.Now.Ticks;
+        Review(peer);
+        effects.Call(peer.Identity, HubFrameCodec.Write(new Confirmation(version)), MaxWait, Ended);
+
+        void Ended(CallEnd end)
+        {
+            var isSettled = IsSettled(peer, end.Failure);
+            peer.Rounds.SilentSince = isSettled ? null : peer.Rounds.SilentSince;
+            answered(isSettled);
+        }
+    }
 
     /// <summary>A peer that only refuses connections, as when its sidecar restarts, may still run and trust its copy. So it is waited for.</summary>
     private bool IsSettled(HubPeer peer, Exception? failure) =>

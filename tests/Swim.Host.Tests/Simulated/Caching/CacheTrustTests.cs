@@ -75,6 +75,7 @@ public sealed class CacheTrustTests : CacheTest
     [Fact]
     public void A_firewall_that_rejects_connections_is_no_sign_of_a_crash()
     {
+        Cluster.NeedTcp();
         var caches = Form(3);
         Cluster.Network.HasStreams = false;
         Read(8);
@@ -87,7 +88,7 @@ public sealed class CacheTrustTests : CacheTest
         caches[2].Process.Pause(100);
         Cluster.Network.HasStreams = true;
         Read(60);
-        Assert.Contains("cannot be heard", caches[0].Log.Entries(1)[^1].Message);
+        Assert.Contains("cannot be heard", caches[0].Backplane.Report().Doubt);
     }
 
     [Theory]
@@ -95,6 +96,7 @@ public sealed class CacheTrustTests : CacheTest
     [InlineData(true)]
     public void An_instance_whose_sidecar_dies_has_not_ended_whether_or_not_it_has_left(bool hasLeft)
     {
+        Cluster.NeedTcp();
         var caches = Form(3);
 
         if (hasLeft)
@@ -106,7 +108,7 @@ public sealed class CacheTrustTests : CacheTest
         caches[2].Machine.KillSidecar();
         Read(15);
         Assert.NotEqual(Fate.Ended, caches[0].Process.Messages.Logic.FateOf(caches[2].Machine.Identity));
-        Assert.NotEmpty(caches[0].Log.Entries(1));
+        Assert.NotEmpty(caches[0].Clearings);
     }
 
     [Fact]
@@ -155,7 +157,7 @@ public sealed class CacheTrustTests : CacheTest
             Cluster.Run(10);
             Assert.False(reader.Has(Price));
             Assert.Single(reader.Log.Entries(3));
-            Assert.Contains("cannot be heard", reader.Log.Entries(1)[^1].Message);
+            Assert.Contains("cannot be heard", reader.Backplane.Report().Doubt);
         }
 
         Cluster.Network.Heal();
@@ -232,7 +234,7 @@ public sealed class CacheTrustTests : CacheTest
     public void Removals_that_wait_unread_in_the_queue_do_not_count_as_confirmed()
     {
         var caches = Form(2);
-        caches[1].Process.Scheduler.StarvesWorkers = true;
+        caches[1].Process.Scheduler.StallsWorkers = true;
         caches[0].Memory.Remove(Price);
         Cluster.Run(10);
 
@@ -258,7 +260,7 @@ public sealed class CacheTrustTests : CacheTest
 
     [Theory]
     [InlineData(true, 0)]
-    [InlineData(false, 5)]
+    [InlineData(false, 6)]
     public void An_only_instance_trusts_its_memory_unless_its_seed_is_silent(bool isRefused, int clearings)
     {
         var seed = Cluster.Add();
@@ -280,7 +282,7 @@ public sealed class CacheTrustTests : CacheTest
                 Messaging = new() { BufferBytes = 256 << 10, QueueBytes = 256 << 10 },
             }
         );
-        caches[1].Process.Scheduler.StarvesWorkers = true;
+        caches[1].Process.Scheduler.StallsWorkers = true;
 
         for (var count = 0; count < 40; count++)
         {
@@ -289,7 +291,7 @@ public sealed class CacheTrustTests : CacheTest
         }
 
         caches[0].Memory.Remove(Price);
-        caches[1].Process.Scheduler.StarvesWorkers = false;
+        caches[1].Process.Scheduler.StallsWorkers = false;
         Cluster.Run(3);
         Assert.Equal(("Gap", ""), (ClearingsOf(caches[1]), ClearingsOf(caches[0])));
     }

@@ -24,6 +24,7 @@ internal sealed class KeyRingDay
     public KeyRingDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
+        SideFaults.Add(_cluster, randomSeed);
         _encrypted = randomSeed % 4 == 0 ? Defaults with { Keys = [_cluster.DrawKey()] } : null;
 
         // The seed has no key ring and never ends, so that all instances can meet again.
@@ -249,7 +250,8 @@ internal sealed class KeyRingDay
         _watches.Add(() =>
         {
             var isOver = lookup.IsCompletedSuccessfully || !ring.Process.IsRunning;
-            var limit = Math.Max(began, TimeSpan.FromTicks(ring.Process.PausedUntil).TotalSeconds) + 2.1;
+            var limit =
+                Math.Max(began, TimeSpan.FromTicks(ring.Process.Scheduler.HeldUpUntil).TotalSeconds) + 2.1;
             Assert.True(isOver || Now < limit, $"A request at {ring} waits for more than two seconds.");
             return isOver;
         });

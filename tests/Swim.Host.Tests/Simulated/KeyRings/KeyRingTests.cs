@@ -97,6 +97,7 @@ public sealed class KeyRingTests
     [Fact]
     public void A_failed_exchange_is_repeated_and_is_a_hint_while_it_keeps_failing()
     {
+        _cluster.NeedTcp();
         var (one, two) = Pair();
         two.Machine.KillSidecar();
         Await(one.Add(Keys(1)));
@@ -180,6 +181,7 @@ public sealed class KeyRingTests
     [Fact]
     public void An_instance_that_cannot_reach_another_makes_no_key_before_that_has_answered()
     {
+        _cluster.NeedTcp();
         var one = Start();
         _ = one.Add(Keys(1));
         one.Machine.RejectsTcp = true;
@@ -216,6 +218,21 @@ public sealed class KeyRingTests
         Assert.False(WarnsAtStop(tool));
         Assert.False(tool.HasLogged(KeysEnd));
         Assert.Equal(1, one.Replica.KeyCount);
+    }
+
+    [Fact]
+    public void A_starved_instance_saves_and_confirms_a_new_key()
+    {
+        using var folder = new Folder();
+        var one = Start();
+        var two = new VirtualKeyRing(_cluster, AddLocal(_cluster, one.Machine), directory: folder[""]);
+        _cluster.Run(3);
+        two.Process.Scheduler.IsPoolStarved = true;
+
+        var adding = one.Add(Keys(1));
+
+        _cluster.Within(0.1, () => adding.IsCompletedSuccessfully);
+        Assert.Single(Directory.GetFiles(folder[""], "*.xml"));
     }
 
     private VirtualKeyRing Start(params VirtualMachine[] seeds) => new(_cluster, AddLocal(_cluster, seeds));

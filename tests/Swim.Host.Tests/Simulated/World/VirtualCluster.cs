@@ -25,6 +25,12 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public double LookupSeconds { get; set; } = 0.002;
     public bool BlocksDatagrams { get; set; }
 
+    /// <summary>The witness of the processes that start from now on; null for none.</summary>
+    public VirtualDatabase? Database { get; set; }
+
+    /// <summary>Sees each segment that a machine sends, and says whether it leaves.</summary>
+    public Func<VirtualMachine, ChannelSegment, bool> CarriesSegment { get; set; } = (_, _) => true;
+
     /// <summary>Whether each step of the core runs under its checks.</summary>
     public bool ChecksSteps { get; init; }
 
@@ -76,6 +82,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         Run(2);
         return Running;
     }
+
+    /// <summary>No segment leaves, so channels need TCP, as those of release 698 do.</summary>
+    public void NeedTcp() => CarriesSegment = (_, _) => false;
 
     public void Split(params VirtualMachine[] side) =>
         Network.Split([
