@@ -5,28 +5,28 @@ open Expecto
 open Swim
 open Swim.Core
 
-let private config =
+let config =
     { Given.careful Given.refutable with
         PeriodicGossip = Given.every 200 3
         PeriodicAnnounceToDown = Given.every 65_000 2
     }
 
-let private withPeers addresses = Given.knowingWith config (List.map Given.alive addresses)
+let withPeers addresses = Given.knowingWith config (List.map Given.alive addresses)
 let private score (core: CheckedMember) = core.State.Health.Score
 
 /// The probe in progress gets no answer, and the next begins.
-let private failProbe (core: CheckedMember) =
+let failProbe (core: CheckedMember) =
     Given.indirectStage core |> ignore
     core.Fire(ProbeRandomMember core.State.Token)
 
-let private failProbes count core =
+let failProbes count core =
     [
         for _ in 1..count do
             yield! failProbe core
     ]
 
 /// A member in the first round of a roll call.
-let private calling addresses =
+let calling addresses =
     let core = withPeers addresses
     failProbes 2 core |> ignore
     core
@@ -120,7 +120,7 @@ let private callTests =
             failProbe core |> ignore
             Expect.isTrue (Protocol.hearsNoMember core.Rules core.State) "eight"
 
-        testCase "R14.7 one packet ends the roll call"
+        testCase "R14.7 one answer ends the roll call"
         <| fun () ->
             let core = calling [ 2..6 ]
             failProbes 3 core |> ignore
@@ -226,7 +226,8 @@ let private witnessTests =
             Expect.contains receivers witness.Address "a receiver"
             Expect.hasLength receivers 3 "in the place of another"
 
-        testCase "R14.8 a member that hears and is not heard gets poor health, until the witness answers"
+        testCase
+            "R14.8 a member whose probes fail although it is answered gets poor health, until the witness answers"
         <| fun () ->
             let core = calling [ 2..200 ]
             let witness = hearWitness core
@@ -307,7 +308,7 @@ let private reunionTests =
         testCase "R14.9 a member that was alone tells a few more for each that comes back"
         <| fun () ->
             let core = calling [ 2..9 ]
-            failProbes 4 core |> ignore
+            failProbes 12 core |> ignore
             Expect.hasLength (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) 3 "they can refute"
             Expect.isEmpty (Seen.sent MessageKind.TurnUndead (core.Step(comesBack 2))) "not for each packet"
 

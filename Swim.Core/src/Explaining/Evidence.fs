@@ -267,9 +267,10 @@ module Evidence =
         let isAlone state = isIdle state || Protocol.hearsNoMember rules state
 
         let isolation suspected =
-            let period = Sizing.probePeriod &rules.Config before.Health.Score
+            let period = before.ProbePeriod &rules.Config
 
             { about EvidenceKind.OwnIsolation (after.Self false) with
+                Witnesses = ValueOption.toList (RollCall.stillHeard before.RollCall)
                 Wanted = before.Members.ActiveCount
                 Allowed = suspected + period * float (before.SilentPeriods + 1)
             }

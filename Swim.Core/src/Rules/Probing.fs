@@ -90,7 +90,7 @@ module internal Probing =
 
                     step.Schedule(
                         ProbeRandomMember step.State.Token,
-                        Sizing.probePeriod &step.Rules.Config step.State.Health.Score
+                        step.State.ProbePeriod &step.Rules.Config
                     )
 
     /// R7.3: no direct answer came in time: asks a few helpers.
