@@ -260,6 +260,7 @@ type internal Concretion(transition: Value) =
                     HasOlderStranger = false
                     OpenSeat = idOrNone view?openSeat
                     WonSeats = ids view?wonSeats
+                    OlderOutOfReach = [||]
                     FactsOf = Func<int64, Facts> factsOf
                 }
             MayPoll = false

@@ -57,7 +57,7 @@ public sealed class RoomTests
             "Sharing",
         ],
         ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
-        ["Witness"] = ["Extending", "Member", "Options", "Wire"],
+        ["Witness"] = [.. BelowFeatures, "Extending"],
         ["Node"] =
         [
             "Diagnosis",

@@ -165,10 +165,10 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
 
         if askingSince.IsSome && not (step.HasLasted(askingSince, 3L * PollPeriod)) then
             Some Verdict.Asking
+        elif (runningElsewhere step poll).Length > 0 then
+            Some(Verdict.VotersCutOff(List.ofArray (runningElsewhere step poll)))
         elif isUnheard then
             Some Verdict.SeedsSilent
-        elif mayRunElsewhere step poll then
-            Some(Verdict.VotersCutOff(silent |> List.filter (fun voter -> step.Is(Facts.RenewsRow, voter))))
         else
             Some(Verdict.VotersSilent silent)
 

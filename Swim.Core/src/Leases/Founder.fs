@@ -145,15 +145,18 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     else
         None
 
-/// R24.3: whether the witness shows that at least half of the voters run, although they have not answered a poll.
-let mayRunElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+/// R24.3: the members that the witness shows to be running out of this one's reach, if they may hold the lease. A member that knows no
+/// voters, as after a restart, yields only to older ones, so that of several such members one continues.
+let runningElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
     let voters = step.Voters |> Array.filter (isGone step >> not)
 
     let running =
         voters
         |> Array.filter (fun voter -> (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
 
-    running.Length > 0 && 2 * running.Length >= voters.Length
+    if voters.Length = 0 then step.Surroundings.OlderOutOfReach
+    elif 2 * running.Length >= voters.Length then running
+    else [||]
 
 /// Notes what a poll shows about holders that this member cannot ask, or that others still hear.
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
@@ -165,13 +168,19 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 
     let isSilent (other: 'Id) : bool = (replyOf poll other).IsNone
 
-    if Array.exists isSilent (Array.append older lastHolder) || mayRunElsewhere step poll then
+    if
+        Array.exists isSilent (Array.append older lastHolder)
+        || (runningElsewhere step poll).Length > 0
+    then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
 
-    if
-        step.Is(Facts.HasWitness, step.Self)
-        && step.Voters |> Array.exists (fun voter -> isSilent voter && not (isGone step voter))
-    then
+    let isAnySilent =
+        if needsFirstElectorate step then
+            mayBeUnheard step
+        else
+            step.Voters |> Array.exists (fun voter -> isSilent voter && not (isGone step voter))
+
+    if isAnySilent && step.Is(Facts.HasWitness, step.Self) then
         step.Emit LeaseEffect.AskWhoRuns
 
     if isRefused step poll then

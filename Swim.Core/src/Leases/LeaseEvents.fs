@@ -48,6 +48,8 @@ type internal Surroundings<'Id> =
         /// R24.2: this member's seat that is still undecided, while it has a witness that works.
         OpenSeat: int64 option
         WonSeats: int64[]
+        /// R24.3: the processes that are older than this one and renew their rows, although they are not active.
+        OlderOutOfReach: 'Id[]
         FactsOf: Func<'Id, Facts>
     }
 

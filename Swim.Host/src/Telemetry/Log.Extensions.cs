@@ -18,4 +18,14 @@ internal static partial class Log
         "The feature {Name} has failed and has stopped. Restart the process"
     )]
     public static partial void ExtensionFailed(ILogger logger, Exception exception, string name);
+
+    [LoggerMessage(
+        77,
+        LogLevel.Information,
+        "Only half of the voters answer for some jobs or workers, and the witness has decided that this member may run them"
+    )]
+    public static partial void SeatWon(ILogger logger);
+
+    [LoggerMessage(78, LogLevel.Information, "This member can use its witness again")]
+    public static partial void WitnessIsBack(ILogger logger);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
@@ -51,11 +52,20 @@ internal sealed class MemberWitness
 
     /// <summary>Gives a member its witness, before that member starts.</summary>
     /// <exception cref="SwimMessageException">The member's offer has no room for the capability.</exception>
-    public static ExtensionDriver<WitnessKeeper> Attach(IMemberContext member, IWitnessTable table)
+    public static ExtensionDriver<WitnessKeeper> Attach(
+        IMemberContext member,
+        IWitnessTable table,
+        ILogger logger
+    )
     {
         var witness = Of(member);
         member.AddCapability(Capability);
-        var keeper = member.Attach(effects => new WitnessKeeper(effects, table, witness));
+        var keeper = member.Attach(effects => new WitnessKeeper(
+            effects,
+            table,
+            witness,
+            member.CreateLogger(logger)
+        ));
         witness._keeper = keeper;
         return keeper;
     }

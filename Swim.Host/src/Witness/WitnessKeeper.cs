@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
@@ -8,13 +9,11 @@ namespace Swim.Host;
 /// <param name="Table">The name of the table.</param>
 /// <param name="RenewedAt">When the row was last renewed; null if it never was.</param>
 /// <param name="StatementSeconds">How long that took.</param>
-/// <param name="TiesWon">The number of seats that this member has won.</param>
 /// <param name="Trouble">Why the witness does not work; null if it does.</param>
 internal sealed record WitnessReport(
     string Table,
     DateTimeOffset? RenewedAt,
     double? StatementSeconds,
-    int TiesWon,
     string? Trouble
 );
 
@@ -22,8 +21,12 @@ internal sealed record WitnessReport(
 /// R24.1: renews this member's row, asks for seats, and reads the other rows on request. It sends one statement at a time, so a slow database
 /// gets no more load.
 /// </summary>
-internal sealed class WitnessKeeper(IExtensionEffects effects, IWitnessTable table, MemberWitness witness)
-    : Extension(effects)
+internal sealed class WitnessKeeper(
+    IExtensionEffects effects,
+    IWitnessTable table,
+    MemberWitness witness,
+    ILogger logger
+) : Extension(effects)
 {
     public static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(2);
 
@@ -56,8 +59,7 @@ internal sealed class WitnessKeeper(IExtensionEffects effects, IWitnessTable tab
 
     private NodeIdentity Self => View.Snapshot!.Identity;
 
-    public WitnessReport Report() =>
-        new(table.Name, _renewedAt?.TimeOfDay, _statementSeconds, _requests.Won.Length, _trouble);
+    public WitnessReport Report() => new(table.Name, _renewedAt?.TimeOfDay, _statementSeconds, _trouble);
 
     public void Watch()
     {
@@ -225,16 +227,29 @@ internal sealed class WitnessKeeper(IExtensionEffects effects, IWitnessTable tab
 
         // A seat that is unknown for a moment stays, because each change makes all leases change their voters.
         var open = hasFailed ? null : _seat ?? witness.Seats.Open;
+
+        if (_requests.Won != witness.Seats.Won)
+        {
+            Log.SeatWon(logger);
+        }
+
         witness.Publish(new WitnessSeats(open, _requests.Won));
         witness.Rows = _rows.Conclusions;
 
         if (hasFailed == (_trouble is null))
         {
-            _trouble = hasFailed ? _error ?? "The database does not answer in time." : null;
+            _trouble = hasFailed
+                ? $"{_error?.TrimEnd('.') ?? "The database does not answer in time"}."
+                : null;
             var hint = hasFailed
                 ? $"This member cannot use its witness, the table {table.Name}, and keeps trying. Until then, jobs and caches work as they do without a witness. {_trouble}"
                 : null;
             Member.SetHint(SwimHintKind.WitnessFails, table.Name, hint);
+
+            if (!hasFailed)
+            {
+                Log.WitnessIsBack(logger);
+            }
         }
     }
 }

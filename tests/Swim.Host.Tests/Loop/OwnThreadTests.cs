@@ -31,17 +31,22 @@ public sealed class OwnThreadTests : NodeTests
     public void A_witness_renews_its_row_and_wins_a_seat_while_no_thread_of_the_pool_is_free()
     {
         using var folder = new Folder();
-        var source = Microsoft.Data.Sqlite.SqliteFactory.Instance.CreateDataSource($"Data Source={folder["witness.db"]};Pooling=False");
+        var source = Microsoft.Data.Sqlite.SqliteFactory.Instance.CreateDataSource(
+            $"Data Source={folder["witness.db"]};Pooling=False"
+        );
         using var table = new WitnessDatabase(source, "swim_witness");
         using var pool = new StarvedPool();
         var node = Cluster.Start(TestCluster.Options);
-        using var keeper = MemberWitness.Attach(node.Context, table);
+        using var keeper = MemberWitness.Attach(node.Context, table, new TestLog());
         var witness = MemberWitness.Of(node.Context);
         pool.Until(() => witness.Seats.Open is not null, "registered");
 
         var seat = witness.Seats.Open!.Value;
         witness.AskForSeat(node.Identity, seat);
-        pool.Until(() => witness.Seats.Won.Contains(seat) && witness.Seats.Open == seat + 1, "won and renewed");
+        pool.Until(
+            () => witness.Seats.Won.Contains(seat) && witness.Seats.Open == seat + 1,
+            "won and renewed"
+        );
     }
 
     [Theory]

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Host;
 
-/// <summary>The dashboard page of the witness: whether each member can use it.</summary>
+/// <summary>The dashboard page of the witness: whether each member can use it, and what it shows of the silent ones.</summary>
 internal sealed class WitnessPage : IDashboardPage
 {
     private static readonly PageColumn[] Columns =
@@ -17,12 +17,13 @@ internal sealed class WitnessPage : IDashboardPage
                 ["ok"] = PageTone.Good,
                 ["none"] = PageTone.Warning,
                 ["failing"] = PageTone.Bad,
+                ["cut-off"] = PageTone.Bad,
+                ["gone"] = PageTone.Warning,
             },
         },
         new("table", "Table"),
         new("renewedAt", "Renewed", PageColumnKind.Time),
         new("statementSeconds", "Took", PageColumnKind.Seconds),
-        new("tiesWon", "Ties won", PageColumnKind.Number),
         new("because", "Because", PageColumnKind.Detail),
     ];
 
@@ -60,13 +61,57 @@ internal sealed class WitnessPage : IDashboardPage
         return new(
             Keeper is null
                 ? null
-                : new PageContent("Witness", [new("members", "Members", Columns, all.ConvertAll(RowOf))])
+                : new PageContent(
+                    "Witness",
+                    [new("members", "Members", Columns, [.. all.Select(RowOf), .. SilentRows(snapshot)])]
+                )
                 {
                     Summary =
                         "The witness tells a lost machine from a partition, if all members of a job or a cache can use it.",
                     Troubles = failing.Count == 0 ? [] : [TroubleOf(failing)],
                 }
         );
+    }
+
+    /// <summary>The rows are read only on request, so the first look may not have them yet.</summary>
+    private IEnumerable<JsonObject> SilentRows(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var member = Keeper!.Member;
+        var witness = MemberWitness.Of(member);
+        var silent = snapshot
+            .MembershipState.Select(record => record.Identity)
+            .Where(identity => member.StateOf(identity) is { Standing: Standing.Silent, HasEnded: false })
+            .ToList();
+
+        if (silent.Count > 0)
+        {
+            witness.Watch();
+        }
+
+        foreach (var identity in silent)
+        {
+            var (status, because) = witness.Rows.GetValueOrDefault(identity) switch
+            {
+                { IsRenewed: true } => (
+                    "cut-off",
+                    "It does not answer, but renews its row, so it runs behind a partition."
+                ),
+                { QuietUntil: not null } => (
+                    "gone",
+                    "It does not answer, and its row has expired, so it has ended or has lost the database too."
+                ),
+                _ => (
+                    "silent",
+                    "It does not answer. If it has a row, that shows within ten seconds whether it runs."
+                ),
+            };
+            yield return new()
+            {
+                ["member"] = PageMember.Of(snapshot, identity).ToJson(),
+                ["status"] = status,
+                ["because"] = because,
+            };
+        }
     }
 
     /// <summary>One sentence stands for all members, because a database that is down fails for all.</summary>
@@ -93,7 +138,6 @@ internal sealed class WitnessPage : IDashboardPage
             ["table"] = one.State?.Table,
             ["renewedAt"] = one.State?.RenewedAt,
             ["statementSeconds"] = one.State?.StatementSeconds,
-            ["tiesWon"] = one.State?.TiesWon,
             ["because"] = one.State is null ? "It does not call AddDatabaseWitness." : one.State.Trouble,
         };
 }

@@ -5,7 +5,12 @@ namespace Swim.Caching;
 /// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
 /// <param name="options">The options of the cache.</param>
 /// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
-internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity> ended)
+/// <param name="returned">Is called with each instance that is back after that.</param>
+internal sealed class Absences(
+    ClusterCacheOptions options,
+    Action<NodeIdentity> ended,
+    Action<NodeIdentity> returned
+)
 {
     private const int MaxWrittenOff = 1024;
 
@@ -59,7 +64,7 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
             {
                 var isBack = IsBack(instance, snapshot);
                 var isOutwaited =
-                    IsOver(absence, isMinority, now) && (absence.HasLeft || !cover.IsRunning(instance));
+                    IsOver(absence, isMinority, now) && (absence.HasLeft || !cover.IsAnyRunning);
 
                 if (isBack || snapshot.IsRemoved(instance) || isOutwaited)
                 {
@@ -67,7 +72,7 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
                     ended(instance);
 
                     // An instance whose row has expired has removed nothing since the last clearing.
-                    _hasEnded |= isBack || cover.QuietUntil is null || cover.IsRunning(instance);
+                    _hasEnded |= isBack || cover.QuietUntil is null || cover.IsAnyRunning;
 
                     if (!isBack && !absence.HasLeft)
                     {
@@ -84,6 +89,7 @@ internal sealed class Absences(ClusterCacheOptions options, Action<NodeIdentity>
             if (IsBack(instance, snapshot))
             {
                 _hasEnded = true;
+                returned(instance);
             }
             else
             {

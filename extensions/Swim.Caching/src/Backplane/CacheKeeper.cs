@@ -37,7 +37,11 @@ internal sealed class CacheKeeper : Extension
         _logger = logger;
         Memory = new TrustedMemory(effects, options, logger);
         _instances = new CacheInstances(effects);
-        _absences = new Absences(options, AbsenceEnded);
+        _absences = new Absences(
+            options,
+            AbsenceEnded,
+            returned: instance => NoteReturn(instance, "is back")
+        );
         _cover = new WitnessCover(effects, options, _absences, Memory);
         _catchUp = new CatchUp(effects, _instances, Memory, _cover.AskWhoIsAbsent, CaughtUp);
         _relay = new RemovalRelay(effects, _instances, Trust, options);
@@ -293,7 +297,7 @@ internal sealed class CacheKeeper : Extension
             null => "its member has not started",
             _ when _isStopped => "its member has stopped",
             _ when !_absences.IsEmpty =>
-                $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be running",
+                $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",
             _ when MayBeCutOff => "this instance reaches no other member",
             _ when _events.IsInDoubt => "removals that travel as events may have been missed",
@@ -326,7 +330,9 @@ internal sealed class CacheKeeper : Extension
         _relay.AddGap(instance);
         _catchUp.NoteEnded(instance);
         _isSoleSurvivor = _instances.Snapshot.Members.Count == 0 && standing != Standing.Left;
-        _lastReturn =
-            $"{View.NameOf(instance)} {(isBack ? "is back" : "is now taken for gone")}, and its removals may have been missed";
+        NoteReturn(instance, isBack ? "is back" : "is now taken for gone");
     }
+
+    private void NoteReturn(NodeIdentity instance, string fate) =>
+        _lastReturn = $"{View.NameOf(instance)} {fate}, and its removals may have been missed";
 }

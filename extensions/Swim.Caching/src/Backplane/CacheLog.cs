@@ -21,7 +21,7 @@ internal static partial class CacheLog
     [LoggerMessage(
         4,
         LogLevel.Information,
-        "{Cache} gets all removals again, so new entries live as long as their options say"
+        "{Cache} misses no more removals, so new entries live as long as their options say"
     )]
     public static partial void Trusted(ILogger logger, string cache);
 

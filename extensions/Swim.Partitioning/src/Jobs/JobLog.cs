@@ -92,7 +92,7 @@ internal static partial class JobLog
     [LoggerMessage(
         17,
         LogLevel.Warning,
-        "The job {Job} continues with the {Count} members that this one reaches, after MaxPartitionTime. If the others still run, it runs twice"
+        "The job {Job} continues with the members that this one reaches, {Count} in all, after MaxPartitionTime. If the others still run, it runs twice"
     )]
     public static partial void ContinuesAlone(ILogger logger, string job, int count);
 

@@ -33,6 +33,7 @@ internal sealed class LeaseMembers
             hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
             _seats.Open is { } seat ? new(seat) : null,
             _seats.Won,
+            FindOlderOutOfReach(),
             FactsOf
         );
     }
@@ -42,7 +43,10 @@ internal sealed class LeaseMembers
     public Surroundings<NodeIdentity> Surroundings { get; }
 
     /// <summary>Whether the seats, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
-    public bool IsOutdated => _seats != _witness.Seats || _facts.Any(known => Read(known.Key) != known.Value);
+    public bool IsOutdated =>
+        _seats != _witness.Seats
+        || !FindOlderOutOfReach().SequenceEqual(Surroundings.OlderOutOfReach)
+        || _facts.Any(known => Read(known.Key) != known.Value);
 
     /// <summary>The active members that have the job and match its filter, the oldest first. Most leases share one array.</summary>
     public NodeIdentity[] CandidatesOf(LeaseSettings lease)
@@ -77,6 +81,15 @@ internal sealed class LeaseMembers
         ];
         return new Chosen(members, Array.ConvertAll(members, member => member.Identity));
     }
+
+    private NodeIdentity[] FindOlderOutOfReach() =>
+        [
+            .. from row in _witness.Rows
+            where row.Value.IsRenewed && row.Key.Generation < Snapshot.Identity.Generation
+            where Snapshot.StandingOf(row.Key) is Standing.Unknown or Standing.Silent
+            orderby row.Key.Generation
+            select row.Key,
+        ];
 
     private bool LacksMetadata(NodeIdentity member) => Snapshot.GetMetadata(member).InstanceId == Guid.Empty;
 

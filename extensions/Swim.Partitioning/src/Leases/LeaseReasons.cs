@@ -33,7 +33,7 @@ internal static class LeaseReasons
             ),
             Verdict.VotersCutOff { running: var running } => new(
                 null,
-                $"it may be running at {NamesOf([.. running], snapshot)}, which this member cannot reach. The witness shows that they are running, so it waits until they answer",
+                $"it may be running at {NamesOf([.. running], snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals",
                 IsStuck: true
             ),
             { IsSeedsSilent: true } => new(

@@ -47,7 +47,7 @@ internal static partial class WorkerLog
     [LoggerMessage(
         47,
         LogLevel.Warning,
-        "The workers {Worker} continue without a majority, with the {Count} members that this one reaches. If the others still run, a key can have two workers"
+        "The workers {Worker} continue without a majority, with the members that this one reaches, {Count} in all. If the others still run, a key can have two workers"
     )]
     public static partial void ContinuesAlone(ILogger logger, string worker, int count);
 

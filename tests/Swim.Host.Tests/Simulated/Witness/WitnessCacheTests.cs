@@ -24,6 +24,31 @@ public sealed class WitnessCacheTests : CacheTest
     }
 
     [Fact]
+    public async Task The_page_tells_a_lost_machine_from_one_behind_a_partition()
+    {
+        var all = Form(3);
+        Cluster.Network.Split([
+            [1],
+            [2],
+            [3],
+        ]);
+        all[2].Machine.Crash();
+        Read(30);
+        var witness = MemberWitness.Of(all[0].Process.Context);
+        var page = new WitnessPage
+        {
+            Keeper = Private.Read<ExtensionDriver<WitnessKeeper>>(witness, "_keeper"),
+        };
+
+        var content = await page.ReadAsync(new(all[0].Snapshot, Midnight, []), Deadline.Token);
+
+        Assert.Equal(
+            ["10.0.0.2:7946 cut-off", "10.0.0.3:7946 gone"],
+            content!.Tables[0].Rows.Select(row => $"{row["member"]!["endpoint"]} {row["status"]}").Order()
+        );
+    }
+
+    [Fact]
     public void R24_4_The_instance_that_replaces_a_lost_one_trusts_its_memory_too()
     {
         Lose(Form(3)[0]);
@@ -83,6 +108,18 @@ public sealed class WitnessCacheTests : CacheTest
         Read(40);
 
         AssertRemovalTakesEffect(newcomer, all[1]);
+    }
+
+    [Fact]
+    public void R24_4_A_removal_of_an_instance_that_has_restarted_behind_a_long_partition_takes_effect()
+    {
+        var all = Form(2);
+        Cluster.Split(all[1].Machine);
+        Read(30);
+        Caches.Add(new VirtualCache(Cluster, all[1].Machine, Options));
+        Read(200);
+
+        AssertRemovalTakesEffect(Caches[^1], all[0]);
     }
 
     [Fact]

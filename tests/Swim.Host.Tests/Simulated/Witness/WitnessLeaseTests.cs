@@ -19,6 +19,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Cluster.Run(200);
         Assert.Equal(2, Job.History.Count);
         Assert.Null(Job.History[1].CancelledAt);
+        Assert.Equal(1, Job.Holders[0].Logged(77));
     }
 
     [Theory]
@@ -62,6 +63,25 @@ public sealed class WitnessLeaseTests : LeasedCluster
 
         AssertFirstRunLasts();
         Assert.Contains("The witness shows", Cluster.Running[^1].Process.Job!.Lease.Status.Reason);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(0, 2)]
+    public void R24_3_A_process_that_restarts_behind_a_partition_does_not_continue_alone(
+        int restarted,
+        int runs
+    )
+    {
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        Cluster.Run(30);
+        all[restarted].Options = Defaults with { Seeds = [all[1 - restarted].Seed] };
+        all[restarted].Start();
+        Cluster.Run(400);
+
+        Assert.Equal(runs, Job.History.Count);
+        Assert.Equal([all[1 - restarted]], Job.Holders);
     }
 
     [Fact]
@@ -153,6 +173,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         _database.Heal();
         Cluster.Run(10);
         Assert.Null(all[0].Hint(SwimHintKind.WitnessFails));
+        Assert.Equal(1, all[0].Logged(78));
 
         Lose(all[0]);
         UntilRun(2, 24);

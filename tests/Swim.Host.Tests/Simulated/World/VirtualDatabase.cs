@@ -33,7 +33,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
     public Action? SeatTaken { get; set; }
 
     public void Attach(VirtualProcess process, VirtualMachine machine) =>
-        MemberWitness.Attach(process.Context, new Connection(this, process, machine));
+        MemberWitness.Attach(process.Context, new Connection(this, process, machine), process.Log);
 
     public void Heal()
     {
