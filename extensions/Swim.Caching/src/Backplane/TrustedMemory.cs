@@ -6,8 +6,8 @@ namespace Swim.Caching;
 /// <summary>The memory of a cache with its <see cref="Trust"/>. Every removal, clearing and confirmation passes through here, and is counted.</summary>
 internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptions options, ILogger logger)
 {
-    /// <summary>It is set before the member starts.</summary>
-    public ILocalCache Cache { get; set; } = null!;
+    /// <summary>A cache is made after its backplane, which may take its first turns meanwhile if the member already runs.</summary>
+    public ILocalCache Cache { get; set; } = new NoCache();
 
     public Trust Trust { get; } = new(options.MaxStaleTime, effects);
 
@@ -70,5 +70,12 @@ internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptio
             History.Cleared(new Clearing(effects.Now.TimeOfDay, PageDocument.WordOf(reason), why));
             CacheLog.Cleared(logger, effects.Topic.Name, why);
         }
+    }
+
+    private sealed class NoCache : ILocalCache
+    {
+        public void Apply(in Removal removal) { }
+
+        public bool Clear(ClearReason reason) => false;
     }
 }
