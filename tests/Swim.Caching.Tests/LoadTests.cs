@@ -166,6 +166,44 @@ public sealed class LoadTests
             isHybrid ? await only.GetAsync("a1", value) : only.Memory.GetOrCreate("a1", _ => value);
     }
 
+    /// <summary>R21.2: the member has not started, so nothing is confirmed. A price is the second at which it was loaded.</summary>
+    [Fact]
+    public async Task A_value_that_a_factory_takes_from_another_entry_expires_with_that_one()
+    {
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var setup = new Setup
+        {
+            MaxStaleTime = TimeSpan.FromSeconds(10),
+            Before = swim => swim.Services.AddSingleton<TimeProvider>(clock),
+        };
+        await using var only = new Instance(null, setup);
+
+        for (var second = 0; second < 40; second++)
+        {
+            for (var key = 0; key < 20; key++)
+            {
+                Assert.InRange(second - await PriceAsync(key, second), 0, 10);
+                Assert.InRange(second - await PageAsync(key, second), 0, 10);
+            }
+
+            clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        ValueTask<int> PriceAsync(int key, int second) =>
+            only.Cache.GetOrCreateAsync(
+                $"price:{key}",
+                _ => ValueTask.FromResult(second),
+                cancellationToken: Deadline.Token
+            );
+
+        ValueTask<int> PageAsync(int key, int second) =>
+            only.Cache.GetOrCreateAsync(
+                $"page:{key}",
+                _ => PriceAsync(key, second),
+                cancellationToken: Deadline.Token
+            );
+    }
+
     [Fact]
     public async Task A_hit_does_not_allocate()
     {

@@ -145,18 +145,16 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     else
         None
 
-/// R24.3: the members that the witness shows to be running out of this one's reach, if they may hold the lease. A member that knows no
-/// voters, as after a restart, yields only to older ones, so that of several such members one continues.
+/// R24.3: the members that the witness shows to be running out of this one's reach. Even one voter may hold the lease, because its
+/// side may have had a quorum and then shrunk. A member that knows no voters, as after a restart, yields only to older ones, so that of
+/// several such members one continues.
 let runningElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
-    let voters = step.Voters |> Array.filter (isGone step >> not)
-
-    let running =
-        voters
-        |> Array.filter (fun voter -> (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
-
-    if voters.Length = 0 then step.Surroundings.OlderOutOfReach
-    elif 2 * running.Length >= voters.Length then running
-    else [||]
+    if needsFirstElectorate step then
+        step.Surroundings.OlderOutOfReach
+    else
+        step.Voters
+        |> Array.filter (fun voter ->
+            not (isGone step voter) && (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
 
 /// Notes what a poll shows about holders that this member cannot ask, or that others still hear.
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
@@ -168,10 +166,7 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 
     let isSilent (other: 'Id) : bool = (replyOf poll other).IsNone
 
-    if
-        Array.exists isSilent (Array.append older lastHolder)
-        || (runningElsewhere step poll).Length > 0
-    then
+    if Array.exists isSilent (Array.append older lastHolder) then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
 
     let isAnySilent =
@@ -183,7 +178,7 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     if isAnySilent && step.Is(Facts.HasWitness, step.Self) then
         step.Emit LeaseEffect.AskWhoRuns
 
-    if isRefused step poll then
+    if isRefused step poll || (runningElsewhere step poll).Length > 0 then
         step.Pace <- { step.Pace with WaitingSince = Some step.Now }
 
 /// Whether this member has waited long enough for a quorum, and no member that it cannot ask may be the holder.

@@ -32,6 +32,9 @@ internal sealed class WitnessKeeper(
 
     // The witness counts as failed when statements have led to no renewal for this long.
     private const long FailureTime = 5 * TimeSpan.TicksPerSecond;
+
+    // A slower renewal does not count for that, because a holder needs up to four statements to win a seat before its lease ends.
+    private const long MaxRenewalTime = 1500 * TimeSpan.TicksPerMillisecond;
     private const long ReadPeriod = TimeSpan.TicksPerSecond;
     private const long RetryTime = TimeSpan.TicksPerSecond;
     private const long WatchTime = 5 * TimeSpan.TicksPerSecond;
@@ -96,7 +99,8 @@ internal sealed class WitnessKeeper(
 
         _requests.DropOld(Now.Ticks);
 
-        if (Now.Ticks >= _watchUntil && _rows.Conclusions.Count > 0)
+        // A statement may hang without end, and the last read must not speak for all that time.
+        if ((Now.Ticks >= _watchUntil || Now.Ticks >= _failsAt) && _rows.Conclusions.Count > 0)
         {
             _rows.Forget();
         }
@@ -178,7 +182,7 @@ internal sealed class WitnessKeeper(
         _renewAt = sentAt.Ticks + RenewPeriod.Ticks;
         _renewedAt = Now;
         _statementSeconds = TimeSpan.FromTicks(Now.Ticks - sentAt.Ticks).TotalSeconds;
-        _failsAt = null;
+        _failsAt = Now.Ticks - sentAt.Ticks <= MaxRenewalTime ? null : _failsAt;
         _error = null;
     }
 

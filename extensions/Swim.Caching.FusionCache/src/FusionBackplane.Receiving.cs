@@ -12,8 +12,6 @@ internal sealed partial class FusionBackplane
     private readonly long[] _tagTimestamps = new long[4096];
     private readonly Lock _tagLock = new();
 
-    public bool ExpiresByKey => _cache is { HasDistributedCache: false };
-
     public void Apply(in Removal removal)
     {
         if (
@@ -57,8 +55,6 @@ internal sealed partial class FusionBackplane
             }
         }
     }
-
-    public void Expire(string key) => _memory?.Drop(key);
 
     public bool Clear(ClearReason reason)
     {

@@ -34,7 +34,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
     public bool TryGetValue(object key, out object? value)
     {
         var name = (string)key;
-        ExpireIfDue(name);
+        backplane.ExpireIfDue(key: null);
 
         // The entry is dropped and not only hidden, because FusionCache also looks here for the entries that it must expire.
         if (_updates.ContainsKey(name) || (backplane.IsMemoryOff && !IsOnlyRecord(name)))
@@ -57,7 +57,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
     public ICacheEntry CreateEntry(object key)
     {
-        ExpireIfDue((string)key);
+        backplane.ExpireIfDue(key: null);
         return _guarded.CreateEntry((string)key, entry => !TryStore((string)key, entry));
     }
 
@@ -97,15 +97,6 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
     /// <summary>Without a second level, the memory has the only record that a tag was removed.</summary>
     private bool IsOnlyRecord(string key) => IsTag(key) && !HasSecondLevel();
-
-    /// <summary>The only record of a tag's removal must outlast the entries with that tag.</summary>
-    private void ExpireIfDue(string key)
-    {
-        if (!IsOnlyRecord(key))
-        {
-            backplane.ExpireIfDue(key);
-        }
-    }
 
     private bool TryStore(string key, ICacheEntry entry)
     {

@@ -22,6 +22,9 @@ internal sealed class Absences(
     // Whether an absence has ended, and the memory has not been cleared for that yet because others last.
     private bool _hasEnded;
 
+    // R24.4: when the witness has last shown an unheard process to be running.
+    private long _runningAt = long.MinValue;
+
     public bool IsEmpty => _absent.Count == 0;
 
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
@@ -58,15 +61,14 @@ internal sealed class Absences(
     {
         if (_absent.Count > 0)
         {
+            _runningAt = cover.IsAnyRunning ? now : _runningAt;
             var isMinority = present() < _absent.Values.Count(absence => !absence.HasLeft);
 
             foreach (var (instance, absence) in _absent)
             {
                 var isBack = IsBack(instance, snapshot);
-                var isOutwaited =
-                    IsOver(absence, isMinority, now) && (absence.HasLeft || !cover.IsAnyRunning);
 
-                if (isBack || snapshot.IsRemoved(instance) || isOutwaited)
+                if (isBack || snapshot.IsRemoved(instance) || IsOver(absence, isMinority, now))
                 {
                     _absent.Remove(instance);
                     ended(instance);
@@ -111,7 +113,7 @@ internal sealed class Absences(
             ? now - absence.Since >= Leaving.UsualTime.Ticks
             : !isMinority
                 && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
-                && now - absence.Since >= options.MaxPartitionTime.Ticks;
+                && now - Math.Max(absence.Since, _runningAt) >= options.MaxPartitionTime.Ticks;
 
     private void WriteOff(NodeIdentity instance)
     {

@@ -14,6 +14,8 @@ internal sealed class Backplane
 
     private readonly CacheKeeper _keeper;
     private readonly Trust _trust;
+    private readonly AsyncLocal<LoadScope?> _load = new();
+    private volatile bool _hasNestedLoads;
 
     /// <param name="member">The member, which need not have started. Until it has joined, the removals wait in its messenger.</param>
     /// <param name="topic">The name of its messages and events, and the tag of the members that have this cache.</param>
@@ -79,11 +81,14 @@ internal sealed class Backplane
 
         if (_trust.IsAnyAbsent || _trust.HasExpiredAt(timeOfDay))
         {
-            ExpireInDoubt(_keeper.Memory.Cache.ExpiresByKey ? key : null, timeOfDay);
+            ExpireInDoubt(key, timeOfDay);
         }
 
         return timeOfDay;
     }
+
+    /// <summary>The caller's flow loads a value from now on, until the scope ends.</summary>
+    public LoadScope BeginLoad() => _load.Value = new LoadScope(_load.Value);
 
     /// <summary>
     /// Sends removals that this instance has applied. It completes at once, unless many removals wait for room, or the options ask to wait
@@ -117,8 +122,19 @@ internal sealed class Backplane
         return turn.Extension.Report();
     }
 
+    /// <summary>
+    /// A value that is loaded from another entry is as old as that one, but would count as new. So keys cannot expire by themselves in a cache
+    /// whose loads read it.
+    /// </summary>
     private void ExpireInDoubt(string? key, long timeOfDay)
     {
+        if (LoadScope.Innermost(_load.Value) is not null)
+        {
+            _hasNestedLoads = true;
+        }
+
+        key = _keeper.Memory.Cache.ExpiresByKey && !_hasNestedLoads ? key : null;
+
         if (_trust.IsDueAt(key, timeOfDay))
         {
             using var turn = Driver.Enter();

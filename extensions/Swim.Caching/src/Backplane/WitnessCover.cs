@@ -21,12 +21,8 @@ internal sealed class WitnessCover(
     /// <summary>A removal that waits for all instances relies on the expiry of the memories that it cannot reach (R21.5).</summary>
     private bool IsUsed => _witness.IsPresent && !options.WaitForAllInstances;
 
-    /// <summary>Whether the row of any unheard process has not expired. That may be an absent instance's successor, after a restart behind a partition.</summary>
-    public bool IsAnyRunning =>
-        IsUsed
-        && _witness.Rows.Any(row =>
-            row.Value is not { IsRenewed: false, QuietUntil: not null } && IsUnheard(row.Key)
-        );
+    /// <summary>Whether any unheard process renews its row. That may be an absent instance's successor, after a restart behind a partition.</summary>
+    public bool IsAnyRunning => IsUsed && _witness.Rows.Any(row => row.Value.IsRenewed && IsUnheard(row.Key));
 
     /// <param name="isStalled">Whether confirmations are late. The reads begin then, so that a lost instance's row expires soon after it is Down.</param>
     public void Step(bool isStalled)

@@ -128,6 +128,9 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         {
             Ticket.HasLoaded = true;
             var load = new CacheOperation(Cache._backplane.Removals, ValueSource.Factory, Key, Tags);
+
+            // The scope needs no end, because Microsoft's cache runs each load in a flow of its own.
+            Cache._backplane.BeginLoad();
             var value = Factory(State, stop);
             CacheOperation.Current = load;
             return value;

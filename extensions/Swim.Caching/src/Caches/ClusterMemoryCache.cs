@@ -31,7 +31,14 @@ internal sealed class ClusterMemoryCache(Backplane backplane, MemoryCache memory
         // GetOrCreate loads the value between creating the entry and storing it.
         backplane.ExpireIfDue(name);
         var began = backplane.Removals.Now;
-        return _guarded.CreateEntry(name, _ => backplane.Removals.WasRemovedSince(began, name, tags: null));
+        var load = backplane.BeginLoad();
+        return _guarded.CreateEntry(name, IsOutdated);
+
+        bool IsOutdated(ICacheEntry entry)
+        {
+            load.End();
+            return backplane.Removals.WasRemovedSince(began, name, tags: null);
+        }
     }
 
     public void Remove(object key)

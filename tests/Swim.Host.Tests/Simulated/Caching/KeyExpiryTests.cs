@@ -13,7 +13,10 @@ public sealed class KeyExpiryTests : CacheTest
         var (one, other) = LoseOneOfThree();
         LoadAll(one);
         LoadAll(other, 1);
-        var loads = Enumerable.Range(0, 30).Select(_ => (One: LoadAll(one), Other: LoadAll(other, 1))).ToList();
+        var loads = Enumerable
+            .Range(0, 30)
+            .Select(_ => (One: LoadAll(one), Other: LoadAll(other, 1)))
+            .ToList();
 
         Assert.Equal(3 * Keys, loads.Sum(second => second.One.Count));
         Assert.All(loads, second => Assert.InRange(second.One.Count, Keys / 25, Keys / 5));
@@ -44,6 +47,29 @@ public sealed class KeyExpiryTests : CacheTest
 
         Assert.Equal("Unconfirmed Unconfirmed Unconfirmed", ClearingsOf(cache));
         Assert.Equal(0, cache.Expiries);
+    }
+
+    [Fact]
+    public void R21_2_A_value_that_is_loaded_from_another_entry_is_never_older_than_MaxStaleTime()
+    {
+        var (cache, _) = LoseOneOfThree();
+
+        for (var turn = 0; turn < 150; turn++)
+        {
+            foreach (var key in Enumerable.Range(0, 20))
+            {
+                Assert.InRange(Cluster.Seconds - PriceOf(key), 0, 10);
+                Assert.InRange(
+                    Cluster.Seconds - cache.Memory.GetOrCreate($"page:{key}", _ => PriceOf(key)),
+                    0,
+                    10
+                );
+            }
+
+            Cluster.Run(0.25);
+        }
+
+        double PriceOf(int key) => cache.Memory.GetOrCreate($"price:{key}", _ => Cluster.Seconds);
     }
 
     private (VirtualCache, VirtualCache) LoseOneOfThree()

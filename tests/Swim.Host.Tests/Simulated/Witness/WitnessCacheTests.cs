@@ -67,8 +67,12 @@ public sealed class WitnessCacheTests : CacheTest
         Read(30);
         Assert.All(all, one => Assert.True(IsTrusting(one)));
 
-        // Without a witness the majority would have given up waiting by now.
-        Read(200);
+        // Without a witness the majority would have given up waiting by now. A short outage of the database does not make it.
+        Read(170);
+        _database.IsDown = true;
+        Read(15);
+        _database.Heal();
+        Read(30);
         AssertRemovalTakesEffect(all[0], all[1]);
         AssertRemovalTakesEffect(all[2], all[0]);
         Read(15);

@@ -85,6 +85,49 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
+    public void R24_3_A_voter_waits_although_the_other_side_has_shrunk_and_the_witness_fails_briefly()
+    {
+        var all = Form(3);
+        Cluster.Split(all[2]);
+        Cluster.Run(40);
+        all[1].Process.Stop();
+        Cluster.Run(200);
+        _database.IsDown = true;
+        Cluster.Run(60);
+        _database.Heal();
+        Cluster.Run(200);
+
+        AssertFirstRunLasts();
+    }
+
+    [Fact]
+    public void R24_3_A_statement_that_hangs_does_not_keep_a_lost_voter_running()
+    {
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        Cluster.Run(40);
+        _database.TimeoutSeconds = 1000;
+        _database.IsDown = true;
+        all[0].Crash();
+
+        UntilRun(2, 130);
+    }
+
+    [Fact]
+    public void R24_1_A_witness_whose_statements_succeed_too_slowly_counts_as_failed()
+    {
+        var all = Form(2);
+        _database.TimeoutSeconds = 30;
+        _database.LeastSeconds = 1.75;
+        Cluster.Run(15);
+        Assert.Contains("in time", all[0].Hint(SwimHintKind.WitnessFails)!.Text);
+
+        Lose(all[1]);
+        Cluster.Run(60);
+        AssertFirstRunLasts();
+    }
+
+    [Fact]
     public void R24_2_A_holder_that_loses_the_other_and_the_witness_ends_its_run_before_the_other_begins()
     {
         var all = Form(2);

@@ -3,8 +3,6 @@ namespace Swim.Host.Tests.Simulated;
 /// <summary>The database of a virtual cluster with the table of the witness. A statement and its reply each take time, and can be lost.</summary>
 internal sealed class VirtualDatabase(VirtualCluster cluster)
 {
-    private const double TimeoutSeconds = 3;
-
     // The table before each recent write, for a failover.
     private readonly List<(double At, Dictionary<NodeIdentity, Row> Before)> _writes = [];
     private Dictionary<NodeIdentity, Row> _rows = [];
@@ -26,6 +24,11 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
     /// <summary>The longest time of a statement, and of its reply.</summary>
     public double Seconds { get; set; } = 0.002;
+
+    /// <summary>The time that each of the two takes besides that.</summary>
+    public double LeastSeconds { get; set; }
+
+    public double TimeoutSeconds { get; set; } = 3;
 
     public int Statements { get; private set; }
 
@@ -100,7 +103,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
         void Travel(Action arrive) =>
             cluster.After(
-                Seconds * cluster.Random.NextDouble(),
+                LeastSeconds + (Seconds * cluster.Random.NextDouble()),
                 () => (Serves(machine) ? arrive : null)?.Invoke()
             );
     }
