@@ -8,6 +8,8 @@ namespace Swim.Host.Tests.Simulated;
 /// </summary>
 internal sealed class KeyRingDay
 {
+    private const double StormSeconds = 60;
+
     private static readonly string[] Applications = ["Shop", "Admin"];
 
     private readonly VirtualCluster _cluster;
@@ -15,6 +17,7 @@ internal sealed class KeyRingDay
     private readonly List<VirtualKeyRing> _running = [];
     private readonly SwimNodeOptions? _encrypted;
     private readonly VirtualMachine _seed;
+    private readonly SideFaults _sideFaults;
 
     // Each returns true when it has nothing more to check.
     private readonly List<Func<bool>> _watches = [];
@@ -24,7 +27,9 @@ internal sealed class KeyRingDay
     public KeyRingDay(int randomSeed)
     {
         _cluster = new VirtualCluster(randomSeed);
-        SideFaults.Add(_cluster, randomSeed);
+
+        // A firewall that begins to drop an open connection holds messages up for six seconds, so that is a fault of the storm.
+        _sideFaults = SideFaults.Add(_cluster, randomSeed, dropsTcp: _ => Now < StormSeconds);
         _encrypted = randomSeed % 4 == 0 ? Defaults with { Keys = [_cluster.DrawKey()] } : null;
 
         // The seed has no key ring and never ends, so that all instances can meet again.
@@ -62,11 +67,12 @@ internal sealed class KeyRingDay
             Run(Random.NextDouble());
         }
 
-        Work(seconds: 60);
+        Work(StormSeconds);
         Run(Math.Max(0, _faultUntil - Now));
         Settle();
         _isCalm = true;
         Work(seconds: 25);
+        _sideFaults.End();
         Settle();
 
         var calls = _all.Sum(ring => ring.Calls);
