@@ -43,6 +43,9 @@ internal sealed class Absences(
 
     public bool Contains(NodeIdentity instance) => _absent.ContainsKey(instance);
 
+    public bool IsSilent(NodeIdentity instance) =>
+        _absent.TryGetValue(instance, out var absence) && !absence.HasLeft;
+
     /// <summary>The absent instances that have not left, and for how long each has been absent.</summary>
     public IEnumerable<(NodeIdentity, TimeSpan)> Silent(long now) =>
         _absent

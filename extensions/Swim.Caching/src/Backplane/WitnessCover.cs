@@ -10,8 +10,14 @@ internal sealed class WitnessCover(
     TrustedMemory memory
 )
 {
+    // An instance that has left renews its row while it finishes its requests, and a deployment must not prolong an absence by that.
+    private static readonly TimeSpan MaxStopTime = Leaving.UsualTime * 1.5;
+
     private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
     private readonly HashSet<NodeIdentity> _asked = [];
+
+    // Since when each unheard process has been seen to renew its row.
+    private Dictionary<NodeIdentity, long> _runningSince = [];
 
     /// <summary>No unheard instance has removed anything between the last clearing and this time; null unless that is known.</summary>
     public long? QuietUntil { get; private set; }
@@ -21,8 +27,9 @@ internal sealed class WitnessCover(
     /// <summary>A removal that waits for all instances relies on the expiry of the memories that it cannot reach (R21.5).</summary>
     private bool IsUsed => _witness.IsPresent && !options.WaitForAllInstances;
 
-    /// <summary>Whether any unheard process renews its row. That may be an absent instance's successor, after a restart behind a partition.</summary>
-    public bool IsAnyRunning => IsUsed && _witness.Rows.Any(row => row.Value.IsRenewed && IsUnheard(row.Key));
+    /// <summary>Whether an absent instance renews its row, or another process has long done so out of reach, as one that has replaced it does.</summary>
+    public bool IsAnyRunning =>
+        _runningSince.Any(one => absences.IsSilent(one.Key) || Trust.Now - one.Value > MaxStopTime.Ticks);
 
     /// <param name="isStalled">Whether confirmations are late. The reads begin then, so that a lost instance's row expires soon after it is Down.</param>
     public void Step(bool isStalled)
@@ -30,6 +37,13 @@ internal sealed class WitnessCover(
         if (IsUsed && (isStalled || !absences.IsEmpty))
         {
             _witness.Watch();
+        }
+
+        if (IsUsed)
+        {
+            _runningSince = _witness
+                .Rows.Where(row => row.Value.IsRenewed && IsUnheard(row.Key))
+                .ToDictionary(row => row.Key, row => _runningSince.GetValueOrDefault(row.Key, Trust.Now));
         }
 
         QuietUntil = IsUsed && !absences.IsEmpty ? Conclude(_witness.Rows) : null;

@@ -134,7 +134,7 @@ internal sealed class CacheDay
         }
 
         var began = Now;
-        var entry = cache.Memory.CreateEntry(key);
+        var entry = cache.BeginLoad(key);
         entry.Value = History.ValueOf(key);
         cache.Later(Store, Random.Next(10) == 0 ? 15 * Random.NextDouble() : 0);
 
@@ -254,6 +254,9 @@ internal sealed class CacheDay
 
         // An instance that has started in this very moment has not sent a packet yet.
         _startedInFault.UnionWith(_startedAt == Now ? [_caches[^1]] : []);
+
+        // Without TCP a join takes seconds, and the fault may catch an instance that knows only some of the others.
+        _startedInFault.UnionWith(Available.Where(cache => !_cluster.Network.HasStreams && !cache.IsReady));
         _cluster.Database?.Disturb(seconds, Tell);
         _faultUntil = Now + seconds;
         History.TroubleUntil = Math.Max(History.TroubleUntil, _faultUntil + RecoverySeconds);

@@ -28,7 +28,7 @@ public sealed class KeyExpiryTests : CacheTest
     public void R21_2_A_load_that_takes_longer_than_MaxStaleTime_is_not_served()
     {
         var (cache, _) = LoseOneOfThree();
-        var entry = cache.Memory.CreateEntry(Price).SetValue(1);
+        var entry = cache.BeginLoad(Price).SetValue(1);
         Cluster.Run(10);
         Assert.False(cache.Has(Price));
 

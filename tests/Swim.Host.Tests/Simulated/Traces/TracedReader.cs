@@ -92,7 +92,7 @@ internal sealed class TracedReader
 
         if (!isHit && !_isLoading)
         {
-            var entry = _cache.Memory.CreateEntry(TracedSenders.Key).SetValue(_senders.Value);
+            var entry = _cache.BeginLoad(TracedSenders.Key).SetValue(_senders.Value);
             _isLoading = true;
             Add("BeginLoad");
             _cache.Later(() => Store(entry), loadSeconds);

@@ -70,6 +70,14 @@ internal sealed class VirtualCache : ILocalCache
     /// <summary>The cached value, or else this one, which is then cached.</summary>
     public int Get(string key, int loaded) => Memory.GetOrCreate(key, _ => loaded);
 
+    /// <summary>Begins a load in a flow of its own, as another request would. Later reads of the test would otherwise count as part of it.</summary>
+    public ICacheEntry BeginLoad(string key)
+    {
+        ICacheEntry entry = null!;
+        ExecutionContext.Run(ExecutionContext.Capture()!, _ => entry = Memory.CreateEntry(key), null);
+        return entry;
+    }
+
     public bool Has(string key) => Memory.TryGetValue(key, out _);
 
     /// <summary>Removes a key, and waits for all instances.</summary>
