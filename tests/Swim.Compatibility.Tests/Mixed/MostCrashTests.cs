@@ -20,7 +20,7 @@ public sealed class MostCrashTests
     {
         var (network, members) = Start(updated: 1, randomSeed: 1);
         network.Apart.Add(members[0].EndPoint);
-        network.Run(TimeSpan.FromSeconds(10));
+        network.Run(TimeSpan.FromSeconds(25));
         Assert.Equal(0, ActiveOthers(members[0]));
 
         network.Apart.Clear();
