@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R24.1 to R24.3: a job whose members have a witness.</summary>
+/// <summary>R24.1, R24.2, R24.3 and R24.5: a job whose members have a witness.</summary>
 public sealed class WitnessLeaseTests : LeasedCluster
 {
     private readonly VirtualDatabase _database;
