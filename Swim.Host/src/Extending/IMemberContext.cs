@@ -34,6 +34,9 @@ internal interface IMemberContext
 
     HostStart HostStart { get; }
 
+    /// <summary>Takes the warnings about this member's set-up.</summary>
+    CheckBoard Checks { get; }
+
     /// <summary>Whether this is a test host, which must use no file of production.</summary>
     bool IsTestHost { get; }
 

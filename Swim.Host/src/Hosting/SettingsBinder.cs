@@ -36,6 +36,7 @@ internal static class SettingsBinder
         ["Streams"] = (from, to) => to.Streams = from.Switch() ?? to.Streams,
         ["RecordingPath"] = (from, to) => to.RecordingPath = from.Text()?.Trim(),
         ["RecordingMaxBytes"] = (from, to) => to.RecordingMaxBytes = from.Number<long>(),
+        ["AcknowledgedChecks"] = (from, to) => from.AddTo(to.AcknowledgedChecks, Setting.AtCommas),
         ["IgnoredSettings"] = (from, to) => from.AddTo(to.IgnoredSettings, Setting.AtCommas),
     };
 

@@ -48,7 +48,15 @@ public sealed class SwimOptions
     /// the member advertises the address from which this machine reaches the seeds, unless
     /// <see cref="Advertise"/> is set.
     /// </remarks>
-    public string Bind { get; set; } = "127.0.0.1:7946";
+    public string Bind
+    {
+        get;
+        set
+        {
+            IsBindSet = true;
+            field = value;
+        }
+    } = "127.0.0.1:7946";
 
     /// <summary>
     /// The endpoint at which other members reach this one, if it differs from <see cref="Bind"/>, for example
@@ -204,6 +212,12 @@ public sealed class SwimOptions
     /// member should ignore. Any other unknown name is logged as a warning.
     /// </summary>
     public IList<string> IgnoredSettings { get; } = [];
+
+    /// <inheritdoc cref="SwimNodeOptions.AcknowledgedChecks"/>
+    public IList<string> AcknowledgedChecks { get; } = [];
+
+    /// <summary>Whether <see cref="Bind"/> was set, if only to its default.</summary>
+    internal bool IsBindSet { get; private set; }
 
     /// <summary>Whether <see cref="Encryption"/> was set, if only to its default.</summary>
     internal bool WantsEncryption { get; set; }

@@ -33,6 +33,7 @@ internal static class SwimOptionsReading
             [
                 .. options.AllowedNetworks.SelectMany(AddressText.Entries).Select(Network).Distinct(),
             ],
+            AcknowledgedChecks = [.. options.AcknowledgedChecks],
             Keys = values.Keys,
             Signing = options.Signing,
             Name = options.Name,
@@ -56,7 +57,11 @@ internal static class SwimOptionsReading
         node = node.HasKeys && options.WantsEncryption ? node with { Encryption = options.Encryption } : node;
         node = values.Settle(options.ConfigureNode?.Invoke(node) ?? node, providers);
         var keepsBind = ReferenceEquals(node.BindEndPoint, values.Bind);
-        node = node with { IsPortOptional = keepsBind && AddressText.LacksPort(options.Bind) };
+        node = node with
+        {
+            IsPortOptional = keepsBind && AddressText.LacksPort(options.Bind),
+            HasDefaultBind = keepsBind && !options.IsBindSet,
+        };
         node.Validate();
         RequireOwnFiles(options, node, values.KeysFile);
         Require(

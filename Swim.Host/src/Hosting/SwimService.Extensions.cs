@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -25,7 +26,11 @@ internal sealed partial class SwimService
             name.Length == 0 ? null : name,
             (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>(),
             new ThreadScheduler()
-        );
+        )
+        {
+            IsDevelopment =
+                Isolation is not null || services.GetService<IHostEnvironment>()?.IsDevelopment() != false,
+        };
 
         lock (_creation)
         {

@@ -134,10 +134,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         var options = Settings = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
         var starter = services.GetKeyedService<NodeStarter>(name) ?? SwimNode.Start;
 
-        foreach (var problem in SettingsSource.Problems(services, name, options))
-        {
-            Log.DoubtfulSetting(Logger, problem.Message);
-        }
+        var doubts = SettingsSource.Problems(services, name, options).ConvertAll(problem => problem.Message);
 
         try
         {
@@ -145,7 +142,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
                 ? await find(cancellationToken).ConfigureAwait(false)
                 : null;
             SubscribeHandlers();
-            var prepared = Prepare(options, editor);
+            var prepared = Prepare(options, editor, doubts);
             Running = Isolation?.Cluster.Start(name, prepared, starter) ?? starter(prepared);
 
             foreach (var database in prepared.SeedProviders.OfType<DatabaseSeedProvider>())
@@ -158,6 +155,9 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         }
         catch (Exception exception)
         {
+            // A misspelled setting may be the reason.
+            Context.Checks.SetAll(ProductionCheck.DoubtfulSetting, doubts);
+            Context.Checks.Open([.. options.AcknowledgedChecks]);
             _started.TrySetException(exception);
             _context?.Stop();
             throw;
@@ -219,7 +219,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         [CallerMemberName] string call = ""
     ) => HostStart.Explain(_started.Task.WaitAsync(cancellationToken), call);
 
-    private SwimNodeOptions Prepare(SwimOptions options, TagEditor? editor)
+    private SwimNodeOptions Prepare(SwimOptions options, TagEditor? editor, List<string> doubts)
     {
         // A test host does not even create the providers, because their constructors may need production.
         var keyProvider = Isolation is null ? services.GetKeyedService<ISwimKeyProvider>(name) : null;
@@ -257,18 +257,12 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         // A secret that is missing looks like an empty list, which is no mistake.
         if (options.Report.NamesKeys && !node.HasKeys)
         {
-            Log.DoubtfulSetting(
-                Logger,
-                "Keys is empty, so packets are plain. Give it a key, or leave it out."
-            );
+            doubts.Add("Keys is empty, so packets are plain. Give it a key, or leave it out.");
         }
 
         if (node.Messaging != new MessagingOptions())
         {
-            Log.DoubtfulSetting(
-                Logger,
-                "Messaging has no effect in ConfigureNode. Set it with ConfigureMessaging."
-            );
+            doubts.Add("Messaging has no effect in ConfigureNode. Set it with ConfigureMessaging.");
         }
 
         return node with
@@ -277,6 +271,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             SeedProviders = _seedsFile is null ? [.. seeds] : [.. seeds, _seedsFile],
             QueryHandlers = handlers,
             Context = Context,
+            Warnings = [.. doubts, .. node.Warnings],
             LoggerFactory = services.GetService<ILoggerFactory>() ?? node.LoggerFactory,
             MeterFactory = node.MeterFactory ?? services.GetService<IMeterFactory>(),
             TimeProvider = services.GetService<TimeProvider>() ?? node.TimeProvider,

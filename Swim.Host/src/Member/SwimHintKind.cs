@@ -121,4 +121,12 @@ public enum SwimHintKind
 
     /// <summary>The local member cannot use the database table that is its witness.</summary>
     WitnessFails,
+
+    /// <summary>
+    /// A production check has found a risk in the local member's set-up. The text begins with the id of the check.
+    /// </summary>
+    CheckFailed,
+
+    /// <summary>No TCP connection to a member can be opened, although it answers over UDP.</summary>
+    TcpBlocked,
 }

@@ -15,6 +15,9 @@ internal sealed record MemberSetup(
     IScheduler Scheduler
 )
 {
+    /// <inheritdoc cref="CheckBoard.IsDevelopment"/>
+    public bool IsDevelopment { get; init; } = true;
+
     public static MemberSetup Of(SwimNodeOptions options, IScheduler scheduler) =>
         new(
             options.Messaging,
@@ -52,7 +55,16 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         HostStart = hostStart ?? new HostStart(() => setup.Logger);
         Meter = new MemberMeter(setup.Meters, setup.NodeName);
         Messenger = new NodeMessenger(setup, Meter, HostStart);
+        Checks = new CheckBoard(
+            _scheduler.Queue(setup.Logger),
+            (id, text) => SetHint(SwimHintKind.CheckFailed, id, text)
+        )
+        {
+            IsDevelopment = setup.IsDevelopment,
+        };
     }
+
+    public CheckBoard Checks { get; }
 
     public NodeMessenger Messenger { get; }
 
@@ -126,6 +138,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
             _extensions.All.ForEach(Introduce);
         }
 
+        Checks.GiveHints();
         HostStart.End();
         _started.TrySetResult();
     }

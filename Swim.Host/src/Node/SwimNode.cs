@@ -38,11 +38,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
         try
         {
-            foreach (var warning in options.WarningsAt(LocalEndPoint))
-            {
-                Log.DoubtfulSetting(options.Logger, warning);
-            }
-
+            MemberChecks.Run(options, LocalEndPoint, Context.Checks);
+            Context.Checks.Open(options.AcknowledgedChecks);
             var world = new Surroundings(
                 _loop,
                 clock,

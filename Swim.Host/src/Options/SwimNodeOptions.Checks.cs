@@ -18,6 +18,7 @@ public sealed partial record SwimNodeOptions
         RequireMetadata(Name, Tags, keyBytes: 0, nameof(Tags));
         RequireHandlers();
         RequireWireProtocol();
+        RequireNoNull(AcknowledgedChecks, nameof(AcknowledgedChecks));
         RequireNoNull(Seeds, nameof(Seeds));
         RequireNoNull(SeedProviders, nameof(SeedProviders));
 

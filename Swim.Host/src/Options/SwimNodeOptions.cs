@@ -308,6 +308,12 @@ public sealed partial record SwimNodeOptions
     /// </summary>
     public string? NodeName { get; init; }
 
+    /// <summary>
+    /// The ids of the production checks, such as <c>no-key</c>, whose findings are deliberate. They cause no
+    /// warning and no hint, and do not fail <c>swim doctor</c>.
+    /// </summary>
+    public IReadOnlyList<string> AcknowledgedChecks { get; init; } = [];
+
     /// <summary>Makes the file of a recording. Tests replace it to let the disk fail.</summary>
     internal Func<string, Stream> CreateRecording { get; init; } = RecordingWriter<NodeIdentity>.CreateFile;
 
@@ -331,6 +337,9 @@ public sealed partial record SwimNodeOptions
 
     /// <summary>Whether the user gave no port, so that the node takes a free one if that of <see cref="BindEndPoint"/> is taken.</summary>
     internal bool IsPortOptional { get; init; }
+
+    /// <summary>Whether a service has left the endpoint at its default, which only one machine reaches.</summary>
+    internal bool HasDefaultBind { get; init; }
 
     /// <summary>Warnings about the settings from which these options were made. The node logs them when it starts.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];

@@ -187,7 +187,11 @@ public sealed class OwnSettingsTests : IDisposable
         Assert.Equal(1 << 20, options.RecordingMaxBytes);
     }
 
-    private List<string> Warnings => _log.Entries(DoubtfulSetting).ConvertAll(entry => entry.Message);
+    private List<string> Warnings =>
+        [
+            .. _log.Entries(DoubtfulSetting)
+                .SelectMany(entry => entry.Message.Split(Environment.NewLine).SkipLast(1)),
+        ];
 
     private static async Task<string> RefusalOfAsync(TestHost host) =>
         (await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Deadline.Token))).Message;

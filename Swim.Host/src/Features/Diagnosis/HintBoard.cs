@@ -154,7 +154,8 @@ internal sealed class HintBoard(HostedMember member) : Feature
             case SwimHintKind.NoSeeds:
                 Log.BeginsCluster(member.Logger, text);
                 break;
-            // Events, jobs, files and the key ring have entries of their own in the log.
+            // Events, checks, channels, jobs, files and the key ring have entries of their own in the log.
+            case SwimHintKind.CheckFailed or SwimHintKind.TcpBlocked:
             case SwimHintKind.AddressConflict or SwimHintKind.LostLink:
             case SwimHintKind.JobWaits or SwimHintKind.NotSaved or SwimHintKind.BadKeys:
             case SwimHintKind.LoginsAtRisk:

@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>
+/// What the production checks of one member have found. The findings from before its start are logged in one entry, and later ones as they
+/// come. Each that is not acknowledged is also a hint. Any thread may use it.
+/// </summary>
+/// <param name="logger">The member's log.</param>
+/// <param name="setHint">Gives the hint of a check by its id, or withdraws it if the text is null.</param>
+internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint)
+{
+    private readonly Lock _lock = new();
+    private readonly OrderedDictionary<string, (string Text, Action? Log)> _findings = [];
+
+    // It is null until the member starts.
+    private IReadOnlyCollection<string>? _acknowledged;
+
+    /// <summary>Whether the member may be meant for one machine: its environment is Development, or it has none, or a test host runs it.</summary>
+    public bool IsDevelopment { get; init; } = true;
+
+    /// <summary>Reports what a check has found, or withdraws that if the text is null.</summary>
+    /// <param name="check">The check.</param>
+    /// <param name="text">Names the mistake and its cure.</param>
+    /// <param name="log">Writes the finding, if a release has given it a log entry of its own.</param>
+    public void Set(ProductionCheck check, string? text, Action? log = null)
+    {
+        using var scope = _lock.EnterScope();
+
+        if (text is null)
+        {
+            _findings.Remove(check.Id);
+            setHint(check.Id, null);
+            return;
+        }
+
+        var isNews = _findings.GetValueOrDefault(check.Id).Text != text;
+        _findings[check.Id] = (text, log);
+
+        if (isNews && _acknowledged is not null)
+        {
+            Write([check.Id]);
+            GiveHints();
+        }
+    }
+
+    /// <summary>Reports all that one check has found. Each text gets a line of the log entry.</summary>
+    public void SetAll(ProductionCheck check, IEnumerable<string> texts) =>
+        Set(check, string.Join('\n', texts.Select(PrintableText.Of)) is { Length: > 0 } lines ? lines : null);
+
+    /// <summary>Logs the findings so far, because the member starts or has failed to. Only the first call does so.</summary>
+    /// <param name="acknowledged">The ids of the checks whose findings are deliberate.</param>
+    public void Open(IReadOnlyCollection<string> acknowledged)
+    {
+        using var scope = _lock.EnterScope();
+
+        if (_acknowledged is null)
+        {
+            _acknowledged = acknowledged;
+            Write(_findings.Keys);
+        }
+    }
+
+    /// <summary>Gives a hint for each finding. A member takes hints only once it has started.</summary>
+    public void GiveHints()
+    {
+        using var scope = _lock.EnterScope();
+
+        foreach (var (id, finding) in _findings.Where(pair => !IsAcknowledged(pair.Key)))
+        {
+            setHint(id, $"{id}: {finding.Text.Replace('\n', ' ')}");
+        }
+    }
+
+    private bool IsAcknowledged(string id) =>
+        _acknowledged?.Contains(id, StringComparer.OrdinalIgnoreCase) == true;
+
+    private void Write(IEnumerable<string> ids)
+    {
+        var open = ids.Where(id => !IsAcknowledged(id)).ToList();
+        List<string> lines =
+        [
+            .. from id in open
+            where _findings[id].Log is null
+            from line in _findings[id].Text.Split('\n')
+            select PrintableText.Of($"{id}: {line}"),
+        ];
+
+        if (lines.Count > 0)
+        {
+            lines.Add("If a choice is deliberate, add the id before it to the setting AcknowledgedChecks.");
+            Log.DoubtfulSetting(logger, string.Join(Environment.NewLine, lines));
+        }
+
+        open.ForEach(id => _findings[id].Log?.Invoke());
+    }
+}
