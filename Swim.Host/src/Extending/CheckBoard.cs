@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>
-/// What the production checks of one member have found. The findings from before its start are logged in one entry, and later ones as they
+/// What the production checks of one member have found. The findings from before its start are logged together, and later ones as they
 /// come. Each that is not acknowledged is also a hint. Any thread may use it.
 /// </summary>
 /// <param name="logger">The member's log.</param>
@@ -44,9 +44,19 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
         }
     }
 
-    /// <summary>Reports all that one check has found. Each text gets a line of the log entry.</summary>
-    public void SetAll(ProductionCheck check, IEnumerable<string> texts) =>
-        Set(check, string.Join('\n', texts.Select(PrintableText.Of)) is { Length: > 0 } lines ? lines : null);
+    /// <summary>Reports the settings that are probably mistakes. Each gets a log entry of its own.</summary>
+    public void SetDoubtfulSettings(IReadOnlyCollection<string> texts)
+    {
+        Set(ProductionCheck.DoubtfulSetting, texts.Count > 0 ? string.Join(' ', texts) : null, WriteEach);
+
+        void WriteEach()
+        {
+            foreach (var text in texts)
+            {
+                Log.DoubtfulSetting(logger, text);
+            }
+        }
+    }
 
     /// <summary>Logs the findings so far, because the member starts or has failed to. Only the first call does so.</summary>
     /// <param name="acknowledged">The ids of the checks whose findings are deliberate.</param>
@@ -68,7 +78,7 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
 
         foreach (var (id, finding) in _findings.Where(pair => !IsAcknowledged(pair.Key)))
         {
-            setHint(id, $"{id}: {finding.Text.Replace('\n', ' ')}");
+            setHint(id, $"{id}: {finding.Text}");
         }
     }
 
@@ -77,21 +87,20 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
 
     private void Write(IEnumerable<string> ids)
     {
-        var open = ids.Where(id => !IsAcknowledged(id)).ToList();
-        List<string> lines =
-        [
-            .. from id in open
-            where _findings[id].Log is null
-            from line in _findings[id].Text.Split('\n')
-            select PrintableText.Of($"{id}: {line}"),
-        ];
-
-        if (lines.Count > 0)
+        foreach (var id in ids.Where(id => !IsAcknowledged(id)))
         {
-            lines.Add("If a choice is deliberate, add the id before it to the setting AcknowledgedChecks.");
-            Log.DoubtfulSetting(logger, string.Join(Environment.NewLine, lines));
-        }
+            var (text, log) = _findings[id];
 
-        open.ForEach(id => _findings[id].Log?.Invoke());
+            if (log is not null)
+            {
+                log();
+                continue;
+            }
+
+            Log.DoubtfulSetting(
+                logger,
+                $"{id}: {text} If this is deliberate, add {id} to the setting AcknowledgedChecks."
+            );
+        }
     }
 }

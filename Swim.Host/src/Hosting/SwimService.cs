@@ -156,7 +156,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         catch (Exception exception)
         {
             // A misspelled setting may be the reason.
-            Context.Checks.SetAll(ProductionCheck.DoubtfulSetting, doubts);
+            Context.Checks.SetDoubtfulSettings(doubts);
             Context.Checks.Open([.. options.AcknowledgedChecks]);
             _started.TrySetException(exception);
             _context?.Stop();

@@ -24,7 +24,7 @@ internal static class MemberChecks
             CheckDeployment(options, local, isReachable, board);
         }
 
-        board.SetAll(ProductionCheck.DoubtfulSetting, options.WarningsAt(local));
+        board.SetDoubtfulSettings([.. options.WarningsAt(local)]);
     }
 
     private static void CheckKeys(SwimNodeOptions options, IPEndPoint local, CheckBoard board)

@@ -187,11 +187,7 @@ public sealed class OwnSettingsTests : IDisposable
         Assert.Equal(1 << 20, options.RecordingMaxBytes);
     }
 
-    private List<string> Warnings =>
-        [
-            .. _log.Entries(DoubtfulSetting)
-                .SelectMany(entry => entry.Message.Split(Environment.NewLine).SkipLast(1)),
-        ];
+    private List<string> Warnings => _log.Entries(DoubtfulSetting).ConvertAll(entry => entry.Message);
 
     private static async Task<string> RefusalOfAsync(TestHost host) =>
         (await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Deadline.Token))).Message;
