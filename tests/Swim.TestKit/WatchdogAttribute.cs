@@ -31,7 +31,11 @@ public sealed class WatchdogAttribute : BeforeAfterTestAttribute
     private static void EndSuite()
     {
         // A debugging session and a search through many random seeds may take any time.
-        if (Debugger.IsAttached || Environment.GetEnvironmentVariable("SWIM_SEEDS") is not null)
+        if (
+            Debugger.IsAttached
+            || Environment.GetEnvironmentVariable("SWIM_SEEDS") is not null
+            || Environment.GetEnvironmentVariable("SWIM_FUZZ_SECONDS") is not null
+        )
         {
             return;
         }

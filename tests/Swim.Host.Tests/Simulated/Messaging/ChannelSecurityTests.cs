@@ -221,8 +221,8 @@ public sealed class ChannelSecurityTests : ChannelTest
 
         for (var round = 1; round <= 1000; round++)
         {
-            _ = new RawChannel(target, Damage(RawChannel.GreetingFor(target, 1)));
-            _ = MemberOffer.Parse(Encoding.UTF8.GetString(Damage([.. "v1 can=a%20b pub=c sub=d=12"u8])));
+            _ = new RawChannel(target, Damaged(RawChannel.GreetingFor(target, 1)));
+            _ = MemberOffer.Parse(Encoding.UTF8.GetString(Damaged([.. "v1 can=a%20b pub=c sub=d=12"u8])));
 
             // Some strangers return, with an epoch that is lower, the same or higher.
             var stranger = RawChannel.Open(target, (ulong)(round + random.Next(3)), (ulong)random.Next(1, 4));
@@ -235,8 +235,8 @@ public sealed class ChannelSecurityTests : ChannelTest
                     .ToArray();
                 stranger.Send(
                     random.Next(10) == 0
-                        ? Damage(RawChannel.FrameOf(records))
-                        : RawChannel.FrameOf(Damage(records))
+                        ? Damaged(RawChannel.FrameOf(records))
+                        : RawChannel.FrameOf(Damaged(records))
                 );
                 cluster.Run(random.Next(20) == 0 ? 1 : 0);
             }
@@ -249,27 +249,8 @@ public sealed class ChannelSecurityTests : ChannelTest
         members[0].Messages.Send(target.Identity, Topic, Payload(1));
         cluster.Within(1, () => subscription.Read.Any(message => message.Sender == members[0].Identity));
 
-        byte[] Damage(byte[] bytes)
-        {
-            for (var changes = random.Next(3); changes > 0; changes--)
-            {
-                bytes[random.Next(bytes.Length)] = cluster.Draw<byte>([
-                    0,
-                    1,
-                    127,
-                    128,
-                    255,
-                    (byte)random.Next(256),
-                ]);
-            }
-
-            return random.Next(8) switch
-            {
-                0 => bytes[..random.Next(1, bytes.Length)],
-                1 => [.. bytes, (byte)random.Next(256)],
-                _ => bytes,
-            };
-        }
+        byte[] Damaged(byte[] bytes) =>
+            Damage.Of(bytes, random, random.Next(3)) is [_, ..] changed ? changed : bytes;
     }
 }
 

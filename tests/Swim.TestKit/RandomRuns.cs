@@ -1,0 +1,73 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Swim.TestKit;
+
+/// <summary>
+/// Plays runs that a random seed determines. SWIM_SEED=n plays that one, SWIM_SEEDS=n those up to n, and SWIM_FUZZ_SECONDS=n further ones
+/// until the test has taken that long.
+/// </summary>
+public static class RandomRuns
+{
+    private const int MaxFailures = 10;
+
+    public static void Play(int first, int last, Action<int> run, [CallerMemberName] string test = "")
+    {
+        var failures = SeedsOf(first, last)
+            .Select(randomSeed => Describe(Record.Exception(() => run(randomSeed)), randomSeed, test))
+            .OfType<string>()
+            .Take(MaxFailures)
+            .ToList();
+        Assert.True(failures.Count == 0, string.Join('\n', failures));
+    }
+
+    /// <summary>The runs may share real members, so the first failure ends the test.</summary>
+    public static async Task PlayAsync(
+        int first,
+        int last,
+        Func<int, Task> run,
+        [CallerMemberName] string test = ""
+    )
+    {
+        foreach (var randomSeed in SeedsOf(first, last))
+        {
+            var failure = Describe(await Record.ExceptionAsync(() => run(randomSeed)), randomSeed, test);
+            Assert.True(failure is null, failure);
+        }
+    }
+
+    private static IEnumerable<int> SeedsOf(int first, int last)
+    {
+        if (Variable("SWIM_SEED") is { } only)
+        {
+            yield return only;
+            yield break;
+        }
+
+        var elapsed = Stopwatch.StartNew();
+        var seconds = Variable("SWIM_FUZZ_SECONDS") ?? 0;
+        var end = Variable("SWIM_SEEDS") ?? last;
+        var randomSeed = first;
+
+        while (randomSeed <= end || elapsed.Elapsed.TotalSeconds < seconds)
+        {
+            yield return randomSeed++;
+        }
+
+        if (seconds > 0)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine(
+                $"{randomSeed - first} random seeds were played."
+            );
+        }
+    }
+
+    private static string? Describe(Exception? failure, int randomSeed, string test) =>
+        failure is null
+            ? null
+            : $"{failure}\nAgain: SWIM_SEED={randomSeed} dotnet test tests/{Assembly.GetEntryAssembly()!.GetName().Name} --filter {test}";
+
+    private static int? Variable(string name) =>
+        int.TryParse(Environment.GetEnvironmentVariable(name), out var number) ? number : null;
+}
