@@ -35,10 +35,7 @@ internal sealed class ClientResults
             using var aborted = connection.Context.ConnectionAborted.Register(() =>
                 pending.Completion.TrySetResult(null)
             );
-            _ = connection.Write(
-                new SerializedHubMessage(forms),
-                LocalHub.SizeOf(forms, connection.Protocol) ?? 0
-            );
+            _ = connection.Write(new SharedMessage(forms), LocalHub.SizeOf(forms, connection.Protocol) ?? 0);
             return await pending.Completion.Task.WaitAsync(token).ConfigureAwait(false);
         }
         finally

@@ -10,19 +10,20 @@ internal sealed class HubBackplane
 {
     private readonly HubBackplaneTelemetry _telemetry;
     private readonly HubExtension _parts;
-    private readonly int _maxClientBacklogBytes;
 
     /// <summary>Attaches the backplane to a member, with which it starts and stops.</summary>
-    public HubBackplane(IMemberContext member, string topic, ILogger logger, int maxClientBacklogBytes)
+    public HubBackplane(IMemberContext member, string topic, ILogger logger, SwimSignalROptions options)
     {
         _telemetry = new HubBackplaneTelemetry(member, logger);
-        _maxClientBacklogBytes = maxClientBacklogBytes;
+        Backlogs = new ClientBacklogs(options, _telemetry);
         var use = new TopicUse(topic) { Publishes = true };
-        Driver = member.Attach(effects => new HubExtension(effects, _telemetry), use);
+        Driver = member.Attach(effects => new HubExtension(effects, Backlogs, _telemetry), use);
         _parts = Driver.Shared;
     }
 
     public ExtensionDriver<HubExtension> Driver { get; }
+
+    public ClientBacklogs Backlogs { get; }
 
     public LocalHub HubNamed(string name) => _parts.Hubs.GetOrAdd(name);
 
@@ -32,7 +33,7 @@ internal sealed class HubBackplane
     /// <summary>Completes when a message from any instance reaches the connection.</summary>
     public async Task ConnectAsync(LocalHub hub, HubConnectionContext context)
     {
-        var connection = new LocalConnection(context, _maxClientBacklogBytes, _telemetry);
+        var connection = new LocalConnection(context, Backlogs, _telemetry);
         context.Features.Set(connection);
         var version = hub.Add(connection);
         await WaitUntilReadyAsync().ConfigureAwait(false);

@@ -78,6 +78,14 @@ internal sealed class HubBackplaneTelemetry
         SignalRLog.ClientTooSlow(_logger, connectionId, limit);
     }
 
+    public void BacklogsFull(string connectionId, int messages, long limit)
+    {
+        if (CountAndMayLog("slow_client", messages))
+        {
+            SignalRLog.BacklogsFull(_logger, connectionId, limit);
+        }
+    }
+
     public void ProtocolMissing(string hub, string protocol)
     {
         if (CountAndMayLog("protocol"))

@@ -14,14 +14,14 @@ internal sealed class HubExtension : Extension
     private Task? _lastConfirmation;
     private bool _isExiting;
 
-    public HubExtension(IExtensionEffects effects, HubBackplaneTelemetry telemetry)
+    public HubExtension(IExtensionEffects effects, ClientBacklogs backlogs, HubBackplaneTelemetry telemetry)
         : base(effects)
     {
         _telemetry = telemetry;
         var routes = new OwnRoutes(change => effects.Publish(HubFrameCodec.Write(change)));
         Hubs = new LocalHubs(routes, telemetry);
         Peers = new HubPeers(Topic, Member.Clock);
-        Sender = new HubSender(Topic, Peers, telemetry, refused: () => effects.Post(Review));
+        Sender = new HubSender(Topic, Peers, backlogs, telemetry, refused: () => effects.Post(Review));
         Sender.HeldBack.Begin();
         Confirmations = new RouteConfirmations(effects, Peers, WakeAt);
         _finder = new PeerFinder(effects, Peers, Sender, WakeAt, introduced: AdvanceStart);

@@ -7,12 +7,21 @@ namespace Swim.Web.SignalR;
 /// <summary>Sends hub messages to the peers that have receivers for them. Any thread may use it, and it never waits for a turn.</summary>
 /// <param name="topic">All frames use this one name, which keeps them in their sender's order.</param>
 /// <param name="peers">The other instances.</param>
+/// <param name="backlogs">Slows a sender while too much waits for the clients of this instance.</param>
 /// <param name="telemetry">Counts messages and reports losses.</param>
 /// <param name="refused">Is called when a send has found that a peer is down.</param>
-internal sealed class HubSender(ITopic topic, HubPeers peers, HubBackplaneTelemetry telemetry, Action refused)
+internal sealed class HubSender(
+    ITopic topic,
+    HubPeers peers,
+    ClientBacklogs backlogs,
+    HubBackplaneTelemetry telemetry,
+    Action refused
+)
 {
+    private const int MaxHeldBackBytes = 16 << 20;
+
     /// <summary>The messages that were sent before this instance had joined. It is active until the start is over.</summary>
-    public FrameBuffer HeldBack { get; } = new(16 << 20);
+    public FrameBuffer HeldBack { get; } = new(MaxHeldBackBytes);
 
     /// <summary>Delivers a message at this instance and holds it back for the others. Returns false, and does nothing, once the start is over.</summary>
     /// <inheritdoc cref="SendAsync"/>
@@ -46,7 +55,7 @@ internal sealed class HubSender(ITopic topic, HubPeers peers, HubBackplaneTeleme
     /// <param name="protocols">The protocols that the hub supports.</param>
     /// <param name="address">The receivers. Its forms are not set yet.</param>
     /// <param name="message">The message, which is serialized before this method returns.</param>
-    /// <returns>Completes when the message is in the buffer for each instance that has a receiver.</returns>
+    /// <returns>Completes when the message is in the buffer for each instance that has a receiver, and the backlogs here have room.</returns>
     /// <exception cref="ArgumentException">The message is too long for another instance.</exception>
     public Task SendAsync(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message)
     {
@@ -54,8 +63,8 @@ internal sealed class HubSender(ITopic topic, HubPeers peers, HubBackplaneTeleme
         var targets = TargetsOf(address, isTrusted);
         var delivery = address with { Forms = Serialize(message, protocols, IsInUse) };
         var sent = SendToPeers(delivery, targets);
-        hub.Deliver(delivery);
-        return sent;
+        var room = hub.Deliver(delivery) is { } local ? backlogs.WaitForRoomAsync(local) : Task.CompletedTask;
+        return room.IsCompleted ? sent : Task.WhenAll(sent, room);
 
         bool IsInUse(IHubProtocol protocol)
         {

@@ -4,11 +4,11 @@ namespace Swim.Web.SignalR;
 
 /// <summary>
 /// A client that is connected to this instance. Writing to it never waits: while its transport is full, messages wait in a queue of its own,
-/// and it is disconnected when that exceeds the limit.
+/// and it is disconnected when that exceeds its limit, or all queues together exceed theirs.
 /// </summary>
 internal sealed class LocalConnection(
     HubConnectionContext context,
-    int maxBacklogBytes,
+    ClientBacklogs backlogs,
     HubBackplaneTelemetry telemetry
 )
 {
@@ -18,7 +18,7 @@ internal sealed class LocalConnection(
     private readonly Lock _lock = new();
 
     // It is null unless a write is pending.
-    private Queue<(SerializedHubMessage Message, int Bytes, TaskCompletionSource? Written)>? _backlog;
+    private Queue<(SharedMessage Message, int Bytes, TaskCompletionSource? Written)>? _backlog;
     private long _backlogBytes;
     private bool _isClosed;
 
@@ -28,6 +28,8 @@ internal sealed class LocalConnection(
 
     public string Protocol { get; } = context.Protocol.Name;
 
+    public long BacklogBytes => Volatile.Read(ref _backlogBytes);
+
     /// <summary>The audiences that it belongs to. The lock of its <see cref="LocalHub"/> guards them.</summary>
     public HashSet<Audience> Audiences { get; } = [];
 
@@ -35,7 +37,7 @@ internal sealed class LocalConnection(
     /// <param name="message">The message, which must have a form in the connection's protocol.</param>
     /// <param name="bytes">The size of the message.</param>
     /// <param name="isAwaited">Whether the caller wants to wait for the transport. If not, the returned task is complete.</param>
-    public Task Write(SerializedHubMessage message, int bytes, bool isAwaited = false)
+    public Task Write(SharedMessage message, int bytes, bool isAwaited = false)
     {
         TaskCompletionSource? written;
         Task? pending = null;
@@ -69,7 +71,11 @@ internal sealed class LocalConnection(
             }
         }
 
-        if (pending is not null)
+        if (pending is null)
+        {
+            backlogs.Enforce();
+        }
+        else
         {
             _ = DrainAsync(pending, written);
         }
@@ -84,24 +90,41 @@ internal sealed class LocalConnection(
         {
             _isClosed = true;
 
-            while (_backlog?.TryDequeue(out var entry) == true)
+            while (_backlog is { Count: > 0 })
             {
-                entry.Written?.SetResult();
+                TakeOldest().Written?.SetResult();
             }
         }
     }
 
-    private void Enqueue(SerializedHubMessage message, int bytes, TaskCompletionSource? written)
+    /// <summary>Ends the connection, unless it has caught up. Returns the number of messages that it has missed.</summary>
+    public int Disconnect()
+    {
+        lock (_lock)
+        {
+            var dropped = _backlog?.Count ?? 0;
+
+            if (dropped > 0)
+            {
+                Close();
+                context.Abort();
+            }
+
+            return dropped;
+        }
+    }
+
+    private void Enqueue(SharedMessage message, int bytes, TaskCompletionSource? written)
     {
         _backlog!.Enqueue((message, bytes, written));
         _backlogBytes += bytes;
+        backlogs.Hold(this, message);
 
         // One message may be longer than the limit.
-        if (_backlogBytes > maxBacklogBytes && _backlog.Count > 1)
+        if (_backlogBytes > backlogs.MaxClientBytes && _backlog.Count > 1)
         {
-            telemetry.ClientTooSlow(Id, _backlog.Count, maxBacklogBytes);
-            Close();
-            context.Abort();
+            telemetry.ClientTooSlow(Id, _backlog.Count, backlogs.MaxClientBytes);
+            Disconnect();
         }
     }
 
@@ -122,15 +145,22 @@ internal sealed class LocalConnection(
     {
         lock (_lock)
         {
-            if (_backlog!.TryDequeue(out var entry))
+            if (_backlog!.Count > 0)
             {
-                _backlogBytes -= entry.Bytes;
-                return (entry.Message, entry.Written);
+                return TakeOldest();
             }
 
             _backlog = null;
             return null;
         }
+    }
+
+    private (SerializedHubMessage Message, TaskCompletionSource? Written) TakeOldest()
+    {
+        var entry = _backlog!.Dequeue();
+        _backlogBytes -= entry.Bytes;
+        backlogs.Release(this, entry.Message, wasLast: _backlog.Count == 0);
+        return (entry.Message, entry.Written);
     }
 
     private async Task WriteToTransportAsync(SerializedHubMessage message)

@@ -88,10 +88,10 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
         }
     }
 
-    /// <summary>Writes a message to its receivers at this instance, without waiting for any.</summary>
-    public void Deliver(Delivery delivery)
+    /// <summary>Writes a message to its receivers at this instance, without waiting for any. Returns null if it has none.</summary>
+    public SharedMessage? Deliver(Delivery delivery)
     {
-        SerializedHubMessage? message = null;
+        SharedMessage? message = null;
         var excluded = delivery.Excluded;
         var excludedSet = excluded.Count > MaxSearched ? excluded.ToHashSet(StringComparer.Ordinal) : null;
 
@@ -114,12 +114,14 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
                         telemetry.ProtocolMissing(name, connection.Protocol);
                         break;
                     case > 0 and var size:
-                        message ??= new SerializedHubMessage(delivery.Forms);
+                        message ??= new SharedMessage(delivery.Forms);
                         _ = connection.Write(message, size);
                         break;
                 }
             }
         }
+
+        return message;
     }
 
     /// <summary>The length of a message's form in a protocol, or null if its sender lacks that protocol.</summary>

@@ -34,6 +34,13 @@ internal static partial class SignalRLog
     public static partial void ClientTooSlow(ILogger logger, string connectionId, int limit);
 
     [LoggerMessage(
+        220,
+        LogLevel.Warning,
+        "Connection {ConnectionId} was closed, because more than MaxTotalBacklogBytes ({Limit}) waited for all clients together, and it was furthest behind"
+    )]
+    public static partial void BacklogsFull(ILogger logger, string connectionId, long limit);
+
+    [LoggerMessage(
         205,
         LogLevel.Warning,
         "A client of {Hub} missed a message whose sender lacks the hub protocol {Protocol}. Add the same protocols to all instances"

@@ -88,9 +88,8 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
             );
         }
 
-        var message = new SerializedHubMessage(new InvocationMessage(methodName, args));
-        var size = message.GetSerializedMessage(connection.Context.Protocol).Length;
-        return connection.Write(message, size, isAwaited: true).WaitAsync(cancellationToken);
+        var message = new SharedMessage(new InvocationMessage(methodName, args), connection.Context.Protocol);
+        return connection.Write(message, message.Bytes, isAwaited: true).WaitAsync(cancellationToken);
     }
 
     public override Task SendConnectionsAsync(

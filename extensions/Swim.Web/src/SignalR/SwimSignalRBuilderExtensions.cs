@@ -109,7 +109,7 @@ public static class SwimSignalRBuilderExtensions
             services.GetMemberContext(cluster),
             topic,
             services.GetRequiredService<ILogger<HubBackplane>>(),
-            options.MaxClientBacklogBytes
+            options
         );
     }
 

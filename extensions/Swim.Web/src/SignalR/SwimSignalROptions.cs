@@ -8,6 +8,7 @@ public sealed class SwimSignalROptions
 {
     private const int MaxPlainNameLength = 60;
     private const int MinClientBacklogBytes = 64 << 10;
+    private const int DefaultClientBacklogBytes = 32 << 20;
 
     /// <summary>
     /// The name that groups instances: those with the same name share their hubs. The default is the host's
@@ -26,7 +27,22 @@ public sealed class SwimSignalROptions
     /// A client that falls further behind is disconnected, so that it neither delays other clients nor misses
     /// messages unnoticed.
     /// </remarks>
-    public int MaxClientBacklogBytes { get; set; } = 32 << 20;
+    public int MaxClientBacklogBytes { get; set; } = DefaultClientBacklogBytes;
+
+    /// <summary>
+    /// The maximum size of the messages that may be queued for all clients of this instance together, in bytes,
+    /// at least 64 KiB. Null, the default, means 80 MiB, or 2.5 times <see cref="MaxClientBacklogBytes"/> if
+    /// that is more.
+    /// </summary>
+    /// <remarks>
+    /// A message for several clients counts once. Beyond half of this limit, a send at this instance waits for
+    /// its slow receivers. At the limit, the clients that are furthest behind are disconnected.
+    /// </remarks>
+    public long? MaxTotalBacklogBytes { get; set; }
+
+    /// <summary>By default one slow client cannot fill half of it, and so makes no sender wait.</summary>
+    internal long TotalBacklogLimit =>
+        MaxTotalBacklogBytes ?? 5L * Math.Max(MaxClientBacklogBytes, DefaultClientBacklogBytes) / 2;
 
     /// <exception cref="ArgumentException">An option is out of bounds.</exception>
     internal void Validate()
@@ -42,6 +58,13 @@ public sealed class SwimSignalROptions
         {
             throw new ArgumentException(
                 $"MaxClientBacklogBytes must be at least {MinClientBacklogBytes}, but is {MaxClientBacklogBytes}."
+            );
+        }
+
+        if (MaxTotalBacklogBytes < MinClientBacklogBytes)
+        {
+            throw new ArgumentException(
+                $"MaxTotalBacklogBytes must be at least {MinClientBacklogBytes}, but is {MaxTotalBacklogBytes}."
             );
         }
     }

@@ -23,7 +23,7 @@ internal sealed class VirtualHub
         StartedAt = cluster.Seconds;
         _name = $"{machine.Number}@{StartedAt:0.0}";
         HubBackplane backplane = null!;
-        machine.Attach = process => backplane = new(process.Context, "signalr.day", process.Log, 1 << 20);
+        machine.Attach = process => backplane = new(process.Context, "signalr.day", process.Log, new());
         Process = machine.Start().Process;
         Backplane = backplane;
         Manager = new(
@@ -61,7 +61,7 @@ internal sealed class VirtualHub
             throw new NotSupportedException();
     }
 
-    /// <summary>A message is only the name of its method.</summary>
+    /// <summary>A message is only the name of its method, and a completion is empty.</summary>
     private sealed class PlainProtocol(string name) : IHubProtocol
     {
         public string Name => name;
@@ -69,7 +69,7 @@ internal sealed class VirtualHub
         public TransferFormat TransferFormat => TransferFormat.Text;
 
         public ReadOnlyMemory<byte> GetMessageBytes(HubMessage message) =>
-            Encoding.UTF8.GetBytes(((InvocationMessage)message).Target);
+            Encoding.UTF8.GetBytes((message as InvocationMessage)?.Target ?? "");
 
         public bool IsVersionSupported(int version) => true;
 
