@@ -61,11 +61,10 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
             Log.MessagesMissed(messenger.Logger, message.Name, message.Sender, count);
         }
 
-        var isCall = message.Kind == SwimMessageKind.Call;
         using var span =
             message.IsMark || NodeMessenger.IsReserved(message.Name)
                 ? null
-                : MessageTelemetry.StartProcessing(message.Name, isCall, message.TraceContext);
+                : MessageTracing.StartProcessing(messenger.Telemetry, message);
         long? began =
             messenger.Telemetry.MeasuresTime && !message.IsMark ? messenger.Clock.GetTimestamp() : null;
         Exception? failure = null;

@@ -49,7 +49,7 @@ internal sealed partial class NodeMessenger
 
         void Measure()
         {
-            Count(message.Kind, name, began, span, transmission.Failure);
+            Count(message.Kind, name, transmission.Receiver, began, span, transmission.Failure);
 
             // The end of a span runs the application's exporters.
             if (span is not null)

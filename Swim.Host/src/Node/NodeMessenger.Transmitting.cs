@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace Swim.Host;
 
@@ -9,14 +8,6 @@ internal sealed partial class NodeMessenger
     private static readonly TimeSpan ResolvePause = TimeSpan.FromMilliseconds(50);
 
     private ulong _lastCallId;
-
-    private static TraceHeaders CurrentTrace() =>
-        Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id, TraceStateString: var state }
-            ? new(
-                id,
-                state is not null && Encoding.UTF8.GetByteCount(state) <= TraceHeaders.MaxSize ? state : ""
-            )
-            : TraceHeaders.None;
 
     /// <summary>It checks no argument.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> TransmitAsync(
@@ -30,12 +21,13 @@ internal sealed partial class NodeMessenger
     {
         using var span = StartSpan(kind, name);
         long? began = Telemetry.MeasuresTime ? Clock.GetTimestamp() : null;
+        Transmission? transmission = null;
         Exception? failure = null;
 
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var transmission = Prepare(kind, target, name, payload);
+            transmission = Prepare(kind, target, name, payload);
             var ending = target.Resolver is { } resolver
                 ? TransmitToChosenAsync(resolver, transmission, timeout, cancellationToken)
                 : TransmitOnceAsync(transmission, timeout, cancellationToken);
@@ -48,7 +40,7 @@ internal sealed partial class NodeMessenger
         }
         finally
         {
-            Count(kind, name, began, span, failure);
+            Count(kind, name, transmission?.Receiver, began, span, failure);
         }
     }
 
@@ -73,12 +65,26 @@ internal sealed partial class NodeMessenger
     )
     {
         var callId = kind == RecordKind.Call ? Interlocked.Increment(ref _lastCallId) : 0;
-        var record = ChannelRecords.Message(kind, callId, name, CurrentTrace(), payload.Span);
-        return new Transmission(kind, target, name, callId, record);
+        var trace = MessageTracing.Current(withBaggage: !IsReserved(name));
+        var record = ChannelRecords.Message(kind, callId, name, trace, payload.Span);
+        return new Transmission(kind, target, name, callId, record)
+        {
+            Baggage = ChannelRecords.Baggage(trace),
+        };
     }
 
-    private void Count(RecordKind kind, string name, long? began, Activity? span, Exception? failure)
+    private void Count(
+        RecordKind kind,
+        string name,
+        NodeIdentity? receiver,
+        long? began,
+        Activity? span,
+        Exception? failure
+    )
     {
+        var server = kind == RecordKind.Published ? Telemetry.Self : receiver;
+        MessageTelemetry.SetServer(span, server);
+
         if (failure is not null)
         {
             span?.SetStatus(ActivityStatusCode.Error, failure.Message)
@@ -86,7 +92,7 @@ internal sealed partial class NodeMessenger
         }
 
         var duration = began is { } at ? Clock.GetElapsedTime(at) : default;
-        Telemetry.Sent(OperationOf(kind), name, ErrorType(failure), duration);
+        Telemetry.Sent(OperationOf(kind), name, server, ErrorType(failure), duration);
     }
 
     private async ValueTask<ReadOnlyMemory<byte>> TransmitOnceAsync(
@@ -121,6 +127,7 @@ internal sealed partial class NodeMessenger
         {
             var member = await ResolveAsync(resolver, unaddressed.Name, TimeLeft(), cancellationToken)
                 .ConfigureAwait(false);
+            unaddressed.Receiver = member;
 
             try
             {

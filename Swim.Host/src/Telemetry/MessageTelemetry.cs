@@ -23,10 +23,18 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
 {
     private const string NameAttribute = "messaging.destination.name";
     private const string ErrorAttribute = "error.type";
+    private const string AddressAttribute = "server.address";
+    private const string PortAttribute = "server.port";
 
     private readonly SwimMeter _meter = member.Shared;
     private readonly MemberTags _node = member.Tags();
     private ChannelGauges? _gauges;
+
+    // It is boxed, so that no thread reads half of an identity.
+    private volatile object? _self;
+
+    /// <summary>This member, which is the server of what it publishes and of what it receives; null until it has started.</summary>
+    public NodeIdentity? Self => (NodeIdentity?)_self;
 
     /// <summary>Whether <see cref="Sent"/> and <see cref="Processed"/> need a duration.</summary>
     public bool MeasuresTime => Instruments.OperationDuration.Enabled || Instruments.ProcessDuration.Enabled;
@@ -39,6 +47,8 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
     public void Observe(Func<long> connections, Func<long> bufferedBytes) =>
         Instruments.Add(_gauges = new ChannelGauges(_node, connections, bufferedBytes));
 
+    public void Begin(NodeIdentity self) => _self = self;
+
     public void Dispose() => Instruments.Remove(_gauges);
 
     /// <summary>Starts the span of a send, a publish or a call.</summary>
@@ -46,11 +56,25 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
         Start(operation, "send", name, isCall ? ActivityKind.Client : ActivityKind.Producer, default);
 
     /// <summary>Starts the span of a handler, as a child of the sender's span.</summary>
-    public static Activity? StartProcessing(string name, bool isCall, ActivityContext sender) =>
-        Start("process", "process", name, isCall ? ActivityKind.Server : ActivityKind.Consumer, sender);
+    public Activity? StartProcessing(string name, bool isCall, ActivityContext sender)
+    {
+        var kind = isCall ? ActivityKind.Server : ActivityKind.Consumer;
+        var span = Start("process", "process", name, kind, sender);
+        SetServer(span, Self);
+        return span;
+    }
+
+    /// <summary>Names the member that has received a message. A sender knows that only at the end, because a name or a resolver may choose it.</summary>
+    public static void SetServer(Activity? span, NodeIdentity? server)
+    {
+        if (span is { IsAllDataRequested: true } && server?.EndPoint is { } endPoint)
+        {
+            span.SetTag(AddressAttribute, $"{endPoint.Address}").SetTag(PortAttribute, endPoint.Port);
+        }
+    }
 
     /// <summary>A send, a publish or a call has ended.</summary>
-    public void Sent(string operation, string name, string? error, TimeSpan duration)
+    public void Sent(string operation, string name, NodeIdentity? server, string? error, TimeSpan duration)
     {
         Counts.Sent(name);
 
@@ -61,7 +85,7 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
 
         if (Instruments.Sent.Enabled || Instruments.OperationDuration.Enabled)
         {
-            var tags = Tags(operation, name, error);
+            var tags = Tags(operation, "send", name, server, error);
             Instruments.Sent.Add(1, tags);
             Instruments.OperationDuration.Record(duration.TotalSeconds, tags);
         }
@@ -74,7 +98,7 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
 
         if (Instruments.Consumed.Enabled)
         {
-            Instruments.Consumed.Add(1, Tags("receive", name, null));
+            Instruments.Consumed.Add(1, Tags("receive", "receive", name, Self, null));
         }
     }
 
@@ -82,7 +106,10 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
     {
         if (Instruments.ProcessDuration.Enabled)
         {
-            Instruments.ProcessDuration.Record(duration.TotalSeconds, Tags("process", name, error));
+            Instruments.ProcessDuration.Record(
+                duration.TotalSeconds,
+                Tags("process", "process", name, Self, error)
+            );
         }
     }
 
@@ -137,14 +164,25 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
         return Tracing.Source.StartActivity($"{operation} {name}", kind, parent, tags);
     }
 
-    private TagList Tags(string operation, string name, string? error)
+    private TagList Tags(string operation, string type, string name, NodeIdentity? server, string? error)
     {
         var tags = new TagList(_node.All)
         {
             { "messaging.system", "swim" },
             { "messaging.operation.name", operation },
+            { "messaging.operation.type", type },
             { NameAttribute, name },
         };
+
+        // Swim's own calls go to every member, so each would add series for all others.
+        if (
+            !name.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
+            && server?.EndPoint is { } endPoint
+        )
+        {
+            tags.Add(AddressAttribute, $"{endPoint.Address}");
+            tags.Add(PortAttribute, endPoint.Port);
+        }
 
         if (error is not null)
         {

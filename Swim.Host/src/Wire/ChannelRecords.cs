@@ -36,7 +36,13 @@ internal readonly record struct TraceHeaders(string Parent, string State)
     /// <summary>The most bytes of each text, which is what the W3C asks to pass on.</summary>
     public const int MaxSize = 512;
 
+    /// <summary>The most bytes of the baggage, which is also what the W3C asks to pass on.</summary>
+    public const int MaxBaggageSize = 8192;
+
     public static TraceHeaders None => new("", "");
+
+    /// <summary>The header <c>baggage</c>. It travels in a record of its own, before the message.</summary>
+    public string Baggage { get; init; } = "";
 }
 
 /// <summary>Writes the records of a channel. <c>spec/wire-format.md</c> describes them byte by byte.</summary>
@@ -89,6 +95,26 @@ internal static class ChannelRecords
         var writer = new Writer(kind, (isCall ? sizeof(ulong) : 0) + texts + payload.Length);
         writer = isCall ? writer.Number(callId) : writer;
         return writer.Text(name).Text(trace.Parent).Text(trace.State).Raw(payload).Bytes;
+    }
+
+    /// <summary>The record that precedes a message with baggage; empty for none. It is a Nothing record, whose body earlier releases ignore.</summary>
+    public static byte[] Baggage(TraceHeaders trace) =>
+        trace.Baggage is ""
+            ? []
+            : new Writer(RecordKind.Nothing, SizeOf(trace.Parent) + SizeOf(trace.Baggage))
+                .Text(trace.Parent)
+                .Text(trace.Baggage)
+                .Bytes;
+
+    /// <summary>Reads the body of a Nothing record. Returns null if it has no baggage that is within bounds.</summary>
+    public static TraceHeaders? ReadBaggage(ReadOnlySpan<byte> body)
+    {
+        var reader = new ContentReader(body);
+        var trace = new TraceHeaders(reader.ReadText(), "") { Baggage = reader.ReadText() };
+        var fits =
+            trace.Parent.Length <= TraceHeaders.MaxSize
+            && trace.Baggage.Length <= TraceHeaders.MaxBaggageSize;
+        return fits && !reader.HasFailed ? trace : null;
     }
 
     public static byte[] Reply(ulong callId, CallOutcome outcome, ReadOnlySpan<byte> payload) =>

@@ -106,6 +106,29 @@ public sealed class HandlerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_handler_has_the_baggage_of_its_sender_and_of_no_earlier_one()
+    {
+        var (caller, server) = await PairAsync("tenant", swim => swim.AddMessageHandler("tenant", Tell));
+        var tenant = $"a, b=ö {new string('x', 4000)}";
+
+        Assert.Equal($"{tenant} 1", await CallAsync(tenant));
+        Assert.Equal(" 0", await CallAsync(null));
+        Assert.Equal(" 0", await CallAsync(new string('x', TraceHeaders.MaxBaggageSize)));
+
+        async Task<string> CallAsync(string? baggage)
+        {
+            using var request = new Activity("request").SetBaggage("tenant", baggage).Start();
+            return await caller.CallAsync(server, "tenant", "", null, Deadline.Token);
+        }
+
+        static ValueTask Tell(IServiceProvider services, SwimMessage call, CancellationToken token)
+        {
+            call.Reply($"{Activity.Current?.GetBaggageItem("tenant")} {call.Baggage.Count}");
+            return default;
+        }
+    }
+
+    [Fact]
     public async Task A_service_subscribes_before_its_member_starts_and_sends_after_it_has_left()
     {
         var first = await StartAsync(_ => { });
@@ -177,7 +200,7 @@ public sealed class HandlerTests : IAsyncDisposable
         var (caller, server) = await PairAsync(name, swim => swim.AddMessageHandler(name, Echo));
 
         using var request = new Activity("request") { TraceStateString = "vendor=1" }.Start();
-        await caller.CallAsync(server, name, "?", null, Deadline.Token);
+        await caller.CallAsync(MessageTarget.ResolvedBy(_ => new(server)), name, "?", null, Deadline.Token);
         await Deadline.UntilAsync(() => spans.Count() == 2, () => "both spans end");
 
         var (client, handler) = (
@@ -190,6 +213,15 @@ public sealed class HandlerTests : IAsyncDisposable
             (handler.TraceId, handler.ParentSpanId, handler.TraceStateString)
         );
         Assert.Equal("swim", handler.GetTagItem("messaging.system"));
+        Assert.All(spans, span => Assert.Equal(server.EndPoint.Port, span.GetTagItem("server.port")));
+        Assert.Equal(
+            1,
+            _collected.Of(
+                "messaging.client.operation.duration",
+                ("messaging.operation.type", "send"),
+                ("messaging.destination.name", name)
+            )
+        );
 
         string[] metrics =
         [
@@ -200,7 +232,15 @@ public sealed class HandlerTests : IAsyncDisposable
         ];
         Assert.All(
             metrics,
-            metric => Assert.Equal(1, _collected.Of(metric, ("messaging.destination.name", name)))
+            metric =>
+                Assert.Equal(
+                    1,
+                    _collected.Of(
+                        metric,
+                        ("messaging.destination.name", name),
+                        ("server.address", "127.0.0.1")
+                    )
+                )
         );
 
         bool IsOurs(string span) => span.EndsWith(name, StringComparison.Ordinal);

@@ -178,8 +178,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
         WakeReader();
     }
 
-    private static int CostOf(SwimMessage message) =>
-        message.Payload.Length + message.Trace.State.Length + 2 * MessageBounds.Overhead;
+    private static int CostOf(SwimMessage message) => message.Size + 2 * MessageBounds.Overhead;
 
     private void WakeReader()
     {

@@ -32,6 +32,8 @@ internal sealed partial class Messenger
     {
         var name = transmission.Name;
         var lane = channel.Lanes.Count == 0 ? null : channel.Lanes.GetValueOrDefault(name);
+        var isPublish = transmission.Kind == RecordKind.Published;
+        transmission.Receiver = isPublish ? null : channel.Peer.Identity;
 
         if (HasRoom(channel, name, transmission) && lane is not { Waiters.Count: > 0 })
         {
@@ -40,7 +42,6 @@ internal sealed partial class Messenger
         }
 
         lane ??= channel.Lanes[name] = new Lane(channel, name);
-        var isPublish = transmission.Kind == RecordKind.Published;
         var isSkipped = lane.IsStalled || Now < lane.SkippedUntil || channel.Presence != Presence.Present;
 
         if (!(isPublish && isSkipped) && TryReserve(transmission))
@@ -72,12 +73,17 @@ internal sealed partial class Messenger
 
         if (channel.FullThere.Count > 0 && channel.FullThere.TryGetValue(transmission.Name, out var credit))
         {
-            channel.FullThere[transmission.Name] = credit - record.Length - 2 * MessageBounds.Overhead;
+            channel.FullThere[transmission.Name] = credit - transmission.Size - 2 * MessageBounds.Overhead;
         }
 
         if (lane is not null)
         {
             ReportMissed(lane);
+        }
+
+        if (transmission.Baggage.Length > 0)
+        {
+            Append(channel, transmission.Baggage);
         }
 
         if (transmission.Kind == RecordKind.Call)
@@ -241,7 +247,7 @@ internal sealed partial class Messenger
     /// <summary>Counts a transmission among the bytes that wait, once. The first always fits, however long it is.</summary>
     private bool TryReserve(Transmission transmission)
     {
-        var bytes = transmission.Record.Length + 4 * MessageBounds.Overhead;
+        var bytes = transmission.Size + 4 * MessageBounds.Overhead;
         var allowance = transmission.Allowance;
 
         if (

@@ -64,6 +64,7 @@ internal sealed partial class Messenger
     {
         call.Sent = (channel, channel.Outbox.End);
         call.Record = [];
+        call.Baggage = [];
         channel.OwnCalls[call.CallId] = call;
         Release(call);
     }

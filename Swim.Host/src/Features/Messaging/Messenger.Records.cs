@@ -263,8 +263,11 @@ internal sealed partial class Messenger
                 EndFeeds(channel);
                 Review(channel);
                 return true;
+            case RecordKind.Nothing:
+                channel.NextTrace = ChannelRecords.ReadBaggage(body);
+                return true;
             default:
-                return kind == RecordKind.Nothing;
+                return false;
         }
     }
 
@@ -313,6 +316,13 @@ internal sealed partial class Messenger
         )
         {
             return false;
+        }
+
+        // The message that the baggage was for may have been replaced by a gap.
+        if (channel.NextTrace is { } announced)
+        {
+            trace = announced.Parent == trace.Parent ? trace with { Baggage = announced.Baggage } : trace;
+            channel.NextTrace = null;
         }
 
         if (kind == RecordKind.Call)

@@ -168,6 +168,7 @@ internal sealed partial class Messenger(
             publication.Count = 0;
         }
 
+        telemetry.Begin(facts.Identity);
         _self = _peers.FindOrAdd(facts.Identity);
         _self.Standing = Standing.Active;
         _peers.Describe(_self, facts.Name, _offer);

@@ -51,6 +51,9 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     /// <summary>When the last numbered record was sent or received.</summary>
     public long UsedAt { get; set; }
 
+    /// <summary>The baggage that has arrived for the next message, with the trace parent of that message.</summary>
+    public TraceHeaders? NextTrace { get; set; }
+
     public Presence Presence { get; set; }
     public long AbsentSince { get; set; }
     public bool HasSaidFarewell { get; set; }

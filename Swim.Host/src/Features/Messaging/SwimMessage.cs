@@ -103,10 +103,19 @@ public sealed class SwimMessage
             ? context
             : default;
 
+    /// <summary>
+    /// The baggage of the sender's <see cref="Activity"/>, which is empty if it had none. A handler also finds it in
+    /// <see cref="Activity.Current"/>.
+    /// </summary>
+    public IReadOnlyList<KeyValuePair<string, string?>> Baggage => MessageTracing.ReadBaggage(Trace.Baggage);
+
     /// <summary>For a call, a token that is cancelled when the caller no longer waits: it timed out, cancelled or is gone.</summary>
     public CancellationToken CallAborted { get; internal set; }
 
     internal TraceHeaders Trace { get; init; } = TraceHeaders.None;
+
+    /// <summary>The bytes that count against the limits of a queue and of a handler.</summary>
+    internal int Size => Payload.Length + Trace.State.Length + Trace.Baggage.Length;
 
     internal IncomingCall? Call { get; init; }
 

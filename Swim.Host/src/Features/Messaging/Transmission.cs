@@ -17,6 +17,14 @@ internal sealed class Transmission(
     /// <summary>Its bytes. They are released once it is in an outbox.</summary>
     public byte[] Record { get; set; } = record;
 
+    /// <summary>The record that precedes it, and is released with it; empty if it has no baggage.</summary>
+    public byte[] Baggage { get; set; } = [];
+
+    public int Size => Record.Length + Baggage.Length;
+
+    /// <summary>The member that it goes to; null for a publish, and until that is known.</summary>
+    public NodeIdentity? Receiver { get; set; } = target.Identity;
+
     /// <summary>The limits that it counts against. They are set when it begins.</summary>
     public Allowance Allowance { get; set; } = null!;
 
@@ -53,7 +61,8 @@ internal sealed class Transmission(
     public Action? Ended { get; set; }
 
     /// <summary>The same message for one member, as a transmission that has not begun.</summary>
-    public Transmission To(NodeIdentity member) => new(kind, member, name, callId, Record);
+    public Transmission To(NodeIdentity member) =>
+        new(kind, member, name, callId, Record) { Baggage = Baggage };
 
     public void End(Exception? failure, ReadOnlyMemory<byte> reply)
     {
