@@ -14,17 +14,14 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
         // Each message has its own trace, which must not become a child of the one that started this run.
         Activity.Current = null;
 
-        // The messenger stops counting a call when its caller gives up, but a handler may ignore its token. This bounds those too.
-        // It is not disposed, because such a handler may release it after a cancelled run.
-        var slots = messenger.Options.MaxCallsInFlight;
-        var free = new SemaphoreSlim(slots);
+        var running = new RunningCalls(messenger.Options);
 
         await foreach (var message in subscription.WithCancellation(stop).ConfigureAwait(false))
         {
             if (message.Kind == SwimMessageKind.Call)
             {
-                await free.WaitAsync(stop).ConfigureAwait(false);
-                _ = Task.Run(() => HandleCallAsync(message, free, stop), CancellationToken.None);
+                await running.AddAsync(message, stop).ConfigureAwait(false);
+                _ = Task.Run(() => HandleCallAsync(message, running, stop), CancellationToken.None);
             }
             else
             {
@@ -32,14 +29,10 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
             }
         }
 
-        // The run ends when the calls under way have ended.
-        for (var taken = 0; taken < slots; taken++)
-        {
-            await free.WaitAsync(stop).ConfigureAwait(false);
-        }
+        await running.WaitForAllAsync(stop).ConfigureAwait(false);
     }
 
-    private async Task HandleCallAsync(SwimMessage call, SemaphoreSlim free, CancellationToken stop)
+    private async Task HandleCallAsync(SwimMessage call, RunningCalls running, CancellationToken stop)
     {
         try
         {
@@ -49,7 +42,7 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
         }
         finally
         {
-            free.Release();
+            running.Remove(call);
         }
     }
 

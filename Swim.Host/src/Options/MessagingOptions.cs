@@ -55,6 +55,16 @@ public sealed record MessagingOptions
     public int MaxCallsInFlight { get; set; } = DefaultMaxCallsInFlight;
 
     /// <summary>
+    /// The maximum total size of the calls that the handler of one subscription runs concurrently, in bytes,
+    /// from 256 KiB to 1 GiB. The default is 64 MiB.
+    /// </summary>
+    /// <remarks>
+    /// Further calls, and the messages behind them, wait in the queue of the subscription. A single call always
+    /// fits.
+    /// </remarks>
+    public int MaxBytesInHandler { get; set; } = 64 << 20;
+
+    /// <summary>
     /// The maximum number of members to which the local member may have messaging connections, from 1 to
     /// 1,048,576. The default is 1,024.
     /// </summary>
@@ -104,6 +114,7 @@ public sealed record MessagingOptions
         RequireBytes(BufferBytes, nameof(BufferBytes));
         RequireBytes(QueueBytes, nameof(QueueBytes));
         RequireBytes(MaxWaitingBytes, nameof(MaxWaitingBytes));
+        RequireBytes(MaxBytesInHandler, nameof(MaxBytesInHandler));
         RequireCapacity(MaxCallsInFlight, nameof(MaxCallsInFlight));
         RequireCapacity(MaxConnections, nameof(MaxConnections));
         RequireDuration(SendTimeout, nameof(SendTimeout));

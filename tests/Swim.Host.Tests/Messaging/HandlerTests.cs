@@ -106,6 +106,41 @@ public sealed class HandlerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task R20_10_A_handler_gets_no_more_calls_at_once_than_fit_into_its_bytes()
+    {
+        var counts = new ConcurrentQueue<int>();
+        var running = 0;
+        using var release = new SemaphoreSlim(0);
+        var (caller, server) = await PairAsync(
+            "resize",
+            swim =>
+                swim.ConfigureMessaging(options => options.MaxBytesInHandler = 1_000_000)
+                    .AddMessageHandler("resize", WaitAsync)
+        );
+        int[] sizes = [.. Enumerable.Repeat(300_000, 7), 2_000_000];
+        var calls = sizes
+            .Select(size => caller.CallAsync(server, "resize", new byte[size], null, Deadline.Token))
+            .ToList();
+
+        // Each call that ends makes room for one more, and the last is too long to run beside another.
+        foreach (var begun in (int[])[3, 4, 5, 6, 7, 7, 7, 8])
+        {
+            await Deadline.UntilAsync(() => counts.Count >= begun, () => $"{begun} calls have begun");
+            release.Release();
+        }
+
+        await Task.WhenAll(calls).Within("the replies");
+        Assert.Equal((3, 1), (counts.Max(), counts.Last()));
+
+        async ValueTask WaitAsync(IServiceProvider services, SwimMessage call, CancellationToken token)
+        {
+            counts.Enqueue(Interlocked.Increment(ref running));
+            await release.WaitAsync(token);
+            Interlocked.Decrement(ref running);
+        }
+    }
+
+    [Fact]
     public async Task A_handler_has_the_baggage_of_its_sender_and_of_no_earlier_one()
     {
         var (caller, server) = await PairAsync("tenant", swim => swim.AddMessageHandler("tenant", Tell));
