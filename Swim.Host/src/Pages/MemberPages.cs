@@ -32,6 +32,7 @@ internal sealed class MemberPages
 
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, ServedPage> _pages = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RelayedPage> _relayed = new(StringComparer.Ordinal);
     private readonly ISwimCluster _cluster;
     private readonly PageCalls _calls;
     private readonly TimeProvider _clock;
@@ -111,26 +112,16 @@ internal sealed class MemberPages
             return await own.ReadAsync(lookUp, mayControl, stop).ConfigureAwait(false);
         }
 
-        string? failure = null;
-
-        foreach (var member in _calls.MembersWith(name).Take(MaxRelayAttempts))
+        if (FindRelayed(name) is not { } relayed)
         {
-            try
-            {
-                var call = new PageCall(PageCall.Read, lookUp);
-                var page = await RelayAsync(member, name, call, RelayTimeout, stop).ConfigureAwait(false);
-
-                // Only the dashboard of a member that has the page can reveal its protected values.
-                page["revealLabel"] = null;
-                return page;
-            }
-            catch (InvalidOperationException exception)
-            {
-                failure = exception.Message;
-            }
+            return PageDocument.Unused(name);
         }
 
-        return failure is null ? PageDocument.Unused(name) : PageDocument.Failed(name, failure);
+        var page = JsonObject.Create(await relayed.ReadAsync(lookUp, stop).ConfigureAwait(false))!;
+
+        // Only the dashboard of a member that has the page can reveal its protected values.
+        page["revealLabel"] = null;
+        return page;
     }
 
     /// <summary>Carries out an action here, or at one member that has the page. It is never repeated, because it may have had its effect.</summary>
@@ -158,8 +149,12 @@ internal sealed class MemberPages
             );
         }
 
-        return await ActAtAsync(member, name, action, argument, TimeSpan.FromDays(1), stop)
+        var result = await ActAtAsync(member, name, action, argument, TimeSpan.FromDays(1), stop)
             .ConfigureAwait(false);
+
+        // The next reading must show the effect.
+        _relayed.TryRemove(name, out _);
+        return result;
     }
 
     /// <summary>Carries out an action at a certain other member. A page asks in this way for what does not belong into a report.</summary>
@@ -174,7 +169,13 @@ internal sealed class MemberPages
     )
     {
         var call = new PageCall(PageCall.Act, argument, action);
-        var reply = await RelayAsync(member, name, call, timeout, stop).ConfigureAwait(false);
+        var answer = await _calls.CallAsync(member, name, call, timeout, stop).ConfigureAwait(false);
+        var reply =
+            answer.ValueKind == JsonValueKind.Object
+                ? JsonObject.Create(answer)!
+                : throw new InvalidOperationException(
+                    $"The reply of {member.EndPoint} is not a JSON object."
+                );
 
         return reply["invalid"] is { } invalid ? throw new ArgumentException(invalid.ToString())
             : reply["refused"] is { } refused ? throw new InvalidOperationException(refused.ToString())
@@ -206,19 +207,59 @@ internal sealed class MemberPages
     private ServedPage Keep(IDashboardPage page) =>
         _pages[page.Name] = new ServedPage(page, _cluster, _calls, _clock);
 
-    private async Task<JsonObject> RelayAsync(
-        NodeIdentity member,
-        string name,
-        PageCall call,
-        TimeSpan timeout,
-        CancellationToken stop
-    )
+    /// <summary>Returns null if no other member has the page. Any client can ask for any name, so only such pages are kept.</summary>
+    private RelayedPage? FindRelayed(string name)
     {
-        var reply = await _calls.CallAsync(member, name, call, timeout, stop).ConfigureAwait(false);
+        if (_calls.MembersWith(name) is [])
+        {
+            return null;
+        }
 
-        return reply.ValueKind == JsonValueKind.Object
-            ? JsonObject.Create(reply)!
-            : throw new InvalidOperationException($"The reply of {member.EndPoint} is not a JSON object.");
+        if (!_relayed.ContainsKey(name))
+        {
+            foreach (var gone in _relayed.Keys.Except(_calls.Names))
+            {
+                _relayed.TryRemove(gone, out _);
+            }
+        }
+
+        return _relayed.GetOrAdd(name, _ => new RelayedPage(lookUp => FetchAsync(name, lookUp)));
+    }
+
+    /// <summary>Several requests share it, so none can cancel it.</summary>
+    private async Task<JsonElement> FetchAsync(string name, string? lookUp)
+    {
+        string? failure = null;
+
+        foreach (var member in _calls.MembersWith(name).Take(MaxRelayAttempts))
+        {
+            try
+            {
+                var page = await _calls
+                    .CallAsync(
+                        member,
+                        name,
+                        new PageCall(PageCall.Read, lookUp),
+                        RelayTimeout,
+                        CancellationToken.None
+                    )
+                    .ConfigureAwait(false);
+
+                if (PageReplies.IsPage(page))
+                {
+                    return page;
+                }
+
+                failure = $"The reply of {member.EndPoint} is not a page.";
+            }
+            catch (InvalidOperationException exception)
+            {
+                failure = exception.Message;
+            }
+        }
+
+        var substitute = failure is null ? PageDocument.Unused(name) : PageDocument.Failed(name, failure);
+        return JsonElement.Parse(substitute.ToJsonString());
     }
 
     private async Task<JsonElement> BuildListAsync()

@@ -87,7 +87,7 @@ internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
             var reply = await messenger!
                 .CallReservedAsync(member, Prefix + page, request, timeout, cancellationToken)
                 .ConfigureAwait(false);
-            return JsonElement.Parse(reply.Span, new() { AllowDuplicateProperties = false });
+            return PageReplies.Parse(reply.Span);
         }
         catch (Exception exception)
             when (exception is SwimMessageException or JsonException or ObjectDisposedException)
