@@ -8,6 +8,10 @@ internal sealed partial class FusionBackplane
     // The source of the messages that are made here. FusionCache ignores those that have its own id.
     private const string OwnSource = "swim";
 
+    private const long MaxSkew = TimeSpan.TicksPerHour;
+
+    private static readonly AsyncLocal<bool> IsDeliveringTag = new();
+
     // For the tags that share a place, the time of their latest removal.
     private readonly long[] _tagTimestamps = new long[4096];
     private readonly Lock _tagLock = new();
@@ -75,8 +79,38 @@ internal sealed partial class FusionBackplane
         _subscription?.IncomingMessageHandlerAsync?.Invoke(message).AsTask() ?? Task.CompletedTask;
 
     /// <summary>FusionCache keeps the time that it was told last. An older one, as from a catch-up, would make removed entries valid again.</summary>
-    private void DeliverTag(string key, string source, long timestamp) =>
-        _ = Deliver(BackplaneMessage.CreateForEntrySet(source, key, LatestTimestamp(key, timestamp)));
+    private void DeliverTag(string key, string source, long timestamp)
+    {
+        // A time far ahead would make every entry invalid until then.
+        var now = FusionMessages.Now;
+        var delivered = LatestTimestamp(key, timestamp <= now + MaxSkew ? timestamp : now);
+        Store(delivered);
+
+        // Another thread may have stored a later time just before. A lock could deadlock, because a store may take a turn of the backplane.
+        if (LatestTimestamp(key, delivered) is var latest && latest != delivered)
+        {
+            Store(latest);
+        }
+
+        void Store(long time)
+        {
+            IsDeliveringTag.Value = true;
+            _ = Deliver(BackplaneMessage.CreateForEntrySet(source, key, time));
+            IsDeliveringTag.Value = false;
+        }
+    }
+
+    /// <summary>
+    /// FusionCache tells its backplane of its own Clear or RemoveByTag only later, after the second level. An earlier message that arrived
+    /// in between would undo the call, so its time is noted when it reaches the memory. Deliveries and loads store tags too.
+    /// </summary>
+    private void NoteStoredTag(string key)
+    {
+        if (!IsDeliveringTag.Value && Loads.Running(key) is null)
+        {
+            LatestTimestamp(key, FusionMessages.Now);
+        }
+    }
 
     private long LatestTimestamp(string key, long timestamp)
     {

@@ -36,6 +36,7 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         )
         {
             HasSecondLevel = () => _cache is { HasDistributedCache: true },
+            StoringTag = NoteStoredTag,
         };
         return _memory;
     }

@@ -29,6 +29,9 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
     /// <summary>The cache can get and lose its second level at any time.</summary>
     public Func<bool> HasSecondLevel { get; set; } = () => false;
 
+    /// <summary>Is called with the key of a tag before its time is stored.</summary>
+    public required Action<string> StoringTag { get; init; }
+
     public bool IsTag(string key) => key.StartsWith(tagPrefix, StringComparison.Ordinal);
 
     public bool TryGetValue(object key, out object? value)
@@ -57,8 +60,15 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
     public ICacheEntry CreateEntry(object key)
     {
+        var name = (string)key;
+
+        if (IsTag(name))
+        {
+            StoringTag(name);
+        }
+
         backplane.ExpireIfDue(key: null);
-        return _guarded.CreateEntry((string)key, entry => !TryStore((string)key, entry));
+        return _guarded.CreateEntry(name, entry => !TryStore(name, entry));
     }
 
     public void Remove(object key)

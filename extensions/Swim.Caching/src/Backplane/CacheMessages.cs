@@ -46,6 +46,9 @@ internal static class CacheMessages
 
     private const int MaxAbsent = 1024;
 
+    // Further names count as not heard, which only makes the answer longer.
+    private const int MaxHeard = 65_536;
+
     public static byte[] Confirm { get; } = [(byte)CacheMessageKind.Confirm];
 
     public static byte[] WhoIsAbsent { get; } = [(byte)CacheMessageKind.WhoIsAbsent];
@@ -142,7 +145,10 @@ internal static class CacheMessages
         var kind = (CacheMessageKind)reader.ReadNumber<byte>();
         var age = TimeSpan.FromTicks((long)Math.Min(reader.ReadNumber<ulong>(), long.MaxValue / 2));
         return kind == CacheMessageKind.CatchUp && !reader.HasFailed
-            ? new CatchUpRequest(age, Encoding.UTF8.GetString(reader.Rest).Split(' ').ToHashSet())
+            ? new CatchUpRequest(
+                age,
+                Encoding.UTF8.GetString(reader.Rest).Split(' ', MaxHeard + 1).ToHashSet()
+            )
             : null;
     }
 
@@ -157,10 +163,10 @@ internal static class CacheMessages
     {
         var absent = new List<(NodeIdentity, TimeSpan)>();
 
-        foreach (var line in Encoding.UTF8.GetString(reply).Split('\n').Take(MaxAbsent))
+        foreach (var line in Encoding.UTF8.GetString(reply).Split('\n', MaxAbsent + 1).Take(MaxAbsent))
         {
             if (
-                line.Split(' ') is [var name, var age]
+                line.Split(' ', 3) is [var name, var age]
                 && NodeIdentity.TryParse(name, out var instance)
                 && long.TryParse(age, NumberStyles.None, CultureInfo.InvariantCulture, out var ticks)
             )

@@ -12,12 +12,14 @@ internal sealed class KeyExpiry(long maxStale)
 {
     // Clients may choose the keys, so the lists need a bound. A key that is forgotten early only expires again.
     private const int MaxKeys = 256 * 1024;
+    private const int MaxCharacters = 16 << 20;
 
     // When each key has last expired. A time that is older than MaxStaleTime says nothing, so two generations suffice.
     private volatile ConcurrentDictionary<string, long> _current = new(StringComparer.Ordinal);
     private volatile ConcurrentDictionary<string, long> _previous = new(StringComparer.Ordinal);
     private long _currentSince;
     private int _count;
+    private long _characters;
 
     /// <summary>It makes the moments of this instance differ from those of the others. Any value keeps the bound, also if it changes.</summary>
     public uint Seed { get; set; }
@@ -39,16 +41,20 @@ internal sealed class KeyExpiry(long maxStale)
         DropOld(now);
         _current[key] = now;
         _count++;
+        _characters += key.Length;
     }
 
     public void DropOld(long now)
     {
-        if (_count >= MaxKeys || (now - _currentSince >= maxStale && (_count > 0 || !_previous.IsEmpty)))
+        var isFull = _count >= MaxKeys || _characters >= MaxCharacters;
+
+        if (isFull || (now - _currentSince >= maxStale && (_count > 0 || !_previous.IsEmpty)))
         {
             _previous = _current;
             _current = new(StringComparer.Ordinal);
             _currentSince = now;
             _count = 0;
+            _characters = 0;
         }
     }
 

@@ -20,17 +20,25 @@ internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptio
 
     public void Apply(List<Removal> removals, NodeIdentity sender)
     {
+        var clears = false;
+
         foreach (var removal in removals)
         {
             if (removal.Kind == RemovalKind.All)
             {
-                Clear(ClearReason.Gap, $"{effects.View.NameOf(sender)} could not pass on all removals");
+                clears = true;
             }
             else
             {
                 Removals.Note(removal);
                 Cache.Apply(removal);
             }
+        }
+
+        // A clearing is costly, and one at the end has the effect of all that a batch asks for.
+        if (clears)
+        {
+            Clear(ClearReason.Gap, $"{effects.View.NameOf(sender)} could not pass on all removals");
         }
 
         Metrics.Applied(removals.Count);

@@ -57,6 +57,35 @@ public sealed class CacheMessageTests : CacheTest
     }
 
     [Fact]
+    public void A_batch_with_many_removals_of_all_entries_clears_the_memory_once()
+    {
+        var caches = Form(2);
+        var before = caches[1].Backplane.Removals.Now;
+        caches[0].Backplane.Send([.. Enumerable.Repeat(Removal.All, 9000)]);
+        Cluster.Run(1);
+
+        Assert.Equal("Gap", ClearingsOf(caches[1]));
+        Assert.Equal(before + 1, caches[1].Backplane.Removals.Now);
+    }
+
+    [Fact]
+    public void Long_keys_that_have_expired_are_forgotten_before_many_short_ones_would_be()
+    {
+        var expiry = new KeyExpiry(TimeSpan.TicksPerSecond);
+        var now = 2 * TimeSpan.TicksPerSecond;
+        var longKey = new string('k', 1 << 20);
+        expiry.Expired("first", now);
+        Assert.False(expiry.IsDue("first", 0, now));
+
+        for (var count = 0; count < 33; count++)
+        {
+            expiry.Expired(longKey, now);
+        }
+
+        Assert.True(expiry.IsDue("first", 0, now));
+    }
+
+    [Fact]
     public void Any_bytes_are_applied_or_clear_the_memory_or_fail_their_call() =>
         RandomRuns.Play(
             1,
