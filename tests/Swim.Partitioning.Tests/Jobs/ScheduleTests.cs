@@ -23,6 +23,27 @@ public sealed class ScheduleTests
         Assert.Equal(due, JobSchedule.Parse(text).NextAfter(after, Needs.TimeZone("Europe/Berlin")));
 
     [Fact]
+    public void The_name_of_a_job_chooses_the_value_of_H_and_moves_no_other_schedule()
+    {
+        var times = Enumerable.Range(0, 100).Select(job => FirstRun("H 3 * * *", $"job-{job}")).ToList();
+
+        Assert.All(times, time => Assert.Equal((3, 0), (time.Hour, time.Second)));
+        Assert.InRange(times.Distinct().Count(), 35, 60);
+        Assert.Equal(0, FirstRun("@daily", "report").TimeOfDay.Ticks);
+
+        // Members of different releases must agree on it.
+        Assert.Equal("36 3 * * *", $"{ScheduleOf("H 3 * * *", "report")}");
+
+        static JobSchedule ScheduleOf(string text, string job) =>
+            new ClusterJobOptions { Name = job, Schedule = text }
+                .Checked()
+                .Schedule!;
+
+        static DateTimeOffset FirstRun(string text, string job) =>
+            ScheduleOf(text, job).NextAfter(DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc);
+    }
+
+    [Fact]
     public void A_time_zone_in_a_configuration_is_read_or_refused()
     {
         Needs.TimeZone("Europe/Berlin");

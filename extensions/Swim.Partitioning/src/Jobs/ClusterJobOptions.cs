@@ -245,6 +245,8 @@ public sealed class ClusterJobOptions
             nameof(LastRunFile),
             "must be the path of a file, and needs a Schedule"
         );
-        return (ClusterJobOptions)MemberwiseClone();
+        var own = (ClusterJobOptions)MemberwiseClone();
+        own.Schedule = Schedule?.For(Name!);
+        return own;
     }
 }

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
 using Cronos;
 using Swim.Host;
 
@@ -16,9 +18,13 @@ public sealed class JobSchedule
     private readonly CronExpression? _cron;
     private readonly TimeSpan _period;
 
-    private JobSchedule(CronExpression cron, string? doubt)
+    // The fields of an expression with H, whose times depend on the job; otherwise null.
+    private readonly string[]? _hashedFields;
+
+    private JobSchedule(CronExpression cron, string? doubt, string[]? hashedFields)
     {
         _cron = cron;
+        _hashedFields = hashedFields;
         Doubt = doubt;
     }
 
@@ -54,6 +60,10 @@ public sealed class JobSchedule
     /// Parses a schedule: an interval such as <c>5m</c>, or a cron expression such as <c>0 3 * * *</c> or
     /// <c>@daily</c>.
     /// </summary>
+    /// <remarks>
+    /// In a cron expression, <c>H</c> stands for a value that is chosen by the name of the job. A schedule that no job has
+    /// yet uses a fixed one.
+    /// </remarks>
     /// <param name="text">The text. A cron expression has five fields, or six with the second first.</param>
     /// <exception cref="FormatException">The text is neither, or is never due; the message says what to write.</exception>
     /// <exception cref="ArgumentException">The period is out of bounds.</exception>
@@ -78,14 +88,14 @@ public sealed class JobSchedule
 
         try
         {
-            var cron = CronExpression.Parse(
-                text.Trim(),
-                fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard
-            );
+            var isHashed = Array.Exists(fields, field => field is ['H' or 'h', ..]);
+            var cron = isHashed
+                ? ParseHashed(fields, job: "")
+                : CronExpression.Parse(text.Trim(), FormatOf(fields));
 
             return cron.GetNextOccurrence(DateTime.UnixEpoch) is null
                 ? throw new FormatException($"{advice} There is no such day.")
-                : new JobSchedule(cron, DoubtOfWeekday(fields));
+                : new JobSchedule(cron, DoubtOfWeekday(fields), isHashed ? fields : null);
         }
         catch (Exception exception) when (exception is CronFormatException or MissingSeedException)
         {
@@ -111,6 +121,10 @@ public sealed class JobSchedule
 
     /// <summary>Returns the cron expression or the interval as text.</summary>
     public override string ToString() => _cron?.ToString() ?? $"every {_period}";
+
+    /// <summary>The schedule of a job, in which its name has chosen the value of each H.</summary>
+    internal JobSchedule For(string job) =>
+        _hashedFields is null ? this : new(ParseHashed(_hashedFields, job), Doubt, _hashedFields);
 
     /// <summary>The schedule for a reader, with a period in its largest whole unit. <see cref="ToString"/> is stored, so it cannot change.</summary>
     internal string Describe() =>
@@ -148,6 +162,17 @@ public sealed class JobSchedule
 
         return latest;
     }
+
+    private static CronFormat FormatOf(string[] fields) =>
+        fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
+
+    /// <summary>The seed is the same in every process. Only an expression with H gets one, because a seed also moves macros such as @daily.</summary>
+    private static CronExpression ParseHashed(string[] fields, string job) =>
+        CronExpression.Parse(
+            string.Join(' ', fields),
+            FormatOf(fields),
+            (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(job)) & int.MaxValue)
+        );
 
     /// <summary>Quartz counts weekdays from Sunday as 1, and cron from Monday. Only Quartz needs a question mark, which gives it away.</summary>
     private static string? DoubtOfWeekday(string[] fields)
