@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Swim.Yarp;
@@ -16,6 +17,14 @@ internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, st
 
     /// <summary>How long the issuer accepts a ticket. A member that has lost the cluster's keys can forward for no longer.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
+
+    /// <summary>Reads the reply of an issuer. A ticket is used for minutes, so one with an address that cannot be called is refused at once.</summary>
+    /// <exception cref="JsonException">The reply is no usable ticket.</exception>
+    public static HopTicket Read(ReadOnlySpan<byte> reply) =>
+        JsonSerializer.Deserialize(reply, HopTicketJson.Default.HopTicket) is { Id: >= 0 } ticket
+        && ticket.Listeners.OfType<string>().All(OwnListeners.IsValid)
+            ? ticket
+            : throw new JsonException("The reply is not a valid ticket.");
 }
 
 [JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

@@ -59,7 +59,6 @@ internal sealed class RemoteOwner(NodeIdentity identity, IMemberContext member)
         var reply = await member
             .CallAsync(identity, HopTicket.CallName, default, CallTimeout, CancellationToken.None)
             .ConfigureAwait(false);
-        return JsonSerializer.Deserialize(reply.Span, HopTicketJson.Default.HopTicket)
-            ?? throw new JsonException("The ticket is null.");
+        return HopTicket.Read(reply.Span);
     }
 }

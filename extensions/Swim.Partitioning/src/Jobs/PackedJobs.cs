@@ -20,6 +20,9 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
     private const int MaxHints = 50;
     private const int MaxUnpackedBytes = 32 << 20;
 
+    // It is well above the jobs that a member can have, so that a later release can raise that limit.
+    private const int MaxListed = 65_536;
+
     // The plain report of one job has more bytes than this.
     private const int MinPlainBytes = 128;
 
@@ -62,7 +65,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
     /// <summary>Returns the jobs without their marks, or null if the list is missing or damaged.</summary>
     public JobReport[]? ReadList()
     {
-        if (List is null || Decompress(List) is not { } bytes)
+        if (List is null || Decompress(List, MaxUnpackedBytes) is not { } bytes)
         {
             return null;
         }
@@ -72,7 +75,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
 
         try
         {
-            while (reader.BaseStream.Position < bytes.Length)
+            while (reader.BaseStream.Position < bytes.Length && jobs.Count < MaxListed)
             {
                 var name = reader.ReadString();
                 jobs.Add(
@@ -90,7 +93,8 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
                 );
             }
 
-            return [.. jobs];
+            // A few compressed bytes can stand for millions of jobs, which no member has.
+            return reader.BaseStream.Position < bytes.Length ? null : [.. jobs];
         }
         catch (Exception exception) when (exception is IOException or FormatException)
         {
@@ -103,7 +107,8 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
     /// <summary>Returns the jobs of the list as the member has them, or null if the marks do not fit the list.</summary>
     public IEnumerable<JobReport>? Mark(JobReport[] list)
     {
-        return Decompress(Marks) is { } marks && marks.Length == list.Length * MarksOfJob
+        var size = list.Length * MarksOfJob;
+        return Decompress(Marks, size) is { } marks && marks.Length == size
             ? list.Select((job, index) => Marked(job, marks.AsSpan(index * MarksOfJob, MarksOfJob)))
             : null;
 
@@ -151,7 +156,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
         return packed.ToArray();
     }
 
-    private static byte[]? Decompress(byte[] packed)
+    private static byte[]? Decompress(byte[] packed, int maxBytes)
     {
         using var deflate = new DeflateStream(new MemoryStream(packed), CompressionMode.Decompress);
         using var plain = new MemoryStream();
@@ -159,12 +164,12 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
 
         try
         {
-            while (plain.Length <= MaxUnpackedBytes && deflate.Read(buffer) is > 0 and var count)
+            while (plain.Length <= maxBytes && deflate.Read(buffer) is > 0 and var count)
             {
                 plain.Write(buffer, 0, count);
             }
 
-            return plain.Length <= MaxUnpackedBytes ? plain.ToArray() : null;
+            return plain.Length <= maxBytes ? plain.ToArray() : null;
         }
         catch (InvalidDataException)
         {

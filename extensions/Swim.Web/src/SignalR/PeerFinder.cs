@@ -16,6 +16,9 @@ internal sealed class PeerFinder(
     Action introduced
 )
 {
+    // Each instance that a peer names is called. Gossip brings any further ones.
+    private const int MaxNamed = 256;
+
     // A peer that introduced itself is kept for this long although the messenger does not list it, because gossip may be late.
     private static readonly TimeSpan UnlistedTime = TimeSpan.FromSeconds(10);
 
@@ -180,7 +183,7 @@ internal sealed class PeerFinder(
         void Ended(CallEnd end)
         {
             var reply = end.Reply is { } bytes ? HubFrameCodec.Read(bytes) as KnownInstances : null;
-            peer.Named = reply?.Identities ?? [];
+            peer.Named = [.. reply?.Identities.Take(MaxNamed) ?? []];
             peer.IsIntroducing = false;
             peer.IntroducedAt = Now;
             AskForTableIfDue(peer);

@@ -76,6 +76,19 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
     public void DropRows() => _rows = [];
 
+    /// <summary>Puts another number into one column of a random row.</summary>
+    public void DamageRow()
+    {
+        var (member, row) = cluster.Draw(_rows.ToList());
+        var number = Damage.AnyNumber(cluster.Random);
+        _rows[member] = cluster.Random.Next(3) switch
+        {
+            0 => row with { Seat = number },
+            1 => row with { Counts = row.Counts with { Renewals = number } },
+            _ => row with { Counts = row.Counts with { Removals = number } },
+        };
+    }
+
     private bool Write(NodeIdentity member, Row? row)
     {
         _writes.RemoveAll(write => write.At < cluster.Seconds - 30);
