@@ -99,6 +99,8 @@ items:
         href: docs/configuration.md
       - name: What each failure costs
         href: docs/partitions.md
+      - name: Limits
+        href: docs/limits.md
       - name: Platforms
         href: docs/platforms.md
   - name: Secure it

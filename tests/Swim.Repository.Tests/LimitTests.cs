@@ -1,0 +1,49 @@
+using System.Globalization;
+
+namespace Swim.Repository.Tests;
+
+/// <summary>The fixed limits in the manual are those of the code.</summary>
+public sealed class LimitTests
+{
+    [Theory]
+    [InlineData("the copy of another instance's SignalR", "RouteTable", "MaxRoutes")]
+    [InlineData("cache keys whose last expiry", "KeyExpiry", "MaxKeys")]
+    [InlineData("cache keys whose last expiry", "KeyExpiry", "MaxCharacters")]
+    [InlineData("cache removals that a running load", "RemovalClock", "GenerationSize")]
+    [InlineData("recent writes", "RecentWrites", "MaxWrites")]
+    [InlineData("cache removals that other instances", "RemovalSender", "MaxUnacceptedBytes")]
+    [InlineData("updates that such a browser", "DashboardMonitor", "LogCapacity")]
+    [InlineData("addresses that have sent a wrong token", "WrongTokens", "MaxAddresses")]
+    [InlineData("names of missing services", "MissedServices", "MaxLogged")]
+    [InlineData("baggage", "TraceHeaders", "MaxBaggageSize")]
+    [InlineData("connections that have not proved", "Messenger", "MaxHandshakes")]
+    [InlineData("names that the dashboard counts", "TopicCounts", "MaxNames")]
+    [InlineData("log entries", "QueuedLog", "Capacity")]
+    [InlineData("bytes that wait for the file", "RecordingFiles", "MaxWaitingBytes")]
+    [InlineData("requests to run one job", "JobTurns", "MaxRequests")]
+    [InlineData("stack traces", "FailureTraces", "MaxTraces")]
+    [InlineData("cache removals before the host", "RemovalSender", "MaxHeld")]
+    [InlineData("recent cache removals", "RemovalJournal", "MaxBytes")]
+    [InlineData("SignalR messages before", "HubSender", "MaxHeldBackBytes")]
+    [InlineData("one member's report", "ServedPage", "MaxReportBytes")]
+    public void The_page_of_limits_has_the_value_of_the_code(string row, string type, string constant)
+    {
+        const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static;
+        var field = Project
+            .Production.Where(project => project.File.EndsWith(".csproj", StringComparison.Ordinal))
+            .SelectMany(project => project.Assembly.GetTypes())
+            .Where(candidate => candidate.Name == type)
+            .Select(candidate => candidate.GetField(constant, Any))
+            .Single(candidate => candidate is not null)!;
+        var value = Convert.ToDouble(field.GetRawConstantValue(), CultureInfo.InvariantCulture);
+        var line = RepositoryFiles
+            .Read("docs", "limits.md")
+            .Split('\n')
+            .Single(candidate => candidate.StartsWith($"| {row}", StringComparison.Ordinal));
+
+        Assert.Matches(
+            FormattableString.Invariant($" ({value:N0}|{value / (1 << 10)} KiB|{value / (1 << 20)} MiB) "),
+            line.Split('|')[2]
+        );
+    }
+}
