@@ -91,6 +91,36 @@ public sealed class OpenDashboardTests
         Assert.StartsWith("The dashboard at /admin/open ", Assert.Single(warnings));
     }
 
+    [Theory]
+    [InlineData("X-Forwarded-For", "1.1", true)]
+    [InlineData("Accept-Language", "1.0", true)]
+    [InlineData("Accept-Language", "1.1", false)]
+    public async Task A_server_on_loopback_warns_once_when_requests_come_through_a_proxy(
+        string header,
+        string version,
+        bool warns
+    )
+    {
+        await using var host = new TestWebHost();
+        host.AddMember();
+        host.App.MapSwim("/swim", new SwimDashboardOptions { RequireLoopbackHost = true });
+        await host.StartAsync(Deadline.Token);
+        using var client = new HttpClient { DefaultRequestVersion = Version.Parse(version) };
+        client.DefaultRequestHeaders.Add(header, "en");
+
+        await client.GetStringAsync($"{host.Url}/swim/status", Deadline.Token);
+        await client.GetStringAsync($"{host.Url}/swim/status", Deadline.Token);
+
+        Assert.Equal(
+            warns ? 1 : 0,
+            host.Log.Of("Swim.AspNetCore").Count(entry => entry.Message.Contains("behind a proxy"))
+        );
+        Assert.Equal(
+            warns,
+            host.Cluster.Hints.Any(hint => hint.Text.StartsWith("open-dashboard: ", StringComparison.Ordinal))
+        );
+    }
+
     private static async Task<List<string>> WarningsAsync(
         Action<WebApplication> map,
         string address = AllAddresses,

@@ -27,6 +27,35 @@ public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
     }
 
     [Fact]
+    public async Task A_cause_takes_the_place_of_the_banners_of_features_and_marks_its_member()
+    {
+        var cluster = Scene.ClusterOf(members: 3);
+        cluster.GetPages().Add(new TroubledPage("caches"));
+        cluster.GetPages().Add(new TroubledPage("jobs"));
+        var page = await OpenAsync(cluster);
+        await page.HasAsync(".banner:visible", 2);
+
+        var blocked = FakeCluster.IdentityOf(2);
+        cluster.Hints =
+        [
+            new(
+                SwimHintKind.TcpBlocked,
+                DateTimeOffset.UtcNow,
+                cluster.Identity,
+                blocked.EndPoint,
+                "Allow TCP."
+            ),
+        ];
+        cluster.Resynchronize();
+
+        await page.ReadsAsync("#hints-title", "web-2 needs attention");
+        await page.HasAsync(".banner:visible", 1);
+        await page.HasAsync("#symptoms a", 2);
+        await page.ReadsAsync($"tr[data-endpoint='{blocked.EndPoint}'] .alarm:visible", "TCP blocked");
+        await page.HasAsync("#rows .alarm:visible", 1);
+    }
+
+    [Fact]
     public async Task A_member_that_is_down_is_told_from_another_of_its_name()
     {
         var cluster = Scene.ClusterOf(members: 2);
@@ -150,5 +179,13 @@ public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
         var page = await OpenAsync(cluster);
         await page.HasAsync("#hints:visible:has-text('It takes no part')", 1);
         await page.HasAsync("#trouble-down:visible", 0);
+    }
+
+    private sealed class TroubledPage(string name) : IDashboardPage
+    {
+        public string Name => name;
+
+        public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken) =>
+            new(new PageContent(name, []) { Troubles = [new(PageTone.Bad, "It waits.")] });
     }
 }

@@ -19,6 +19,7 @@ let private tests =
                 ForgedRecordingTests.tests
                 SteppingTests.tests
                 MembersTests.tests
+                LoginTests.tests
                 SharingTests.tests
                 KeysTests.tests
                 ControlTests.tests

@@ -25,6 +25,13 @@ public sealed class DoorTests
         "MemberWitness",
         "WatchedRow",
         "WitnessSeats",
+        // They are the production checks, and what the doctor asks of them.
+        "BeliefsFormat",
+        "Checkup",
+        "CheckupFinding",
+        "CheckupReport",
+        "FailedCarriers",
+        "ProductionCheck",
         // They count and show.
         "AttributeValues",
         "MemberMeter",
@@ -38,6 +45,7 @@ public sealed class DoorTests
         // They check arguments, and read or write bytes.
         "Bounds",
         "ContentReader",
+        "NetworkSet",
         "TextFile",
     ];
 

@@ -96,7 +96,14 @@ public sealed class MariaDbServer : IAsyncDisposable
         _process?.Dispose();
         _process = Start(
             "mariadbd",
-            [.. CommonArguments, "--bind-address=127.0.0.1", $"--port={_port}", "--socket=server.sock"]
+            // Some teams turn autocommit off, and a statement that is not committed is then lost without an error.
+            [
+                .. CommonArguments,
+                "--autocommit=0",
+                "--bind-address=127.0.0.1",
+                $"--port={_port}",
+                "--socket=server.sock",
+            ]
         );
         var log = "";
 

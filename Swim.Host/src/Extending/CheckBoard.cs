@@ -82,7 +82,7 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
         }
     }
 
-    private bool IsAcknowledged(string id) =>
+    public bool IsAcknowledged(string id) =>
         _acknowledged?.Contains(id, StringComparer.OrdinalIgnoreCase) == true;
 
     private void Write(IEnumerable<string> ids)

@@ -33,6 +33,7 @@ internal static class SettingsBinder
         ["SeedRefreshPeriod"] = (from, to) => to.SeedRefreshPeriod = from.Period(),
         ["LeaveTimeout"] = (from, to) => to.LeaveTimeout = from.Timeout() ?? to.LeaveTimeout,
         ["DrainTime"] = (from, to) => to.DrainTime = from.Timeout(),
+        ["PrivatePages"] = (from, to) => to.PrivatePages = from.Switch() ?? to.PrivatePages,
         ["Streams"] = (from, to) => to.Streams = from.Switch() ?? to.Streams,
         ["RecordingPath"] = (from, to) => to.RecordingPath = from.Text()?.Trim(),
         ["RecordingMaxBytes"] = (from, to) => to.RecordingMaxBytes = from.Number<long>(),

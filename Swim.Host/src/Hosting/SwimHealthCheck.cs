@@ -58,7 +58,10 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
             return new HealthCheckResult(failure, "draining, because the host stops", null, data);
         }
 
-        var own = hints.Where(hint => hint.IsOwn).OrderBy(hint => hint != isolation).ToList();
+        var own = hints
+            .Where(hint => hint.IsOwn || hint.Kind == SwimHintKind.TcpBlocked)
+            .OrderBy(hint => (hint != isolation, !hint.IsCause))
+            .ToList();
         var hint = own.Count > 0 ? $". {string.Join(' ', own)}" : "";
 
         return snapshot.ConnectionState switch

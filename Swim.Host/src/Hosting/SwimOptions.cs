@@ -163,6 +163,12 @@ public sealed class SwimOptions
     public string? InstanceOf { get; set; }
 
     /// <summary>
+    /// Whether only members with the same <see cref="InstanceOf"/> may see this member's dashboard pages, and
+    /// run or cancel its jobs. The shared record of a failed run then has only the type of its exception.
+    /// </summary>
+    public bool PrivatePages { get; set; }
+
+    /// <summary>
     /// How long host startup waits for the member to join before it fails. With null, the default, startup
     /// does not wait, which the first member of a cluster needs.
     /// </summary>
@@ -227,6 +233,10 @@ public sealed class SwimOptions
         string.IsNullOrEmpty(InstanceOf)
             ? MemberMetadata.None.Tags
             : new Dictionary<string, string> { [InstanceOfTag] = InstanceOf };
+
+    /// <summary>Whether a member with these tags is an instance of this service.</summary>
+    internal bool IsInstance(IReadOnlyDictionary<string, string> tags) =>
+        string.IsNullOrEmpty(InstanceOf) || tags.GetValueOrDefault(InstanceOfTag) == InstanceOf;
 
     /// <summary>What was read from the configuration, and its problems.</summary>
     internal SettingsReport Report { get; } = new();

@@ -143,7 +143,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
                 : null;
             SubscribeHandlers();
             var prepared = Prepare(options, editor, doubts);
-            Running = Isolation?.Cluster.Start(name, prepared, starter) ?? starter(prepared);
+            Running = Isolation?.Cluster.Start(name, prepared, starter) ?? StartNode(prepared, starter);
 
             foreach (var database in prepared.SeedProviders.OfType<DatabaseSeedProvider>())
             {
@@ -219,6 +219,21 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         [CallerMemberName] string call = ""
     ) => HostStart.Explain(_started.Task.WaitAsync(cancellationToken), call);
 
+    private static SwimNode StartNode(SwimNodeOptions options, NodeStarter starter)
+    {
+        try
+        {
+            return starter(options);
+        }
+        catch (SwimStartException exception) when (RunningNodes.ListenAt(options.BindEndPoint))
+        {
+            throw new SwimStartException(
+                $"{exception.Message} Another member of this process has it. In a test with several hosts, call services.IsolateSwim() for each.",
+                exception.InnerException ?? exception
+            );
+        }
+    }
+
     private SwimNodeOptions Prepare(SwimOptions options, TagEditor? editor, List<string> doubts)
     {
         // A test host does not even create the providers, because their constructors may need production.
@@ -260,6 +275,13 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             doubts.Add("Keys is empty, so packets are plain. Give it a key, or leave it out.");
         }
 
+        if (options is { PrivatePages: true, ServiceTags.Count: 0 })
+        {
+            doubts.Add(
+                "PrivatePages keeps no member out, because InstanceOf is not set. Set it to the name of this service."
+            );
+        }
+
         if (node.Messaging != new MessagingOptions())
         {
             doubts.Add("Messaging has no effect in ConfigureNode. Set it with ConfigureMessaging.");
@@ -271,6 +293,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
             SeedProviders = _seedsFile is null ? [.. seeds] : [.. seeds, _seedsFile],
             QueryHandlers = handlers,
             Context = Context,
+            IsInsider = options.PrivatePages ? options.IsInstance : null,
             Warnings = [.. doubts, .. node.Warnings],
             LoggerFactory = services.GetService<ILoggerFactory>() ?? node.LoggerFactory,
             MeterFactory = node.MeterFactory ?? services.GetService<IMeterFactory>(),

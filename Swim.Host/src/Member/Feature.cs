@@ -22,7 +22,7 @@ internal abstract class Feature
     public virtual void Arrived(NodeIdentity source, SwimError refusal) { }
 
     /// <summary>The instance has accepted a packet, which came as a datagram or over a stream.</summary>
-    public virtual void Accepted(ReadOnlySpan<byte> packet) { }
+    public virtual void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel) { }
 
     /// <summary>A datagram has brought a segment of a channel, which the instance does not get (R20.14).</summary>
     public virtual void Carried(ChannelSegment segment) { }

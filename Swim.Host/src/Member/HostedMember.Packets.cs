@@ -139,7 +139,7 @@ internal sealed partial class HostedMember : IGuardedMember
 
         foreach (var feature in error == SwimError.None ? _features : [])
         {
-            feature.Accepted(packet);
+            feature.Accepted(packet, ChannelOf(connection));
         }
 
         return error;
@@ -162,9 +162,12 @@ internal sealed partial class HostedMember : IGuardedMember
         }
     }
 
+    private static PacketChannel ChannelOf(StreamConnection? connection) =>
+        connection is null ? PacketChannel.Datagram : PacketChannel.Stream;
+
     private bool IsIntercepted(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
-        var channel = connection is null ? PacketChannel.Datagram : PacketChannel.Stream;
+        var channel = ChannelOf(connection);
         return SigningCodec.HeaderOf(packet) is { Kind: MessageKind.Announce } header
             && _features.Any(feature => feature.InterceptsAnnounce(header.Source, channel));
     }

@@ -55,6 +55,7 @@ internal sealed class AssembledMember
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
         Diagnosis.Hints.Changed = ExtensionFeed.LookSoon;
         Arrival = new Arrival(Member, Joiner is not null, () => Arrived(world.Joined));
+        var checkup = new Checkup(Member, Diagnosis.Hints);
         Member.Start([
             Diagnosis,
             Diagnosis.Hints,
@@ -74,7 +75,9 @@ internal sealed class AssembledMember
             options.Name is { } name ? new Namesakes(Member, name) : null,
             Asking,
             .. StateFeatures(Lifetimes = new(Member)),
-            new QueryAnswering(Member),
+            new QueryAnswering(Member, answer => checkup.Begin(report => answer(report.Encode()))),
+            checkup,
+            TcpHints = new(Member, Diagnosis.Hints),
             new ClusterEvents(Member, world.Published + ExtensionFeed.Published),
             options.MembersPath is { } path
                 ? new RememberedMembers(Member, path, world.Remembered) { DueAt = 0 }
@@ -99,6 +102,7 @@ internal sealed class AssembledMember
     public QueryAsking Asking { get; }
     public StateLifetimes Lifetimes { get; }
     public Diagnosis Diagnosis { get; }
+    public TcpHints TcpHints { get; }
 
     public MessengerFeed MessengerFeed { get; }
     public EndWatch EndWatch { get; }

@@ -47,7 +47,7 @@ internal static class MemberChecks
         {
             board.Set(
                 ProductionCheck.PlainAccepted,
-                $"Encryption is {options.Encryption}, so this member still believes packets from senders without the key. Set it to Required when all members encrypt."
+                $"Encryption is {options.Encryption}, so this member still trusts senders without the key, also with the requests that it forwards. Set it to Required when all members encrypt."
             );
         }
     }

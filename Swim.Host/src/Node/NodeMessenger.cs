@@ -49,6 +49,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
             dial,
             offer => post(() => feed.Declare(offer)),
             closure => post(() => parts.EndWatch.Examine(closure)),
+            (other, isBlocked) => post(() => parts.TcpHints.Note(other, isBlocked)),
             member.SendSegment
         );
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 
 namespace Swim.Host;
 
@@ -16,6 +17,9 @@ internal static class RunningNodes
         Nodes[node] = true;
         _ = node.Completion.ContinueWith(_ => Nodes.TryRemove(node, out var _), TaskScheduler.Default);
     }
+
+    public static bool ListenAt(IPEndPoint endPoint) =>
+        Nodes.Any(entry => entry.Key.LocalEndPoint.Equals(endPoint));
 
     public static SwimNode? Find(NodeIdentity identity) =>
         Nodes.Select(entry => entry.Key).FirstOrDefault(node => node.Identity == identity);

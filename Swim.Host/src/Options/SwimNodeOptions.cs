@@ -338,6 +338,9 @@ public sealed partial record SwimNodeOptions
     /// <summary>Whether the user gave no port, so that the node takes a free one if that of <see cref="BindEndPoint"/> is taken.</summary>
     internal bool IsPortOptional { get; init; }
 
+    /// <summary>Decides by their tags which members may see the pages of this one and control its jobs; null if all may.</summary>
+    internal Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; init; }
+
     /// <summary>Whether a service has left the endpoint at its default, which only one machine reaches.</summary>
     internal bool HasDefaultBind { get; init; }
 

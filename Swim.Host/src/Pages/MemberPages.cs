@@ -36,6 +36,7 @@ internal sealed class MemberPages
     private readonly ISwimCluster _cluster;
     private readonly PageCalls _calls;
     private readonly TimeProvider _clock;
+    private readonly Predicate<IReadOnlyDictionary<string, string>>? _isInsider;
     private readonly RecentResult<JsonElement> _list;
 
     /// <param name="cluster">The member.</param>
@@ -45,6 +46,7 @@ internal sealed class MemberPages
         var options = node?.Options;
         var messenger = options is { Streams: true } ? (NodeMessenger)node!.Messenger : null;
         _cluster = cluster;
+        _isInsider = options?.IsInsider;
         _calls = new PageCalls(cluster, messenger);
         _clock = options?.TimeProvider ?? TimeProvider.System;
         _list = new RecentResult<JsonElement>(BuildListAsync);
@@ -205,7 +207,7 @@ internal sealed class MemberPages
     }
 
     private ServedPage Keep(IDashboardPage page) =>
-        _pages[page.Name] = new ServedPage(page, _cluster, _calls, _clock);
+        _pages[page.Name] = new ServedPage(page, _cluster, _calls, _clock) { IsInsider = _isInsider };
 
     /// <summary>Returns null if no other member has the page. Any client can ask for any name, so only such pages are kept.</summary>
     private RelayedPage? FindRelayed(string name)

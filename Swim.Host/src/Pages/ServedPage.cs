@@ -32,6 +32,9 @@ internal sealed class ServedPage : IMessageHandler
 
     public string Name { get; }
 
+    /// <inheritdoc cref="SwimNodeOptions.IsInsider"/>
+    public Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; init; }
+
     /// <summary>Reads the page. If its code throws or hangs, the result says so, and the other pages still work.</summary>
     public async Task<JsonObject> ReadAsync(string? lookUp, bool mayControl, CancellationToken stop)
     {
@@ -72,8 +75,21 @@ internal sealed class ServedPage : IMessageHandler
             return;
         }
 
+        var isOutsider = IsInsider?.Invoke(_cluster.Snapshot.GetMetadata(message.Sender).Tags) == false;
+
         switch (message.ReadJson(PageJson.Default.PageCall))
         {
+            case { Verb: PageCall.Report } when isOutsider:
+                message.Reply("null");
+                break;
+            case { Verb: PageCall.Read } when isOutsider:
+                message.Reply(PageDocument.Unused(Name), PageJson.Default.JsonObject);
+                break;
+            case { Verb: PageCall.Act } when isOutsider:
+                var refusal =
+                    $"The page {Name} is private to another service. Use the dashboard of that service.";
+                message.Reply(new JsonObject { ["refused"] = refusal }, PageJson.Default.JsonObject);
+                break;
             case { Verb: PageCall.Report }:
                 message.Reply(OwnReport() ?? "null");
                 break;

@@ -29,7 +29,7 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
         Bounds.Require(
             Directory.Exists(Path.GetDirectoryName(_path)),
             nameof(path),
-            "must be a file in a folder that exists"
+            $"must be a file in a folder that exists, but is {_path}"
         );
         _watched = new WatchedFile(_path, NotifyChanged);
     }

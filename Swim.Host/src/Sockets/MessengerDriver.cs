@@ -21,6 +21,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     private Dialer? _dial;
     private Action<MemberOffer>? _declare;
     private Action<Closure>? _examine;
+    private Action<NodeIdentity, bool>? _noteTcp;
     private Action<NodeIdentity, ChannelSegment>? _send;
     private MemberOffer? _offer;
 
@@ -43,6 +44,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         Dialer dial,
         Action<MemberOffer> declare,
         Action<Closure> examine,
+        Action<NodeIdentity, bool> noteTcp,
         Action<NodeIdentity, ChannelSegment> send
     )
     {
@@ -50,6 +52,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         _dial = dial;
         _declare = declare;
         _examine = examine;
+        _noteTcp = noteTcp;
         _send = send;
 
         if (_offer is not null)
@@ -100,6 +103,8 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
+
+    void IMessengerEffects.NoteTcp(NodeIdentity to, bool isBlocked) => _noteTcp!(to, isBlocked);
 
     void IMessengerEffects.SendSegment(NodeIdentity to, ChannelSegment segment) => _send!(to, segment);
 

@@ -32,6 +32,7 @@ internal sealed class StreamTransport(
     // Guards all below, and the connections.
     private readonly Lock _lock = new();
     private readonly UnreachableMembers _unreachable = new(settings);
+    private readonly IncomingLimits _limits = new(settings, telemetry);
     private readonly List<TcpLink> _links = [];
     private TimeSpan _acceptAt;
     private bool _isCutOff;
@@ -285,22 +286,12 @@ internal sealed class StreamTransport(
             socket = _sockets.Listener.Accept();
             (socket.Blocking, socket.NoDelay) = (false, true);
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
-            var incoming = _links.FindAll(link => link.IsIncoming);
-            var fromThere = incoming.Count(link => link.Remote.Address.Equals(remote.Address));
 
             if (Screen?.Admits(remote, Now) == false)
             {
                 telemetry.StreamRefused(StreamRefusal.OutsideNetworks);
             }
-            else if (incoming.Count >= settings.MaxIncoming)
-            {
-                telemetry.StreamRefused(StreamRefusal.TooManyConnections);
-            }
-            else if (fromThere >= settings.MaxIncomingPerAddress)
-            {
-                telemetry.StreamRefused(StreamRefusal.TooManyFromAddress);
-            }
-            else if (!_isCutOff)
+            else if (_limits.TryMakeRoom(_links, remote.Address, End) && !_isCutOff)
             {
                 var connection = new StreamConnection(settings, isIncoming: true, Now);
                 _links.Add(new TcpLink(connection, remote, telemetry) { Socket = socket, IsIncoming = true });

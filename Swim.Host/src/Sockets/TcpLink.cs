@@ -16,6 +16,9 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
 
     public bool IsIncoming { get; init; }
 
+    /// <summary>Whether no frame has arrived, and no byte waits to be read.</summary>
+    public bool IsSilent => !_hasRead && Socket?.Available == 0;
+
     /// <summary>When the time to connect is over; null once it is connected.</summary>
     public TimeSpan? ConnectBy { get; set; }
 

@@ -5,6 +5,13 @@ namespace Swim.Host;
 /// <content>The entries about direct messages, calls and topics. None has a payload.</content>
 internal static partial class Log
 {
+    [LoggerMessage(
+        89,
+        LogLevel.Warning,
+        "This member refuses the connection of {Member}, because it has reached MaxConnections ({Limit}). Raise that with ConfigureMessaging"
+    )]
+    public static partial void TooManyChannels(ILogger logger, NodeIdentity member, int limit);
+
     [LoggerMessage(90, LogLevel.Warning, "Messages for {Member} wait, because {Reason}")]
     public static partial void ChannelFailed(ILogger logger, string member, string reason);
 

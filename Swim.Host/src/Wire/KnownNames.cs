@@ -18,25 +18,42 @@ internal sealed class KnownNames(SwimSnapshot<NodeIdentity> snapshot, string? ow
     public string Describe(NodeIdentity member) =>
         NameOf(member) is { } name ? $"{name} ({member.EndPoint})" : $"{member.EndPoint}";
 
-    /// <summary>Returns a sentence with the name before the first mention of each member, by its address or by its identity.</summary>
+    /// <summary>
+    /// Returns a sentence with the name before the first mention of each member, by its address or by its identity. An identity keeps its
+    /// generation only where the sentence has another at the same address.
+    /// </summary>
     public string InsertInto(string sentence)
     {
         var words = sentence.Split(' ');
         var named = new HashSet<NodeIdentity>();
+        var identities = words.Select(IdentityIn).OfType<NodeIdentity>().ToList();
 
         for (var index = 0; index < words.Length; index++)
         {
-            var mention = words[index].TrimEnd(',', '.', ':', ';', '?');
+            var mention = MentionIn(words[index]);
             var before = index == 0 ? "" : words[index - 1];
 
-            if (Find(mention, before) is { } member && NameOf(member) is { } name && named.Add(member))
+            if (Find(mention, before) is not { } member)
             {
-                words[index] = $"{name} ({mention}){words[index][mention.Length..]}";
+                continue;
             }
+
+            var hasNamesake = identities.Exists(other => other != member && other.HasSameAddress(member));
+            var shown = hasNamesake ? mention : $"{member.EndPoint}";
+            var text = NameOf(member) is { } name && named.Add(member) ? $"{name} ({shown})" : shown;
+            words[index] = text + words[index][mention.Length..];
         }
 
         return string.Join(' ', words);
     }
+
+    private static string MentionIn(string word) => word.TrimEnd(',', '.', ':', ';', '?');
+
+    private static NodeIdentity? IdentityIn(string word) =>
+        word.Contains('#', StringComparison.Ordinal)
+        && NodeIdentity.TryParse(MentionIn(word), out var identity)
+            ? identity
+            : null;
 
     private NodeIdentity? Find(string mention, string wordBefore)
     {

@@ -11,7 +11,7 @@ import { Members } from "./members.js";
 import { Probes, Rates } from "./plots.js";
 import { follow, linkTo } from "./route.js";
 import { Timeline, sentence } from "./timeline.js";
-import { Trouble } from "./trouble.js";
+import { Trouble, causesOf, symptomKinds } from "./trouble.js";
 import { find, printable, timeOfDay, write, zoneAt } from "./words.js";
 
 const countersKept = 180;
@@ -81,12 +81,16 @@ function drawAll() {
   if (!status) return;
   drawStatus();
   const now = serverNow();
-  features.draw(featurePage.name);
+  const causes = causesOf(status);
+  features.draw(featurePage.name, causes.length > 0);
   featurePage.draw(status.allowsControl, now);
 
   // The page of jobs reports the troubles of all members, which include the hints of this one.
-  const hints = status.hints.filter((hint) => !(hint.kind.startsWith("job-") && features.hasTrouble("jobs")));
-  trouble.draw({ ...status, hints }, now, features.hasTrouble());
+  const isOnJobsPage = (hint) => hint.kind.startsWith("job-") && features.hasTrouble("jobs");
+  const isSymptom = (hint) => causes.length > 0 && symptomKinds.has(hint.kind);
+  const own = status.hints.filter((hint) => !isOnJobsPage(hint) && !isSymptom(hint));
+  trouble.draw({ ...status, hints: [...status.hintsAboutOthers, ...own] }, now, features.hasTrouble());
+  members.mark(causes);
   memberPage.draw(status, now);
   if (find("overview-page").hidden) return;
   drawAlarms(counters, now);

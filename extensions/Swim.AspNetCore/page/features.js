@@ -36,14 +36,21 @@ export class FeatureList {
     return this.#entries.some((entry) => entry.troubles.length > 0 && (name ?? entry.name) === entry.name);
   }
 
-  /** @param {string | null} open The page that is shown, which lists its own troubles. */
-  draw(open) {
+  /**
+   * @param {string | null} open The page that is shown, which lists its own troubles.
+   * @param {boolean} hasCause Whether a hint explains the troubles, whose banner then only links to their pages.
+   */
+  draw(open, hasCause) {
     const links = this.#entries.map((entry) => ({ entry, isOpen: entry.name === open }));
     fill(find("feature-links"), links.map(withoutTexts), link);
 
     const troubled = open === null ? this.#entries.filter((entry) => entry.troubles.length > 0) : [];
     const isBad = (/** @type {Entry} */ entry) => Number(toneOf(entry) === "down");
-    fill(find("feature-troubles"), troubled.toSorted((a, b) => isBad(b) - isBad(a)), banner);
+    fill(find("feature-troubles"), hasCause ? [] : troubled.toSorted((a, b) => isBad(b) - isBad(a)), banner);
+
+    const affected = hasCause ? troubled.map(({ name, title }) => ({ name, title })) : [];
+    find("symptoms").hidden = affected.length === 0;
+    fill(find("symptoms"), [affected], symptoms);
   }
 }
 
@@ -70,6 +77,19 @@ function link({ name, title, total, tone, isOpen }) {
   }
 
   return element;
+}
+
+/** @param {{ name: string, title: string }[]} pages */
+function symptoms(pages) {
+  const sentence = make("span", "", "This may be why these pages report trouble: ");
+
+  for (const [at, { name, title }] of pages.entries()) {
+    const link = make("a", "", title);
+    link.href = linkToPage(name);
+    sentence.append(link, at < pages.length - 1 ? ", " : ".");
+  }
+
+  return sentence;
 }
 
 /** @param {Entry} entry */

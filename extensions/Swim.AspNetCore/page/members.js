@@ -14,6 +14,8 @@ const shortText = 24;
 // Trouble first. A suspicion lasts seconds, and must not be lost among those that have been down for hours.
 const weight = { suspect: 0, down: 1, alive: 2, left: 3 };
 
+const markOf = { "tcp-blocked": "TCP blocked", refused: "refused", stranger: "refused", "wrong-address": "wrong address" };
+
 // Numbers sort by value; the key is made once per member.
 const sortKey = (text) => text.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(5, "0"));
 
@@ -31,6 +33,7 @@ export class Members {
   #rows = new Map();
   #tags = new Tags(() => this.#restart());
   #columns = [];
+  #marks = new Map();
   #column = "status";
   #isDescending = false;
   #page = 0;
@@ -111,6 +114,11 @@ export class Members {
       this.#tags.count(this.#all.get(endpoint)?.tags ?? {}, -1);
       this.#all.delete(endpoint);
     }
+  }
+
+  /** Marks the members that these hints are about, from the next drawing on. */
+  mark(hints) {
+    this.#marks = new Map(hints.map(({ member, kind }) => [member, markOf[kind] ?? "needs attention"]));
   }
 
   /** Draws the page of the table; `now` is the server's time. */
@@ -196,6 +204,8 @@ export class Members {
     write(row.status, member.status);
     row.status.dataset.status = member.status;
     row.draining.hidden = member.tags.draining !== "true" || member.status !== "alive";
+    row.mark.hidden = !this.#marks.has(member.endpoint);
+    write(row.mark, this.#marks.get(member.endpoint) ?? "");
     row.time.dateTime = member.changedAt;
     row.time.title = member.changedAt;
     write(row.time, ago(now - member.time));
@@ -211,7 +221,8 @@ export class Members {
     const below = make("div", "below");
     below.append(row.address, row.said);
     row.draining = make("span", "badge", "draining");
-    who.append(row.name, ...(member.isSelf ? [make("span", "badge", "this member")] : []), row.draining, below);
+    row.mark = make("span", "badge alarm");
+    who.append(row.name, ...(member.isSelf ? [make("span", "badge", "this member")] : []), row.draining, row.mark, below);
 
     row.status = makeStatus(member.status);
     const status = make("td");

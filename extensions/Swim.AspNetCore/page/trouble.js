@@ -1,4 +1,4 @@
-// What is wrong, before all else: the hints of this member, the members that do not answer, and the tiles.
+// What is wrong, before all else: the hints that this member gives, the members that do not answer, and the tiles.
 
 import { linkTo } from "./route.js";
 import { ago, count, countOf, fill, find, make, withLocalTimes, withNamesBeside, write } from "./words.js";
@@ -7,6 +7,12 @@ const named = 6;
 
 // Hints of what may well be meant. Any other kind is an alarm, also one that this page does not know.
 const calmKinds = new Set(["no-seeds"]);
+
+// Hints that say nothing new while a member cannot talk to the others.
+export const symptomKinds = new Set(["job-waits", "no-owner"]);
+
+/** The hints that explain why features are in trouble, about this member and about others. */
+export const causesOf = (status) => [...status.hints.filter((hint) => hint.isCause), ...status.hintsAboutOthers];
 
 const headlines = {
   down: (total) => `${countOf(total, "member")} stopped answering`,
@@ -27,7 +33,7 @@ export class Trouble {
     const alarms = status.hints.filter((hint) => !calmKinds.has(hint.kind));
     if (status.connection === "defunct" && !status.hasLeft)
       alarms.unshift({ kind: "defunct", text: "It takes no part in the cluster any more: what it shows is from before." });
-    write(find("hints-title"), `${this.members.nameOf(status.endpoint)} needs attention`);
+    write(find("hints-title"), this.#title(alarms.map((hint) => hint.member ?? status.endpoint)));
     this.#drawHints("hints", "hint-list", alarms, now);
     this.#drawHints("remarks", "remarks", status.hints.filter((hint) => calmKinds.has(hint.kind)), now);
     if (alarms.length || isFeatureInTrouble) this.#hintedAt = now;
@@ -42,6 +48,11 @@ export class Trouble {
     // A member that was down before this one heard of it has a row, and no event.
     const last = suspect.length ? now : Math.max(Date.parse(status.lastTroubleAt) || 0, down[0]?.time ?? 0, this.#hintedAt);
     write(find("last-trouble"), last ? ago(now - last) : "none seen");
+  }
+
+  #title(endpoints) {
+    const [first, ...others] = new Set(endpoints);
+    return others.length ? `${count(others.length + 1)} members need attention` : `${this.members.nameOf(first ?? "")} needs attention`;
   }
 
   #drawHints(card, list, hints, now) {

@@ -28,6 +28,7 @@ internal sealed class Dashboard
     private readonly EventStreams _streams;
     private readonly Control _control;
     private readonly Lazy<BeliefGathering> _beliefs;
+    private readonly Lazy<Doctor> _doctor;
 
     public Dashboard(
         IServiceProvider services,
@@ -48,10 +49,14 @@ internal sealed class Dashboard
         _beliefs = new Lazy<BeliefGathering>(() =>
             new BeliefGathering(_monitor.Value.Cluster, ClockOf(services))
         );
+        _doctor = new Lazy<Doctor>(() => new Doctor(_monitor.Value.Cluster, ClockOf(services)));
+        Warning = new OpenDashboardWarning(services, options, () => _monitor.Value.Cluster);
 
         // From the beginning, so that the timeline holds what happened before the first browser opened it.
         lifetime.ApplicationStarted.Register(() => _ = _monitor.Value);
     }
+
+    public OpenDashboardWarning Warning { get; }
 
     public void Map(IEndpointRouteBuilder endpoints)
     {
@@ -110,6 +115,13 @@ internal sealed class Dashboard
             $"beliefs/{{{MemberAddress.Name}?}}",
             context => WithMonitorAsync(context, (_, _) => Beliefs.AnswerAsync(context, _beliefs.Value))
         );
+        MapFeatures(endpoints);
+        MapControls(endpoints);
+    }
+
+    private void MapFeatures(IEndpointRouteBuilder endpoints)
+    {
+        Get(endpoints, "doctor", context => WithMonitorAsync(context, (_, _) => ExamineAsync(context)));
         Get(
             endpoints,
             "pages",
@@ -120,7 +132,14 @@ internal sealed class Dashboard
             "pages/{name}",
             context => WithMonitorAsync(context, (_, monitor) => Pages.ReadAsync(context, monitor.Cluster))
         );
-        MapControls(endpoints);
+    }
+
+    private async Task ExamineAsync(HttpContext context)
+    {
+        var view = await _doctor.Value.ExamineAsync().WaitAsync(context.RequestAborted).ConfigureAwait(false);
+        await Answer
+            .JsonAsync(context, StatusCodes.Status200OK, view, DashboardJson.Default.DoctorView)
+            .ConfigureAwait(false);
     }
 
     private void MapControls(IEndpointRouteBuilder endpoints)
@@ -213,13 +232,17 @@ internal sealed class Dashboard
         {
             Protection.AddHeaders(context.Response.Headers);
 
-            return _options.RequireLoopbackHost && !Protection.IsLoopback(context.Request.Host.Host)
-                ? Answer.ErrorAsync(
+            if (_options.RequireLoopbackHost && !Protection.IsLoopback(context.Request.Host.Host))
+            {
+                return Answer.ErrorAsync(
                     context,
                     StatusCodes.Status403Forbidden,
                     "this dashboard answers only by a loopback name; open it as http://127.0.0.1 or http://localhost"
-                )
-                : handle(context);
+                );
+            }
+
+            Warning.Note(context.Request);
+            return handle(context);
         };
 
     private async Task WithMonitorAsync(HttpContext context, Func<HttpContext, DashboardMonitor, Task> handle)

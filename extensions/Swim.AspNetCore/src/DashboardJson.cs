@@ -22,6 +22,7 @@ namespace Swim.AspNetCore;
 [JsonSerializable(typeof(KeysView))]
 [JsonSerializable(typeof(BeliefsView))]
 [JsonSerializable(typeof(WhyView))]
+[JsonSerializable(typeof(DoctorView))]
 [JsonSerializable(typeof(KeyStepView))]
 [JsonSerializable(typeof(TagChangeView))]
 [JsonSerializable(typeof(TagsView))]

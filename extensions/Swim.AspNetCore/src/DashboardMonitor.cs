@@ -227,6 +227,7 @@ internal sealed partial class DashboardMonitor(
     {
         var snapshot = cluster.Snapshot;
         var self = Roster.Self?.Status;
+        var hints = cluster.Hints.OrderByDescending(hint => hint.IsCause).ToList();
 
         return new StatusView(
             snapshot.Identity.ToString(),
@@ -246,9 +247,18 @@ internal sealed partial class DashboardMonitor(
             snapshot.CustomBroadcastBacklog,
             options.AllowControl,
             ViewConversion.Convert(cluster.Statistics),
-            [.. cluster.Hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)],
-            _lastTroubleAt
+            [.. hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)],
+            _lastTroubleAt,
+            [.. hints.Where(hint => !hint.IsOwn && IsAboutMember(hint)).Select(Why.ViewOf)]
         );
+
+        // A stranger at the address of a known member is that member with other keys or another cluster name.
+        bool IsAboutMember(SwimHint hint) =>
+            hint.IsCause
+            || (
+                hint.Kind == SwimHintKind.Stranger
+                && snapshot.TryGetMember(NodeIdentity.Unknown(hint.Member), out _)
+            );
     }
 
     private List<MemberView> Members()

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Swim.Host;
 
 namespace Swim.AspNetCore;
 
@@ -16,31 +17,71 @@ namespace Swim.AspNetCore;
 /// It looks at the finished endpoints when the application has started, because only those have the conventions of route groups and the
 /// ones that were added after <c>MapSwim</c>. It finds them by being a part of their metadata.
 /// </para>
+/// <para>
+/// A server that listens only on loopback may still be behind a reverse proxy. Only a request shows that, so the first that looks
+/// forwarded is checked too.
+/// </para>
 /// </summary>
-internal sealed partial class OpenDashboardWarning(IServiceProvider services, SwimDashboardOptions options)
+internal sealed partial class OpenDashboardWarning(
+    IServiceProvider services,
+    SwimDashboardOptions options,
+    Func<ISwimCluster> member
+)
 {
+    // UseForwardedHeaders moves the values of the X-Forwarded headers to the X-Original ones.
+    private static readonly string[] ProxyHeaders =
+    [
+        "Forwarded",
+        "Via",
+        "X-Forwarded-For",
+        "X-Forwarded-Host",
+        "X-Forwarded-Proto",
+        "X-Original-For",
+        "X-Original-Host",
+        "X-Original-Proto",
+        "X-Real-IP",
+    ];
+
+    private int _isChecked;
+
     private bool CanAnyCallerControl => options is { AllowControl: true, ControlToken: null };
 
-    public static void Register(
-        IServiceProvider services,
-        RouteGroupBuilder dashboard,
-        SwimDashboardOptions options
-    )
+    public void Register(RouteGroupBuilder dashboard)
     {
-        var warning = new OpenDashboardWarning(services, options);
-        dashboard.WithMetadata(warning);
-        services
-            .GetRequiredService<IHostApplicationLifetime>()
-            .ApplicationStarted.Register(() => _ = warning.CheckAsync());
+        dashboard.WithMetadata(this);
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(CheckAddresses);
     }
 
-    private async Task CheckAsync()
+    /// <summary>Looks at a request that the dashboard is about to answer.</summary>
+    public void Note(HttpRequest request)
     {
-        var addresses =
-            services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
-        var open = addresses.Where(IsBeyondLoopback).ToList();
+        // With its defaults nginx adds no header, but it speaks HTTP/1.0, which no browser does.
+        if (
+            _isChecked == 0
+            && (HttpProtocol.IsHttp10(request.Protocol) || ProxyHeaders.Any(request.Headers.ContainsKey))
+        )
+        {
+            _ = CheckAsync(string.Join(", ", Addresses) + ", behind a proxy");
+        }
+    }
 
-        if (open.Count == 0 || services.GetService<ILoggerFactory>() is not { } loggers)
+    private ICollection<string> Addresses =>
+        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
+
+    private void CheckAddresses()
+    {
+        if (Addresses.Where(IsBeyondLoopback).ToList() is { Count: > 0 } open)
+        {
+            _ = CheckAsync(string.Join(", ", open));
+        }
+    }
+
+    private async Task CheckAsync(string addresses)
+    {
+        if (
+            Interlocked.Exchange(ref _isChecked, 1) == 1
+            || services.GetService<ILoggerFactory>() is not { } loggers
+        )
         {
             return;
         }
@@ -58,7 +99,7 @@ internal sealed partial class OpenDashboardWarning(IServiceProvider services, Sw
                     ? "see the members, their tags, the errors of jobs and the values of the shared state, run jobs, make this member leave, remove members and change the keys"
                     : "see the members, their tags, the errors of jobs and the keys of the shared state";
                 var path = "/" + page.RoutePattern.RawText?.Trim('/');
-                LogOpen(logger, path, string.Join(", ", open), rights, options.AdviceWhenOpen ?? advice);
+                Report(logger, path, addresses, rights, options.AdviceWhenOpen ?? advice);
             }
         }
 #pragma warning disable CA1031 // Other endpoints and the provider of policies are the application's code, and fail its requests too.
@@ -67,6 +108,23 @@ internal sealed partial class OpenDashboardWarning(IServiceProvider services, Sw
         {
             LogUnchecked(logger, exception);
         }
+    }
+
+    private void Report(ILogger logger, string path, string addresses, string rights, string advice)
+    {
+        if (member().FindContext() is not { } context)
+        {
+            Log();
+            return;
+        }
+
+        context.Checks.Set(
+            ProductionCheck.OpenDashboard,
+            $"The dashboard at {path} needs no authorization, and the server listens at {addresses}. {advice}.",
+            Log
+        );
+
+        void Log() => LogOpen(logger, path, addresses, rights, advice);
     }
 
     /// <summary>All endpoints of a dashboard have the same conventions, and the first but for the signpost is its page.</summary>

@@ -76,7 +76,7 @@ public static class SwimEndpointRouteBuilderExtensions
         var group = endpoints.MapGroup("");
         dashboard.Map(group.MapGroup(pattern));
         Signpost.Map(group, pattern);
-        OpenDashboardWarning.Register(endpoints.ServiceProvider, group, options);
+        dashboard.Warning.Register(group);
         return group;
     }
 

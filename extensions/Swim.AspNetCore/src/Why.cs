@@ -43,7 +43,14 @@ internal static class Why
         );
 
     public static HintView ViewOf(SwimHint hint) =>
-        new(hint.Since, hint.Observer.ToString(), Hyphenated(hint.Kind), hint.Text);
+        new(
+            hint.Since,
+            hint.Observer.ToString(),
+            Hyphenated(hint.Kind),
+            hint.Text,
+            $"{hint.Member}",
+            hint.IsCause
+        );
 
     private static EvidenceView ViewOf(SwimEvidence piece) =>
         new(
@@ -116,8 +123,15 @@ internal sealed record WhyView(
     IReadOnlyList<EvidenceView> Evidence
 );
 
-/// <summary>A <see cref="SwimHint"/> of the member that was asked for.</summary>
-internal sealed record HintView(DateTimeOffset Since, string Observer, string Kind, string Text);
+/// <summary>A <see cref="SwimHint"/> about the member at an address. A cause explains the troubles of features.</summary>
+internal sealed record HintView(
+    DateTimeOffset Since,
+    string Observer,
+    string Kind,
+    string Text,
+    string? Member = null,
+    bool IsCause = false
+);
 
 /// <summary>A step of an explanation.</summary>
 /// <param name="Time">When it was first noticed.</param>

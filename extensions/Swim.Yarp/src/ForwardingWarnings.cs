@@ -24,16 +24,25 @@ internal sealed class ForwardingWarnings(
     private void Check()
     {
         var cluster = ForwardingCluster.Get<ISwimCluster>(services);
+        var checks = services.GetMemberContext(ForwardingCluster.Of(services).Name).Checks;
 
         if (
             !IPAddress.IsLoopback(cluster.Identity.EndPoint.Address)
             && listeners.ForOthers().All(address => address is null)
         )
         {
-            telemetry.LogUnreachable();
+            checks.Set(
+                ProductionCheck.ForwardingUnreachable,
+                "No other instance can forward requests to this one, because its server listens at no address that they can reach. Listen at one, such as http://*:8080.",
+                telemetry.LogUnreachable
+            );
         }
 
-        if (!IPAddress.IsLoopback(cluster.LocalEndPoint.Address) && cluster.Keys.Uses.Count == 0)
+        if (
+            !IPAddress.IsLoopback(cluster.LocalEndPoint.Address)
+            && cluster.Keys.Uses.Count == 0
+            && !checks.IsAcknowledged(ProductionCheck.NoKey.Id)
+        )
         {
             telemetry.LogNoKeys();
         }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
@@ -36,6 +37,8 @@ internal sealed class OwnerForwarder(
     private static readonly object FirstEndpoint = new();
 
     private readonly IOwnership _ownership = ForwardingCluster.Get<IOwnership>(services);
+    private readonly IMemberContext _member = services.GetMemberContext(ForwardingCluster.Of(services).Name);
+    private NetworkSet? _networks;
     private int _waiting;
 
     /// <summary>Runs the request with the endpoint's own delegate if this instance owns the key, and forwards or refuses it otherwise.</summary>
@@ -184,6 +187,14 @@ internal sealed class OwnerForwarder(
             return null;
         }
 
+        if (!MaySendTo(address))
+        {
+            var reason =
+                $"its address {address} is not within AllowedNetworks, and it has not proved that it has the cluster's key";
+            await FailAsync(context, identity, reason).ConfigureAwait(false);
+            return null;
+        }
+
         var attempt = new HopAttempt(ticket, body);
         var error = await client.SendAsync(context, address, attempt, owner.Gone).ConfigureAwait(false);
         var cause = context.GetForwarderErrorFeature()?.Exception;
@@ -218,6 +229,26 @@ internal sealed class OwnerForwarder(
 
         await FinishAsync(context, identity, error, cause).ConfigureAwait(false);
         return null;
+    }
+
+    /// <summary>
+    /// The owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be
+    /// within AllowedNetworks. A host name could stand for any address, so it is not.
+    /// </summary>
+    private bool MaySendTo(string address)
+    {
+        if (
+            _member.Options is not { AllowedNetworks.Count: > 0 } node
+            || node is { HasKeys: true, Encryption: SwimEncryption.Required }
+        )
+        {
+            return true;
+        }
+
+        _networks ??= new NetworkSet(node.AllowedNetworks);
+        return Uri.TryCreate(address, UriKind.Absolute, out var uri)
+            && IPAddress.TryParse(uri.Host, out var host)
+            && _networks.Allows(host);
     }
 
     private Obstacle Blame(NodeIdentity owner, RetryReason reason, string text) =>

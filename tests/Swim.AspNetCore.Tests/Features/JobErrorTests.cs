@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using Swim.Partitioning;
 
 namespace Swim.AspNetCore.Tests;
@@ -61,6 +62,60 @@ public sealed class JobErrorTests
                 "AllowControl"
             );
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Another_service_neither_reads_the_errors_of_private_pages_nor_runs_their_jobs(
+        bool hasOwnJob
+    )
+    {
+        await using var shop = await Shop.StartAsync(
+            instances: 2,
+            swim =>
+                Shop.AddJob(
+                    swim.Configure(options => (options.InstanceOf, options.PrivatePages) = ("shop", true)),
+                    "report",
+                    "0 3 1 1 *"
+                )
+        );
+        await using var other = new TestHost();
+        other.Builder.Services.AddSingleton(shop.Work);
+        var member = other.AddMember(shop.Bare);
+
+        if (hasOwnJob)
+        {
+            Shop.AddJob(member, "own", "0 3 1 1 *");
+        }
+
+        await other.StartAsync(Deadline.Token);
+        await using var foreign = await DashboardServer.StartAsync(
+            other.Cluster,
+            new() { AllowControl = true }
+        );
+        var runs = 0;
+        shop.Work["report"] = _ => PrintInvoices($"Secret {++runs}.");
+
+        await ClusterJob.RunNowAsync(shop.Get<ISwimCluster>(0), "report", Deadline.Token);
+        await Deadline.UntilAsync(
+            () =>
+                other.Cluster.Snapshot.States.Any(state =>
+                    Encoding.UTF8.GetString(state.Content.Span).Contains("IOException")
+                ),
+            () => "the run is shared"
+        );
+
+        foreach (var own in shop.Dashboards.Take(2))
+        {
+            await own.UntilAsync("pages/jobs", page => page.HasRow("jobs", "report", "failing"));
+            Assert.Contains("Secret 1.", (await own.PostAsync("pages/jobs/trace?argument=report")).Body);
+        }
+
+        Assert.DoesNotContain("Secret", $"{await foreign.GetAsync("pages/jobs")}");
+        Assert.DoesNotContain("Secret", (await foreign.PostAsync("pages/jobs/trace?argument=report")).Body);
+        await foreign.PostAsync("pages/jobs/run?argument=report");
+        Assert.Equal(1, runs);
     }
 
     private static Task PrintInvoices(string message) => throw new IOException(message);

@@ -50,6 +50,16 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Clusters_whose_names_differ_in_case_stay_apart()
+    {
+        var database = new SeedDatabase(Source, new() { TableName = Table });
+        await database.RegisterAsync(new("shop", IPEndPoint.Parse("10.0.0.1:1"), "a"), Deadline.Token);
+        await database.RegisterAsync(new("Shop", IPEndPoint.Parse("10.0.0.2:1"), "b"), Deadline.Token);
+
+        Assert.Equal("b", Assert.Single(await database.ReadAsync(["Shop"], Deadline.Token)).Machine);
+    }
+
+    [Fact]
     public async Task A_row_expires_by_the_clock_of_the_database_unless_it_is_renewed()
     {
         var own = new SeedRegistration("it's; --", IPEndPoint.Parse("[::1]:7946"), "a");
@@ -181,8 +191,12 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
 
     private protected void Execute(string sql)
     {
-        using var command = Source.CreateCommand(sql);
+        using var connection = Source.OpenConnection();
+        using var transaction = connection.BeginTransaction();
+        using var command = Databases.Command(connection, sql, []);
+        command.Transaction = transaction;
         command.ExecuteNonQuery();
+        transaction.Commit();
     }
 
     private protected Task UntilListedAsync(params TestHost[] hosts) =>

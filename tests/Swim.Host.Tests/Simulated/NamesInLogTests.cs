@@ -43,19 +43,19 @@ public sealed class NamesInLogTests
 
         var entry = Assert.Single(all[0].Process.Log.Entries(MemberUp));
         var properties = entry.Properties!.ToDictionary();
-        Assert.Equal($@"Member up: shop-\u202E2\n ({all[1].Identity})", entry.Message);
+        Assert.Equal($@"Member up: shop-\u202E2\n ({all[1].EndPoint})", entry.Message);
         Assert.Equal(all[1].Identity, properties["Identity"]);
         Assert.Equal(@"shop-\u202E2\n", properties["IdentityName"]);
         Assert.Equal("Member up: {IdentityName} ({Identity})", properties["{OriginalFormat}"]);
     }
 
     [Fact]
-    public void A_member_without_a_name_is_logged_by_its_identity()
+    public void A_member_without_a_name_is_logged_by_its_address()
     {
         var all = Form("shop-1", null);
 
         Assert.Equal(
-            $"Member up: {all[1].Identity}",
+            $"Member up: {all[1].EndPoint}",
             Assert.Single(all[0].Process.Log.Entries(MemberUp)).Message
         );
     }

@@ -55,7 +55,7 @@ public sealed class HostileStreamTests
 
         for (var number = 0; number < 3; number++)
         {
-            hostile.Add(await RawStream.ConnectAsync(member.EndPoint));
+            hostile.Add(await SpeakAsync(member, from: null));
         }
 
         for (var number = 0; number < 500; number++)
@@ -81,13 +81,32 @@ public sealed class HostileStreamTests
     {
         Needs.Addresses("127.0.0.2", "127.0.0.3", "127.0.0.4");
         await using var member = new TestStreams(new() { MaxIncoming = 2 });
-        using var one = await RawStream.ConnectAsync(member.EndPoint, from: "127.0.0.2");
-        var two = await RawStream.ConnectAsync(member.EndPoint, from: "127.0.0.3");
+        using var one = await SpeakAsync(member, from: "127.0.0.2");
+        var two = await SpeakAsync(member, from: "127.0.0.3");
         await RawStream.RefusedAsync(member.EndPoint, from: "127.0.0.4");
         await member.RefusedAsync("too_many_connections");
         two.Dispose();
         await member.OpenAsync(1);
         await AssertServesAsync(member);
+    }
+
+    [Theory]
+    [InlineData(3, 16)]
+    [InlineData(256, 3)]
+    public async Task At_a_limit_the_oldest_silent_connection_is_evicted(int inAll, int perAddress)
+    {
+        await using var member = new TestStreams(
+            new() { MaxIncoming = inAll, MaxIncomingPerAddress = perAddress }
+        );
+        using var proved = await SpeakAsync(member, from: null);
+        using var oldest = await RawStream.ConnectAsync(member.EndPoint);
+        using var silent = await RawStream.ConnectAsync(member.EndPoint);
+        await member.OpenAsync(3);
+
+        using var newcomer = await SpeakAsync(member, from: null);
+
+        await oldest.ClosedAsync();
+        Assert.Equal(3, member.Transport.OpenConnections);
     }
 
     [Fact]
@@ -122,6 +141,14 @@ public sealed class HostileStreamTests
 
         await AssertServesAsync(member);
         await member.OpenAsync(0);
+    }
+
+    private static async Task<RawStream> SpeakAsync(TestStreams member, string? from)
+    {
+        var connection = await RawStream.ConnectAsync(member.EndPoint, from);
+        await connection.SendAsync(RawStream.Frame(1, 1));
+        await member.ReceiveAsync();
+        return connection;
     }
 
     private static async Task SendAllAsync(RawStream stream, byte[] frame, int count)

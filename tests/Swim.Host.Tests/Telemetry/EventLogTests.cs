@@ -18,15 +18,15 @@ public sealed class EventLogTests
         Tell(one.Identity, 0, MemberStatus.Down);
         cluster.Run(1.1);
 
-        Says(TestLog.Suspected, LogLevel.Information, $"Member suspected: {other} (Gossip)");
-        Says(TestLog.Refuted, LogLevel.Information, $"Member refuted: {other} is alive");
-        Says(TestLog.Updated, LogLevel.Debug, $"Member updated: {other} Alive at 2");
-        Says(TestLog.MemberLeft, LogLevel.Information, $"Member left: {other}");
-        Says(TestLog.Forgotten, LogLevel.Debug, $"Member forgotten: {other}");
+        Says(TestLog.Suspected, LogLevel.Information, $"Member suspected: {other.EndPoint} (Gossip)");
+        Says(TestLog.Refuted, LogLevel.Information, $"Member refuted: {other.EndPoint} is alive");
+        Says(TestLog.Updated, LogLevel.Debug, $"Member updated: {other.EndPoint} Alive at 2");
+        Says(TestLog.MemberLeft, LogLevel.Information, $"Member left: {other.EndPoint}");
+        Says(TestLog.Forgotten, LogLevel.Debug, $"Member forgotten: {other.EndPoint}");
         Says(
             TestLog.SelfRefuted,
             LogLevel.Warning,
-            $"{one.Identity} was suspected or declared down, and refuted it. If this repeats, check its CPU and its network"
+            $"{one.EndPoint} was suspected or declared down, and refuted it. If this repeats, check its CPU and its network"
         );
 
         void Tell(NodeIdentity member, ushort incarnation, MemberStatus status) =>

@@ -145,8 +145,12 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
 
     private protected void Execute(string sql)
     {
-        using var command = Source.CreateCommand(sql);
+        using var connection = Source.OpenConnection();
+        using var transaction = connection.BeginTransaction();
+        using var command = Databases.Command(connection, sql, []);
+        command.Transaction = transaction;
         command.ExecuteNonQuery();
+        transaction.Commit();
     }
 
     private static NodeIdentity MemberAt(int number) => new(new(IPAddress.Loopback, 7946), (ulong)number);

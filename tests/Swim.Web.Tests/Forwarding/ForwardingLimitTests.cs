@@ -71,6 +71,27 @@ public sealed class ForwardingLimitTests
         Assert.Equal("200 a:", await answer);
     }
 
+    [Fact]
+    public async Task An_owner_without_the_key_gets_no_request_at_an_address_outside_the_allowed_networks()
+    {
+        await using var shards = new Shards
+        {
+            Configure = (builder, _) =>
+                builder
+                    .Services.Configure<OwnerForwardingOptions>(options =>
+                        options.Address = "http://127.0.0.2:1"
+                    )
+                    .Configure<SwimOptions>(options =>
+                    {
+                        options.Encryption = SwimEncryption.Preferred;
+                        options.AllowedNetworks.Add("127.0.0.1/32");
+                    }),
+        };
+        var (entry, _) = await shards.StartPairAsync();
+
+        Assert.StartsWith("502 ", await shards.PostAsync(entry, "/echo/7").TextAsync());
+    }
+
     private static Shards WithClock(TimeProvider clock, TimeSpan retryTimeout) =>
         new()
         {

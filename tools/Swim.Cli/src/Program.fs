@@ -50,6 +50,7 @@ let private runAsync (request: Request) (signals: Signals) : Task<int> =
     | RunTags arguments -> TagsCommand.runAsync arguments signals.Token
     | RunJoin arguments -> JoinCommand.runAsync arguments signals.Token
     | RunLeave arguments -> LeaveCommand.runAsync arguments signals.Token
+    | RunDoctor arguments -> DoctorCommand.runAsync arguments signals.Token
     | RunRemove arguments -> RemoveCommand.runAsync arguments signals.Token
     | RunEvent arguments -> EventCommand.runAsync arguments signals.Token
     | RunQuery arguments -> QueryCommand.runAsync arguments signals.Token

@@ -26,7 +26,13 @@ internal sealed class Diagnosis : Feature
         _member = member;
         Hints = new HintBoard(member);
         Evidence = new EvidenceLog(member.Clock, Judge);
-        Joining = new JoinHints(Hints, () => Self, local, member.Networks);
+        Joining = new JoinHints(
+            Hints,
+            () => Self,
+            local,
+            member.Networks,
+            () => member.Snapshot.Members.Count > 0
+        );
         _lengths = new LengthHints(Hints, member.Telemetry.RecentProbes);
         member.Instance.Explain(Evidence);
     }

@@ -8,11 +8,13 @@ namespace Swim.Host;
 /// <param name="self">The identity of the member.</param>
 /// <param name="local">The endpoint at which it listens.</param>
 /// <param name="networks">The addresses to which it may send.</param>
+/// <param name="knowsOthers">Whether it knows an active member.</param>
 internal sealed class JoinHints(
     HintBoard board,
     Func<NodeIdentity> self,
     IPEndPoint local,
-    NetworkSet networks
+    NetworkSet networks,
+    Func<bool> knowsOthers
 )
 {
     // Seeds that start together with this member may need that long, and packets get lost: with the default waits some 8 s.
@@ -35,6 +37,8 @@ internal sealed class JoinHints(
     private int _refusedAt = -PatientRounds;
 
     private bool _hasJoined;
+    private NodeIdentity? _firstRefuser;
+    private bool _hasSeveralRefusers;
 
     /// <summary>Whether this member has seeds, and never reached one. Any thread may read it.</summary>
     public bool IsUnanswered { get; private set; }
@@ -115,7 +119,15 @@ internal sealed class JoinHints(
     /// <summary>Another member says something of a packet of this one, as anyone can.</summary>
     public void HandleNotice(PacketNotice notice, NodeIdentity source)
     {
-        if (notice.Reason == SwimError.NotEncrypted)
+        if (notice.Reason is SwimError.NotEncrypted or SwimError.UnknownKey && IsFaultOf(source))
+        {
+            board.Add(
+                SwimHintKind.Stranger,
+                $"{source.EndPoint} refuses the packets of this member, because it has other keys than the cluster. Give that process the keys of the cluster (KeysFile or Keys).",
+                source
+            );
+        }
+        else if (notice.Reason == SwimError.NotEncrypted)
         {
             Refused(
                 $"{source.EndPoint} refuses the packets of this member, which are not encrypted. Give this member the keys of the cluster (KeysFile or Keys)."
@@ -145,9 +157,22 @@ internal sealed class JoinHints(
         Begin(hasSeeds: null);
         _seeds = [];
         _seenFrom = default;
+        _firstRefuser = null;
+        _hasSeveralRefusers = false;
         _rounds = 0;
         _refusedAt = -PatientRounds;
         Array.ForEach(Kinds, kind => board.End(kind));
+    }
+
+    /// <summary>
+    /// A member that has joined had the right keys. They count as wrong only if it has lost all others and several refuse them, as after
+    /// a change of keys that it has missed.
+    /// </summary>
+    private bool IsFaultOf(NodeIdentity refuser)
+    {
+        _firstRefuser ??= refuser;
+        _hasSeveralRefusers |= !refuser.HasSameAddress(_firstRefuser.Value);
+        return _hasJoined && (knowsOthers() || !_hasSeveralRefusers);
     }
 
     private void Refused(string text)

@@ -31,6 +31,17 @@ public sealed record SwimHint(
     internal bool IsOfIsolation =>
         Kind is SwimHintKind.CutOff or SwimHintKind.OthersGone or SwimHintKind.Silence;
 
+    /// <summary>Whether it says that members cannot talk to each other, of which the troubles of features are mere symptoms.</summary>
+    internal bool IsCause =>
+        IsOfIsolation
+        || Kind
+            is SwimHintKind.NoAnswer
+                or SwimHintKind.Refused
+                or SwimHintKind.WrongAddress
+                or SwimHintKind.AddressConflict
+                or SwimHintKind.NoAddress
+                or SwimHintKind.TcpBlocked;
+
     /// <summary>The text with the names that the observer knew when it gave the hint.</summary>
     internal string? TextWithNames { get; init; }
 

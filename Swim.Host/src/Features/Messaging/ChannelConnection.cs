@@ -21,6 +21,9 @@ internal interface IMessengerEffects
     /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="Messenger.Examined"/>.</summary>
     void Examine(Closure closure);
 
+    /// <summary>Tells the member that TCP to another one is still blocked, or passes again, so that it gives or ends a hint.</summary>
+    void NoteTcp(NodeIdentity to, bool isBlocked);
+
     /// <summary>Has the member send a segment in a datagram.</summary>
     void SendSegment(NodeIdentity to, ChannelSegment segment);
 

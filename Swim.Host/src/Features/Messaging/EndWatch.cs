@@ -63,7 +63,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         Check(inquiry);
     }
 
-    public override void Accepted(ReadOnlySpan<byte> packet)
+    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
     {
         if (_inquiries.Count == 0 || SigningCodec.HeaderOf(packet)?.Source is not { } sender)
         {

@@ -16,6 +16,7 @@ internal sealed partial class Messenger
     private readonly HashSet<ChannelConnection> _connections = [];
     private readonly List<ChannelConnection> _unproved = [];
     private long _heartbeatAt;
+    private long _warnOfLimitAt;
     private int _trials;
 
     public int ConnectionCount => _connections.Count - _trials;
@@ -222,6 +223,7 @@ internal sealed partial class Messenger
         )
         {
             telemetry.Refused(ChannelRefusal.TooManyConnections);
+            WarnOfLimit(other);
             return false;
         }
 
@@ -237,6 +239,15 @@ internal sealed partial class Messenger
         }
 
         return true;
+    }
+
+    private void WarnOfLimit(NodeIdentity refused)
+    {
+        if (Now >= _warnOfLimitAt)
+        {
+            _warnOfLimitAt = Now + TimeSpan.TicksPerMinute;
+            Log.TooManyChannels(logger, refused, options.MaxConnections);
+        }
     }
 
     private static bool IsOlder(NodeIdentity one, NodeIdentity other) =>
@@ -261,6 +272,7 @@ internal sealed partial class Messenger
         channel.Closure = null;
         channel.Verdict = Fate.Unknown;
         channel.WasRefused = false;
+        channel.WasTurnedAway = false;
         channel.UsedAt = Now;
         channel.IsStatusDue = true;
         channel.IsPingDue = channel.Started.Count > 0;
@@ -366,7 +378,9 @@ internal sealed partial class Messenger
                 CountFailedDial(
                     channel,
                     wasSlow
-                        ? "it accepts connections, but does not finish their handshakes in time. Is one of the two machines short of processor time?"
+                            ? "it accepts connections, but does not finish their handshakes in time. Is one of the two machines short of processor time?"
+                        : channel.WasTurnedAway
+                            ? "it answers the greeting and then closes the connection. Has it reached its MaxConnections?"
                         : "no connection to it lasts. Do firewalls let TCP through to its port?"
                 );
             }

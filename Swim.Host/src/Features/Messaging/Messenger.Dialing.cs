@@ -173,7 +173,13 @@ internal sealed partial class Messenger
         if (triesTcp && Now >= channel.WarnOfDatagramsAt)
         {
             channel.WarnOfDatagramsAt = MemberClock.Never;
+            channel.IsTcpBlocked = true;
             Log.ChannelUsesDatagrams(logger, $"{channel.Peer}");
+        }
+
+        if (triesTcp && channel.IsTcpBlocked)
+        {
+            effects.NoteTcp(peer, isBlocked: true);
         }
     }
 
@@ -212,6 +218,12 @@ internal sealed partial class Messenger
         if (usesDatagrams && !channel.HasUsedDatagrams)
         {
             channel.WarnOfDatagramsAt = Now + WarnAfter;
+        }
+
+        if (!usesDatagrams && channel.IsTcpBlocked)
+        {
+            channel.IsTcpBlocked = false;
+            effects.NoteTcp(channel.Peer.Identity, isBlocked: false);
         }
 
         channel.HasUsedDatagrams = usesDatagrams;

@@ -25,6 +25,7 @@ internal sealed partial class Messenger
             && channel.Trial != connection
         )
         {
+            channel.WasTurnedAway = connection is { IsOwn: true, Stage: ConnectionStage.Resuming };
             HandshakeFailed(channel, end);
         }
 

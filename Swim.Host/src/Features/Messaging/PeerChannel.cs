@@ -48,6 +48,12 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
 
     public long WarnOfDatagramsAt { get; set; }
 
+    /// <summary>Whether the last handshake was ended by the other end after its greeting, as one at its MaxConnections does.</summary>
+    public bool WasTurnedAway { get; set; }
+
+    /// <summary>Whether the warning about datagrams was given, and no TCP connection has opened since.</summary>
+    public bool IsTcpBlocked { get; set; }
+
     /// <summary>When the last numbered record was sent or received.</summary>
     public long UsedAt { get; set; }
 

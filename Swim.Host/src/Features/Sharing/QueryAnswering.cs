@@ -5,8 +5,14 @@ internal sealed record AnswerQuery(QueryHandler Handler, ClusterQuery Query, Tim
     : Errand<ReadOnlyMemory<byte>>;
 
 /// <summary>Answers the queries of other members and of this one (R17.3).</summary>
-internal sealed class QueryAnswering(HostedMember member) : Feature
+/// <param name="member">The member.</param>
+/// <param name="beginCheckup">Has the member check itself, and calls back with the answer in a later tick.</param>
+internal sealed class QueryAnswering(HostedMember member, Action<Action<ReadOnlyMemory<byte>>> beginCheckup)
+    : Feature
 {
+    /// <summary>The query of <c>swim doctor</c>. It has the identities of the members that are to answer, like that for beliefs.</summary>
+    public const string CheckupQueryName = SharedItem.ReservedPrefix + "doctor";
+
     private const int MaxRunning = 16;
 
     private readonly Queue<(SharedItem<NodeIdentity> Asked, AnswerQuery Errand, long Until)> _waiting = [];
@@ -28,6 +34,10 @@ internal sealed class QueryAnswering(HostedMember member) : Feature
         if (query.Name == SwimNodeOptions.PingQuery)
         {
             _pings.Enqueue(item);
+        }
+        else if (query.Name == CheckupQueryName && BeliefsFormat.IsAsked(query.Payload.Span, member.Identity))
+        {
+            beginCheckup(report => Answer(item, CheckupQueryName, report, null));
         }
         else if (HandlerOf(query) is { } handler && _waiting.Count < member.Options.EventQueueCapacity)
         {

@@ -27,18 +27,31 @@ internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
     public string Register =>
         kind switch
         {
-            SeedDatabaseKind.MySql => $"{Insert} ON DUPLICATE KEY UPDATE expires_at = {Expiry}",
+            SeedDatabaseKind.MySql =>
+                $"{Insert} ON DUPLICATE KEY UPDATE cluster_name = @cluster, expires_at = {Expiry}{Commit}",
             SeedDatabaseKind.SqlServer =>
                 $"UPDATE {table} SET expires_at = {Expiry} WHERE {OwnRow}; IF @@ROWCOUNT = 0 {Insert}",
             _ =>
                 $"{Insert} ON CONFLICT (cluster_name, address, machine) DO UPDATE SET expires_at = excluded.expires_at",
         };
 
-    public string Remove => $"DELETE FROM {table} WHERE {OwnRow}";
+    public string Remove => $"DELETE FROM {table} WHERE {OwnRow}{Commit}";
 
     /// <summary>Deletes the expired rows of one cluster, and after a day those of clusters that no longer run.</summary>
     public string RemoveExpired =>
-        $"DELETE FROM {table} WHERE (cluster_name = @cluster AND expires_at < {Now}) OR expires_at < {Now} - {TimeSpan.MillisecondsPerDay}";
+        $"DELETE FROM {table} WHERE (cluster_name = @cluster AND expires_at < {Now}) OR expires_at < {Now} - {TimeSpan.MillisecondsPerDay}{Commit}";
+
+    // A server of MySQL may have autocommit off, and would undo the statement when its connection returns to the pool.
+    private string Commit => kind == SeedDatabaseKind.MySql ? "; COMMIT" : "";
+
+    // MySQL and SQL Server ignore case unless they are told otherwise.
+    private string ExactName =>
+        kind switch
+        {
+            SeedDatabaseKind.MySql => "CAST(cluster_name AS BINARY)",
+            SeedDatabaseKind.SqlServer => "cluster_name COLLATE Latin1_General_BIN2",
+            _ => "cluster_name",
+        };
 
     private string Insert =>
         $"INSERT INTO {table} (cluster_name, address, machine, expires_at) VALUES (@cluster, @address, @machine, {Expiry})";
@@ -76,6 +89,6 @@ internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
                 ? $"OFFSET 0 ROWS FETCH NEXT {MaxRows} ROWS ONLY"
                 : $"LIMIT {MaxRows}";
         var clusters = string.Join(", ", clusterParameters);
-        return $"SELECT address, machine, expires_at - {Now} FROM {table} WHERE cluster_name IN ({clusters}) ORDER BY expires_at DESC {limit}";
+        return $"SELECT address, machine, expires_at - {Now} FROM {table} WHERE cluster_name IN ({clusters}) AND {ExactName} IN ({clusters}) ORDER BY expires_at DESC {limit}";
     }
 }

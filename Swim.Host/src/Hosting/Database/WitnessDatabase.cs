@@ -88,7 +88,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         Begin<WitnessRow[]>(() =>
         {
             using var command = Command(
-                $"SELECT member_id, renewals, removals FROM {Name} WHERE cluster_name = @cluster",
+                $"SELECT member_id, renewals, removals, cluster_name FROM {Name} WHERE cluster_name = @cluster",
                 ("@cluster", cluster)
             );
             using var reader = command.ExecuteReader();
@@ -96,7 +96,11 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 
             while (reader.Read())
             {
-                if (NodeIdentity.TryParse(reader.GetString(0), out var member))
+                // Some databases compare texts without their case.
+                if (
+                    reader.GetString(3) == cluster
+                    && NodeIdentity.TryParse(reader.GetString(0), out var member)
+                )
                 {
                     rows.Add(new WitnessRow(member, reader.GetInt64(1), reader.GetInt64(2)));
                 }
@@ -179,10 +183,22 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 
     private DbCommand Command(string sql, params (string, object)[] parameters)
     {
-        _connection ??= _source.OpenConnection();
-        var command = Databases.Command(_connection, sql, parameters);
+        var command = Databases.Command(_connection ?? Open(), sql, parameters);
         command.CommandTimeout = TimeoutSeconds;
         return command;
+    }
+
+    /// <summary>A server of MySQL may have autocommit off. No other member would then see a statement, and reads would never change.</summary>
+    private DbConnection Open()
+    {
+        _connection = _source.OpenConnection();
+
+        if (_connection.GetType().Name == "MySqlConnection")
+        {
+            Execute("SET autocommit = 1");
+        }
+
+        return _connection;
     }
 
     private Task<T> Begin<T>(Func<T> statement)

@@ -114,7 +114,8 @@ internal sealed class ActiveRun(
             _ => null,
         };
 
-        var record = Record with { Duration = elapsed - beganAt, Outcome = outcome, Error = TextOf(failure) };
+        var error = effects.HidesErrors ? failure?.GetType().Name : TextOf(failure);
+        var record = Record with { Duration = elapsed - beganAt, Outcome = outcome, Error = error };
         return (record, failure);
     }
 

@@ -5,6 +5,9 @@ namespace Swim.Partitioning;
 /// <summary>All that the turns of a job need of the world.</summary>
 internal interface IJobEffects
 {
+    /// <summary>Whether the record of a run, which all members read, must not have the message of its exception.</summary>
+    bool HidesErrors { get; }
+
     /// <summary>Begins a run, whose end comes back in <see cref="JobTurns.Ended"/>.</summary>
     void Begin(JobRun run);
 

@@ -173,6 +173,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Step();
     }
 
+    bool IJobEffects.HidesErrors => Member.Options?.IsInsider is not null;
+
     void IJobEffects.Begin(JobRun run)
     {
         WarnIfSeedsAreSilent();

@@ -137,6 +137,7 @@ internal sealed class MemberJobs(IMemberContext member)
         {
             if (
                 message.Kind == SwimMessageKind.Call
+                && !IsOutsider(message.Sender)
                 && LeaseJson.Read(message.Payload.Span, JobJson.Default.RunNowRequest) is { } request
             )
             {
@@ -154,5 +155,11 @@ internal sealed class MemberJobs(IMemberContext member)
                         : JsonSerializer.SerializeToUtf8Bytes(reply, JobJson.Default.RunNowReply)
                 );
         }
+
+        // An outsider gets the answer of a member that lacks the job.
+        private bool IsOutsider(NodeIdentity sender) =>
+            Member.Options?.IsInsider?.Invoke(
+                (View.Snapshot?.GetMetadata(sender) ?? MemberMetadata.None).Tags
+            ) == false;
     }
 }

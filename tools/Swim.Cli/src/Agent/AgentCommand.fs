@@ -83,6 +83,7 @@ module AgentCommand =
                     AllowedNetworks = Array.ofList options.AllowedNetworks,
                     KeyProvider = Option.toObj keys,
                     WantedEncryption = (keys |> Option.map (fun _ -> options.Encryption) |> Option.toNullable),
+                    AcknowledgedChecks = Array.ofList options.Acknowledged,
                     Signing = options.Signing,
                     WireProtocol = Option.toObj options.Wire,
                     Name = Option.toObj options.Name,

@@ -25,6 +25,8 @@ type Options =
         /// The file with the keys of the cluster.
         Keys: string option
         Encryption: SwimEncryption
+        /// The ids of the production checks whose findings are deliberate.
+        Acknowledged: string list
         Signing: SwimSigning
         Wire: WireProtocol<NodeIdentity> option
         Name: string option
@@ -230,6 +232,10 @@ module Options =
             Seeds = seeds
             ClusterName = arguments.GetResult(AgentArgument.Cluster, "swim")
             AllowedNetworks = allowedNetworks arguments
+            Acknowledged =
+                arguments.GetResults AgentArgument.Acknowledge
+                |> List.concat
+                |> List.collect (fun ids -> List.ofArray (ids.Split ','))
             Keys = arguments.TryGetResult AgentArgument.Keys |> Option.map keysFile
             Encryption = encryption arguments
             Wire = wire arguments

@@ -27,6 +27,7 @@ type AgentArgument =
     | [<CustomCommandLine "--allowed-networks">] AllowedNetworks of RANGE: string list
     | [<Unique>] Keys of FILE: string
     | [<Unique>] Encryption of ``required|preferred|accepted``: string
+    | Acknowledge of CHECK: string list
     | [<Unique>] Signing of ``none|optional|required``: string
     | [<Unique>] Wire of ``swim|foca-postcard|foca-bincode|foca-bincode-legacy``: string
     | [<Unique>] Name of NAME: string
@@ -65,6 +66,8 @@ type AgentArgument =
             | Encryption _ ->
                 "what to do with the keys: required, preferred (accept plain packets too) or accepted (send plain ones); "
                 + "required if not given. A running cluster gets encryption in the steps accepted, preferred, required"
+            | Acknowledge _ ->
+                "the ids of production checks, such as no-key, whose findings are deliberate and cause no warning"
             | Signing _ ->
                 "whether members sign their incarnations, so that no other one can refute or leave in their name: none, optional "
                 + "(believe members that do not) or required; none if not given"
@@ -352,6 +355,7 @@ type CommandArgument =
     | [<CliPrefix(CliPrefix.None)>] Event of ParseResults<EventArgument>
     | [<CliPrefix(CliPrefix.None)>] Query of ParseResults<QueryArgument>
     | [<CliPrefix(CliPrefix.None)>] Why of ParseResults<WhyArgument>
+    | [<CliPrefix(CliPrefix.None)>] Doctor of ParseResults<DoctorArgument>
     | [<CliPrefix(CliPrefix.None)>] Keygen of ParseResults<KeygenArgument>
     | [<CliPrefix(CliPrefix.None)>] Keys of ParseResults<KeysArgument>
     | [<CliPrefix(CliPrefix.None)>] Jobs of ParseResults<JobsArgument>
@@ -379,6 +383,7 @@ type CommandArgument =
             | Event _ -> "tell all members that something happened"
             | Query _ -> "ask all members, and print their answers"
             | Why _ -> "say why a member went down, and who noticed what"
+            | Doctor _ -> "check whether a cluster is ready for production"
             | Keygen _ -> "make a key, with which members encrypt their packets"
             | Keys _ -> "show and change the keys of a running cluster"
             | Jobs _ -> "show the jobs of a cluster, their runs and errors, or run one now"

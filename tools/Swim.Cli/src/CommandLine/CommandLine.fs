@@ -17,6 +17,7 @@ type Request =
     | RunTags of ParseResults<TagsArgument>
     | RunJoin of ParseResults<JoinArgument>
     | RunLeave of ParseResults<LeaveArgument>
+    | RunDoctor of ParseResults<DoctorArgument>
     | RunRemove of ParseResults<RemoveArgument>
     | RunEvent of ParseResults<EventArgument>
     | RunQuery of ParseResults<QueryArgument>
@@ -71,6 +72,7 @@ module CommandLine =
             command "event" RunEvent
             command "query" RunQuery
             command "why" RunWhy
+            command "doctor" RunDoctor
             command "keygen" RunKeygen
             command "keys" RunKeys
             command "jobs" RunJobs

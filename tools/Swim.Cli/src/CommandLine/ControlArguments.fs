@@ -33,6 +33,20 @@ type JoinArgument =
                 "the longest time to wait for answers, from 1 to 60; 5 if not given. It ends sooner if all have answered"
             | Json -> "print one JSON object instead of text"
 
+/// `swim doctor`.
+[<HelpFlags("--help", "-h"); HelpDescription "show this help">]
+type DoctorArgument =
+    | [<Unique>] Agent of URL: string
+    | [<Unique>] Members of N: int
+    | [<Unique>] Json
+
+    interface IArgParserTemplate with
+        member this.Usage =
+            match this with
+            | Agent _ -> SharedUsage.Agent
+            | Members _ -> "how many members the cluster should have at least"
+            | Json -> "print one JSON object instead of text"
+
 /// `swim remove`.
 [<HelpFlags("--help", "-h"); HelpDescription "show this help">]
 type RemoveArgument =

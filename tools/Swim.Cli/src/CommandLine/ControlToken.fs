@@ -24,3 +24,32 @@ module ControlToken =
                     $"{Variable} must have at least 16 characters, all of them visible ASCII; set it to the output of swim keygen"
 
             Some token
+
+/// The headers with which the tool passes the application's own authorization. They come from the environment like the token.
+[<RequireQualifiedAccess>]
+module RequestHeaders =
+
+    [<Literal>]
+    let private Variable = "SWIM_HEADERS"
+
+    /// Says how to pass them.
+    let advice: string =
+        $"set {Variable} to what your application accepts, such as 'Authorization: Bearer TOKEN' or 'Cookie: NAME=VALUE'"
+
+    /// The names and values, one header in each line. Fails with exit code 2 if a line is none, without printing the secret in it.
+    let read () : (string * string) list =
+        let isVisible (letter: char) : bool = letter >= ' ' && letter <= '~'
+        let isOfName (letter: char) : bool = Char.IsAsciiLetterOrDigit letter || letter = '-' || letter = '_'
+
+        let parse (line: string) : string * string =
+            match line.Split(':', 2, StringSplitOptions.TrimEntries) with
+            | [| name; value |] when name <> "" && Seq.forall isOfName name && Seq.forall isVisible value ->
+                name, value
+            | _ -> Fail.usage $"each line of {Variable} must be NAME: VALUE in ASCII; {advice}"
+
+        match Environment.GetEnvironmentVariable Variable with
+        | null -> []
+        | text ->
+            text.Split('\n', StringSplitOptions.RemoveEmptyEntries ||| StringSplitOptions.TrimEntries)
+            |> Seq.map parse
+            |> List.ofSeq

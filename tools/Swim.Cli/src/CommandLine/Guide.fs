@@ -44,6 +44,7 @@ module Guide =
                     "--allowed-networks", "--allowed-networks 10.0.0.0/16"
                     "--keys", "--keys swim.keys"
                     "--encryption", "--encryption required"
+                    "--acknowledge", "--acknowledge no-key"
                     "--name", "--name web-1"
                     "--tag", "--tag zone=eu-1"
                     "--config", "--config lan"
@@ -204,6 +205,20 @@ module Guide =
                 ]
         }
 
+    let private doctor =
+        {
+            About =
+                "Asks the members of a cluster what their production checks have found, and has them\n\
+                 try UDP and TCP to each other. Exits with 0 only if nothing is wrong."
+            Examples = [ "swim doctor"; "swim doctor --agent 10.0.0.1:8080 --members 3 --json" ]
+            Usages =
+                [
+                    "--agent", "--agent http://127.0.0.1:8080/"
+                    "--members", "--members 3"
+                    "--json", "--json"
+                ]
+        }
+
     let private keygen =
         {
             About =
@@ -350,6 +365,7 @@ module Guide =
                 "event", event
                 "query", query
                 "why", why
+                "doctor", doctor
                 "keygen", keygen
                 "keys", keys
                 yield! PageGuides.all

@@ -18,13 +18,28 @@ type AgentClient(url: Uri, isNamed: bool) =
     let isLocal: bool =
         Protection.IsLoopback url.Host || url.Host = "0.0.0.0" || url.Host = "[::]"
 
+    let headers: (string * string) list = RequestHeaders.read ()
+
+    // .NET passes all headers but Authorization on to the server that a redirect names, and that may be a provider of logins.
     let client =
-        new HttpClient(new SocketsHttpHandler(UseProxy = not isLocal), Timeout = Timeout.InfiniteTimeSpan)
+        new HttpClient(
+            new SocketsHttpHandler(
+                UseProxy = not isLocal,
+                UseCookies = false,
+                AllowAutoRedirect = headers.IsEmpty
+            ),
+            Timeout = Timeout.InfiniteTimeSpan
+        )
 
     do
-        ControlToken.read ()
-        |> Option.iter (fun token ->
-            client.DefaultRequestHeaders.Authorization <- Headers.AuthenticationHeaderValue("Bearer", token))
+        for name, value in headers do
+            client.DefaultRequestHeaders.TryAddWithoutValidation(name, value) |> ignore
+
+        if not (client.DefaultRequestHeaders.Contains "Authorization") then
+            ControlToken.read ()
+            |> Option.iter (fun token ->
+                client.DefaultRequestHeaders.Authorization <-
+                    Headers.AuthenticationHeaderValue("Bearer", token))
 
     let unreachable (reason: string) : 'T =
         let reason = reason.ReplaceLineEndings(" ").TrimEnd '.'
@@ -52,6 +67,34 @@ type AgentClient(url: Uri, isNamed: bool) =
 
     let foreign () : 'T = Fail.runtime (AgentClient.NoDashboard(string url))
 
+    /// Fails if the application wants a login. A redirect that keeps the path, as to HTTPS, is no sign of that.
+    let requireAccess (asked: Uri) (response: HttpResponseMessage) : unit =
+        let status = int response.StatusCode
+
+        let target =
+            match response.Headers.Location, response.RequestMessage with
+            | NonNull location, _ when status / 100 = 3 -> Uri(asked, location)
+            | _, NonNull request -> nonNull request.RequestUri
+            | _ -> asked
+
+        let isElsewhere =
+            not (target.AbsolutePath.EndsWith(asked.AbsolutePath, StringComparison.OrdinalIgnoreCase))
+
+        let place = Printable.text (target.GetLeftPart UriPartial.Path)
+
+        let advice =
+            if headers.IsEmpty then
+                RequestHeaders.advice
+            else
+                "it does not accept the headers in SWIM_HEADERS"
+
+        if status = 401 || status = 403 then
+            Fail.runtime $"the server at {url} requires authorization (status {status}); {advice}"
+        elif isElsewhere then
+            Fail.runtime $"the server at {url} redirects to {place}, so it seems to require a login; {advice}"
+        elif status / 100 = 3 then
+            Fail.runtime $"the server at {url} redirects to {place}; type --agent with that server"
+
     /// Whether a dashboard is at that page and lacks the route of a request. The dashboards of all releases have `status`.
     let lacksRoute (page: Uri) (response: HttpResponseMessage) (stop: CancellationToken) : Task<bool> =
         task {
@@ -73,7 +116,7 @@ type AgentClient(url: Uri, isNamed: bool) =
         }
 
     /// Fails with the reason that the dashboard gives for its refusal.
-    let refusal (page: Uri) (response: HttpResponseMessage) (stop: CancellationToken) =
+    let refusal (page: Uri) (asked: Uri) (response: HttpResponseMessage) (stop: CancellationToken) =
         task {
             let! text = response.Content.ReadAsStringAsync stop
 
@@ -82,6 +125,8 @@ type AgentClient(url: Uri, isNamed: bool) =
                 let reason = Printable.text (DashboardJson.Read<ErrorView> json.RootElement).Error
                 return Fail.runtime $"{url} refuses: {reason}"
             with :? JsonException ->
+                requireAccess asked response
+
                 match! lacksRoute page response stop with
                 | true ->
                     return
@@ -96,7 +141,9 @@ type AgentClient(url: Uri, isNamed: bool) =
     /// A service says at which path it has its dashboard; an agent has it at the root.
     let findPage (stop: CancellationToken) : Task<Uri> =
         task {
-            use! response = client.GetAsync(Uri(url, ".well-known/swim"), stop)
+            let signpost = Uri(url, ".well-known/swim")
+            use! response = client.GetAsync(signpost, stop)
+            requireAccess signpost response
             let! text = response.Content.ReadAsStringAsync stop
 
             try
@@ -124,15 +171,17 @@ type AgentClient(url: Uri, isNamed: bool) =
                     let! found = findPage limit.Token
                     page <- Some found
 
-                request.RequestUri <- Uri(page.Value, nonNull request.RequestUri)
+                let asked = Uri(page.Value, nonNull request.RequestUri)
+                request.RequestUri <- asked
 
                 let! response =
                     client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token)
 
                 if response.IsSuccessStatusCode then
+                    requireAccess asked response
                     return response
                 else
-                    return! refusal page.Value response limit.Token
+                    return! refusal page.Value asked response limit.Token
             with
             | :? HttpRequestException as error -> return broken error
             | :? OperationCanceledException when not stop.IsCancellationRequested -> return late answerWithin

@@ -23,6 +23,8 @@ module MemberNames =
 
         let named (found: Match) : string =
             match Map.tryFind found.Value names with
+            | Some name when text[.. found.Index - 1].EndsWith($"{name} (", System.StringComparison.Ordinal) ->
+                found.Value
             | Some _ when keepsAddress && isAboutAddress text found.Index -> found.Value
             | Some name when keepsAddress || counts[name] > 1 -> $"{name} ({found.Value})"
             | Some name -> name

@@ -59,11 +59,12 @@ module Overview =
         |> List.map (fun (name, words, (total, recent)) ->
             { Name = name; Words = words; Count = total; Recent = recent })
 
-    /// What the agent says is wrong with it. One of the first release does not say.
+    /// What the agent says is wrong with other members and with itself. One of an older release does not say.
     let hints (view: ClusterView) : string list =
-        match view.Own.Hints with
-        | null -> []
-        | hints -> [ for hint in hints -> hint.Text ]
+        [ view.Own.HintsAboutOthers; view.Own.Hints ]
+        |> List.collect (function
+            | null -> []
+            | hints -> [ for hint in hints -> hint.Text ])
 
     let private rate (value: float) = value.ToString("0.0", CultureInfo.InvariantCulture)
 

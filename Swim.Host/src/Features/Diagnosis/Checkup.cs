@@ -1,0 +1,140 @@
+using System.Text.Json;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Makes the report that <c>swim doctor</c> asks for: the hints of this member, and which others it cannot reach over UDP or TCP.
+/// <para>
+/// It sends each of them an Announce by datagram and one over a stream. Members of every release answer that with a Feed, on the way
+/// that the Announce came (R16.8), so the Feed proves that way in both directions.
+/// </para>
+/// </summary>
+internal sealed class Checkup(HostedMember member, HintBoard hints) : Feature
+{
+    /// <summary>How long a member takes at most for its report.</summary>
+    public static readonly TimeSpan Duration = TimeSpan.FromSeconds(3);
+
+    // Where all members answer, each is tried by as many, and the cost of one does not grow with the cluster.
+    private const int MaxTried = 16;
+    private const int MaxWaitingAskers = 16;
+
+    // So many datagrams are not all lost by chance.
+    private const int Rounds = 6;
+
+    private readonly List<Action<CheckupReport>> _askers = [];
+    private readonly Dictionary<NodeIdentity, FailedCarriers> _unanswered = [];
+    private int _tried;
+    private int _round;
+
+    /// <summary>Calls back in a later tick. Those who ask while a trial runs share its result.</summary>
+    public void Begin(Action<CheckupReport> report)
+    {
+        if (_askers.Count == 0)
+        {
+            ChooseMembers();
+            _round = 0;
+            DueAt = 0;
+        }
+
+        if (_askers.Count < MaxWaitingAskers)
+        {
+            _askers.Add(report);
+        }
+    }
+
+    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
+    {
+        if (
+            _unanswered.Count == 0
+            || SigningCodec.HeaderOf(packet) is not { Kind: MessageKind.Feed, Source: var source }
+            || !_unanswered.Remove(source, out var carriers)
+        )
+        {
+            return;
+        }
+
+        carriers &= channel == PacketChannel.Stream ? ~FailedCarriers.Tcp : ~FailedCarriers.Udp;
+
+        if (carriers != FailedCarriers.None)
+        {
+            _unanswered[source] = carriers;
+        }
+        else if (_unanswered.Count == 0)
+        {
+            DueAt = 0;
+        }
+    }
+
+    public override void Tick()
+    {
+        if (_unanswered.Count == 0 || _round == Rounds || member.IsDefunct)
+        {
+            Report();
+            return;
+        }
+
+        _round++;
+        DueAt = member.Clock.After(Duration / Rounds);
+
+        foreach (var (other, carriers) in _unanswered)
+        {
+            if (carriers.HasFlag(FailedCarriers.Udp))
+            {
+                member.Instance.Announce(other, member.Runtime);
+            }
+
+            if (carriers.HasFlag(FailedCarriers.Tcp))
+            {
+                member.AnnounceOverStream(other);
+            }
+        }
+    }
+
+    /// <summary>Takes the members that follow this one in the order of addresses.</summary>
+    private void ChooseMembers()
+    {
+        var own = Position(member.Identity);
+        var carriers = FailedCarriers.Udp | (member.Options.Streams ? FailedCarriers.Tcp : 0);
+        var following = member
+            .Snapshot.Members.Select(record => record.Identity)
+            .OrderBy(other => Position(other).CompareTo(own) < 0)
+            .ThenBy(Position);
+
+        foreach (var other in following.Take(MaxTried))
+        {
+            _unanswered[other] = carriers;
+        }
+
+        _tried = _unanswered.Count;
+
+        static (UInt128, int) Position(NodeIdentity identity) => (identity.AddressBits, identity.Port);
+    }
+
+    private void Report()
+    {
+        // A member that has left or restarted during the trial says nothing about the network.
+        var snapshot = member.Snapshot;
+        var failures = _unanswered
+            .Where(pair => snapshot.StandingOf(pair.Key) == Standing.Active)
+            .Select(pair => (pair.Key, pair.Value));
+        var report = new CheckupReport(_tried, [.. failures], FindingsOf(hints.Read()));
+        _unanswered.Clear();
+        _askers.ForEach(asker => asker(report));
+        _askers.Clear();
+    }
+
+    /// <summary>One finding for each id, with the causes first. The check no-seeds says where a member without seeds is a mistake.</summary>
+    public static List<CheckupFinding> FindingsOf(IEnumerable<SwimHint> hints) =>
+        [
+            .. hints
+                .Where(hint => hint.Kind != SwimHintKind.NoSeeds)
+                .Select(FindingOf)
+                .DistinctBy(finding => finding.Id)
+                .OrderByDescending(finding => finding.IsCause),
+        ];
+
+    private static CheckupFinding FindingOf(SwimHint hint) =>
+        hint.Kind == SwimHintKind.CheckFailed && hint.Text.Split(": ", 2) is [var id, var text]
+            ? new(id, IsCause: false, text)
+            : new(JsonNamingPolicy.KebabCaseLower.ConvertName($"{hint.Kind}"), hint.IsCause, hint.Text);
+}

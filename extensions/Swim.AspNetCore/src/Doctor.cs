@@ -1,0 +1,79 @@
+using Swim.Host;
+
+namespace Swim.AspNetCore;
+
+/// <summary>
+/// Asks the members for their checkups. Callers at the same time share one round of questions, and its result for a few seconds, because
+/// each round makes every member open connections. Safe for threads.
+/// </summary>
+internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
+{
+    // The query names them, and has to fit into a datagram so that it reaches a member whose TCP is blocked.
+    private const int MaxAsked = 32;
+
+    private static readonly TimeSpan Timeout = Checkup.Duration + TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private Task<DoctorView>? _latest;
+    private long _endedAt;
+
+    public Task<DoctorView> ExamineAsync()
+    {
+        using var scope = _lock.EnterScope();
+
+        if (_latest is null || (_latest.IsCompleted && clock.GetElapsedTime(_endedAt) >= KeptFor))
+        {
+            _latest = Task.Run(GatherAsync);
+        }
+
+        return _latest;
+    }
+
+    private async Task<DoctorView> GatherAsync()
+    {
+        var before = cluster.Snapshot;
+        var asked = Choose(before);
+        var reports = new Dictionary<NodeIdentity, CheckupReport>();
+
+        try
+        {
+            var question = BeliefsFormat.EncodeAsked(asked);
+            var answers = cluster.QueryAsync(QueryAnswering.CheckupQueryName, question, Timeout);
+
+            await foreach (var answer in answers.Take(asked.Count).ConfigureAwait(false))
+            {
+                if (CheckupReport.Decode(answer.Payload.Span) is { } report)
+                {
+                    reports[answer.Member] = report;
+                }
+            }
+        }
+        catch (Exception exception)
+            when (exception is SwimException or ObjectDisposedException or NotSupportedException)
+        {
+            // The member has left or ended, or speaks the protocol of foca, which has no queries. All others get the finding no-report.
+        }
+
+        // The own hints need not fit into a packet.
+        var own = reports.GetValueOrDefault(before.Identity) ?? new(0, [], []);
+        reports[before.Identity] = own with { Findings = Checkup.FindingsOf(cluster.Hints) };
+        Volatile.Write(ref _endedAt, clock.GetTimestamp());
+        return new DoctorVerdict(cluster.Snapshot, asked, reports).View();
+    }
+
+    /// <summary>This member, and others evenly among the addresses, because each tries those that follow it.</summary>
+    private static List<NodeIdentity> Choose(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var others = snapshot
+            .Members.Select(record => record.Identity)
+            .OrderBy(member => (member.AddressBits, member.Port))
+            .ToList();
+        var count = Math.Min(MaxAsked - 1, others.Count);
+        return
+        [
+            snapshot.Identity,
+            .. Enumerable.Range(0, count).Select(index => others[index * others.Count / count]),
+        ];
+    }
+}

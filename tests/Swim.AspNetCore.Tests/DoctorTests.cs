@@ -1,0 +1,94 @@
+using Microsoft.Extensions.Time.Testing;
+
+namespace Swim.AspNetCore.Tests;
+
+/// <summary>The verdict of the doctor, from made-up reports and from real members.</summary>
+public sealed class DoctorTests
+{
+    private readonly FakeCluster _cluster = Scene.ClusterOf(members: 4);
+
+    [Fact]
+    public void One_firewall_is_one_problem_that_names_its_pairs_and_stands_before_other_findings()
+    {
+        var (own, others) = (
+            _cluster.Identity,
+            Enumerable.Range(1, 3).Select(number => FakeCluster.IdentityOf(number)).ToArray()
+        );
+        CheckupFinding[] findings = [new("no-key", false, ""), new("tcp-blocked", true, "A hint.")];
+        var reports = new Dictionary<NodeIdentity, CheckupReport>
+        {
+            [own] = new(3, [(others[1], FailedCarriers.Tcp)], findings),
+            [others[0]] = new(3, [(others[1], FailedCarriers.Tcp)], [new("no-key", false, "Set a key.")]),
+            [others[1]] = new(3, [(own, FailedCarriers.Tcp)], []),
+        };
+
+        var view = new DoctorVerdict(_cluster.Snapshot, [own, .. others], reports).View();
+
+        Assert.Equal((false, 4, 3, 9), (view.IsReady, view.Members, view.Reports, view.LinksTried));
+        Assert.Equal(["tcp-blocked", "no-key", "no-report"], view.Problems.Select(problem => problem.Id));
+        Assert.Matches(
+            @"^api-1 \S+ and web-1 \S+ cannot reach web-2 \S+ over TCP\. web-2 \S+ cannot reach api-1",
+            view.Problems[0].Text
+        );
+        Assert.Equal(3, view.Problems[0].Links.Count);
+        Assert.Equal((2, "Set a key."), (view.Problems[1].At.Count, view.Problems[1].Text));
+        Assert.StartsWith("web-3", Assert.Single(view.Problems[2].At));
+    }
+
+    [Fact]
+    public async Task Callers_share_one_round_of_questions_for_two_seconds()
+    {
+        await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });
+        var clock = new FakeTimeProvider();
+        var doctor = new Doctor(node, clock);
+
+        var first = await doctor.ExamineAsync().Within("the member reports");
+        Assert.Same(first, await doctor.ExamineAsync());
+
+        clock.Advance(TimeSpan.FromSeconds(2));
+        Assert.NotSame(first, await doctor.ExamineAsync().Within("the member reports again"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_tool_exits_with_0_only_if_all_expected_members_reach_each_other()
+    {
+        await using var shop = await Shop.StartAsync(instances: 2, _ => { });
+        var server = shop.Dashboards[^1];
+        await shop.Bare.SeesAsync(2);
+
+        var (code, output) = await server.SwimAsync("doctor");
+        Assert.StartsWith("ready: no problem among 3 members; 3 reported", output);
+        Assert.Equal(0, code);
+
+        (code, output) = await server.SwimAsync("doctor", "--members", "4", "--json");
+        Assert.Equal(
+            (1, "too-few-members"),
+            (code, JsonElement.Parse(output).Items("problems").Single().Text("id"))
+        );
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_tool_names_the_member_that_takes_no_TCP_connection()
+    {
+        await using var shop = await Shop.StartAsync(instances: 0);
+        await using var closed = SwimNode.Start(
+            new()
+            {
+                BindEndPoint = new(IPAddress.Loopback, 0),
+                Seeds = [SeedAddress.Parse($"{shop.Bare.LocalEndPoint}")],
+                Config = Nodes.Patient,
+                Name = "closed",
+                Streams = false,
+            }
+        );
+        await shop.Bare.SeesAsync(1);
+
+        var (code, output) = await shop.Dashboards[0].SwimAsync("doctor", "--json");
+
+        var problem = Assert.Single(JsonElement.Parse(output).Items("problems"));
+        Assert.Equal((1, "tcp-blocked"), (code, problem.Text("id")));
+        Assert.Equal($"{closed.LocalEndPoint}", Assert.Single(problem.Items("links")).Text("to"));
+    }
+}
