@@ -12,6 +12,8 @@ items:
         href: docs/getting-started.md
       - name: From one instance to three
         href: docs/scale-out.md
+      - name: Moving from Redis
+        href: docs/moving-from-redis.md
       - name: Settings
         href: docs/settings.md
       - name: Aspire

@@ -42,6 +42,7 @@ public sealed class DoorTests
         "PageJson",
         "PageOrder",
         "PrintableText",
+        "ProductionCheck",
         // They check arguments, and read or write bytes.
         "Bounds",
         "ContentReader",

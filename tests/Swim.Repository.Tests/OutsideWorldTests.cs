@@ -67,6 +67,7 @@ public sealed class OutsideWorldTests
             "Swim.Aspire/.",
             "Swim.Host/Hosting",
             "Swim.ServiceDiscovery/.",
+            "Swim.Web/DataProtection",
         ],
         ["Microsoft.Extensions.Diagnostics"] =
         [

@@ -12,4 +12,8 @@ internal sealed record ProductionCheck(string Id)
     public static ProductionCheck DoubtfulSetting { get; } = new("doubtful-setting");
     public static ProductionCheck OpenDashboard { get; } = new("open-dashboard");
     public static ProductionCheck ForwardingUnreachable { get; } = new("forwarding-unreachable");
+    public static ProductionCheck LoginName { get; } = new("login-name");
+    public static ProductionCheck LoginKeysOpen { get; } = new("login-keys-open");
+    public static ProductionCheck LoginKeysPlain { get; } = new("login-keys-plain");
+    public static ProductionCheck UnmappedHub { get; } = new("unmapped-hub");
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
+using Swim.Web.DataProtection;
 
 namespace Swim.Web.Tests.DataProtection;
 
@@ -157,20 +158,31 @@ public sealed class KeyDirectoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_second_repository_is_refused_in_either_order(bool isSwimFirst)
+    [InlineData("<note> </note>")]
+    [InlineData("<note>\n  <line />\n</note>")]
+    [InlineData("<note a='&#10;'>&#13;<![CDATA[ ]]> <b xml:space='preserve'> </b></note>")]
+    public async Task An_unknown_element_is_passed_on_whole_and_keys_are_still_saved(string xml)
     {
-        var builder = new ServiceCollection().AddDataProtection();
-        var directory = new DirectoryInfo(_folder[""]);
-        _ = isSwimFirst
-            ? builder.PersistKeysToSwim().PersistKeysToFileSystem(directory)
-            : builder.PersistKeysToFileSystem(directory).PersistKeysToSwim();
-        var services = builder.Services.BuildServiceProvider();
+        var entry = KeyRingEntry.Parse(xml)!;
+        await using var one = await LoginSite.StartAsync(In("one"));
+        one.Services.GetRequiredService<KeyRingParts>().Store.Add([entry]);
+        one.CreateKey();
+        await one.DisposeAsync();
 
-        var error = Assert.Throws<InvalidOperationException>(services.GetDataProtectionProvider);
+        await using var restarted = await LoginSite.StartAsync(In("one"));
+        await using var two = await LoginSite.StartAsync(In("two") with { Seed = restarted });
+        two.CreateKey();
 
-        Assert.Contains("Keep one of them", error.Message);
+        Assert.Empty(restarted.Problems.Concat(two.Problems));
+        Assert.Equal(4, FilesIn("two").Length);
+        await Deadline.UntilAsync(
+            () => FilesIn("one").SequenceEqual(FilesIn("two")),
+            () => "both have saved all"
+        );
+        Assert.Equal(
+            entry.Xml,
+            await File.ReadAllTextAsync(_folder[$"two/{entry.Name}.xml"], Deadline.Token)
+        );
     }
 
     private SiteSetup In(string name) => new() { Directory = _folder[name] };

@@ -22,6 +22,31 @@ public sealed class KeyRingLogicTests
     public void A_malformed_entry_is_refused(string? xml) => Assert.Null(KeyRingEntry.Parse(xml));
 
     [Theory]
+    [InlineData(KeyRingEntry.MaxDepth, true)]
+    [InlineData(KeyRingEntry.MaxDepth + 2, false)]
+    [InlineData(9_000, false)]
+    public void A_deeply_nested_entry_is_refused(int depth, bool isRead)
+    {
+        var xml = string.Concat([.. Enumerable.Repeat("<a>", depth), .. Enumerable.Repeat("</a>", depth)]);
+
+        Assert.Equal(isRead, KeyRingEntry.Parse(xml) is not null);
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(60_000)]
+    public void Unknown_elements_leave_room_for_keys_and_revocations(int size)
+    {
+        var replica = new KeyRingReplica();
+        var text = new string('x', size);
+        var count = size < 100 ? KeyRingReplica.MaxEntries : 600;
+        replica.Add(Enumerable.Range(0, count).Select(i => KeyRingEntry.Parse($"<n{i}>{text}</n{i}>")!));
+
+        Assert.Equal(2, replica.Add([Key(Guid.NewGuid()), Revocation(Guid.NewGuid())]).Count);
+        Assert.InRange(replica.Entries.Sum(entry => entry.Xml.Length), 1, KeyRingReplica.MaxCharacters / 3);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("null")]
     [InlineData("""{"format":1}""")]

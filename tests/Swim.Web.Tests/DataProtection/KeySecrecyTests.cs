@@ -213,7 +213,7 @@ public sealed class KeySecrecyTests
         Assert.InRange(calls.Count - before, 1, 2 * (LookupBudget.Burst + seconds));
     }
 
-    private static X509Certificate2 CreateCertificate()
+    internal static X509Certificate2 CreateCertificate()
     {
         using var key = RSA.Create(2048);
         var request = new CertificateRequest(

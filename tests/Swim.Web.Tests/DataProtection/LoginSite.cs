@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Swim.AspNetCore;
+using Swim.Web.DataProtection;
 
 namespace Swim.Web.Tests.DataProtection;
 
@@ -17,6 +18,10 @@ internal sealed record SiteSetup
     public string Application { get; init; } = "Shop";
     public string? Directory { get; init; }
     public string? ContentRoot { get; init; }
+    public string? Environment { get; init; }
+
+    /// <summary>Stands in for the folder in the user's profile, whose keys no test should see.</summary>
+    public string DefaultKeys { get; init; } = Path.Combine(AppContext.BaseDirectory, "no keys");
     public bool HasClusterKey { get; init; } = true;
     public bool UsesSwim { get; init; } = true;
     public Action<SwimOptions>? Swim { get; init; }
@@ -37,6 +42,7 @@ internal sealed class LoginSite : TestWebHost
             {
                 ApplicationName = setup.Application,
                 ContentRootPath = setup.ContentRoot,
+                EnvironmentName = setup.Environment,
             }
         )
     {
@@ -45,6 +51,7 @@ internal sealed class LoginSite : TestWebHost
 
         if (setup.UsesSwim)
         {
+            Builder.Configuration[DefaultKeys.ReadOnlySetting] = setup.DefaultKeys;
             _ = setup.Directory is { } directory
                 ? protection.PersistKeysToSwim(new DirectoryInfo(directory))
                 : protection.PersistKeysToSwim();
@@ -67,6 +74,20 @@ internal sealed class LoginSite : TestWebHost
 
     public IEnumerable<string> Problems =>
         Cluster.Hints.Where(hint => hint.Kind == SwimHintKind.LoginsAtRisk).Select(hint => hint.Text);
+
+    /// <summary>The hints of the production checks on logins, each of which begins with its id.</summary>
+    public IEnumerable<string> Findings =>
+        Cluster
+            .Hints.Select(hint => hint.Text)
+            .Where(text => text.StartsWith("login-", StringComparison.Ordinal));
+
+    public async Task<string> FindsAsync(string id)
+    {
+        await Deadline.UntilAsync(() => Findings.Any(IsIt), () => $"the check {id} has a finding. {Log}");
+        return Findings.Single(IsIt);
+
+        bool IsIt(string text) => text.StartsWith($"{id}: ", StringComparison.Ordinal);
+    }
 
     public static Task<LoginSite> StartAsync(SiteSetup? setup = null) =>
         new LoginSite(setup ?? new()).StartedAsync();

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Xml;
+using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Logging;
 
@@ -12,6 +14,9 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
 {
     private const string DeletionExtension = ".deleted";
 
+    // UTF-8 has at most three bytes for a character.
+    private const int MaxEntryBytes = 3 * KeyRingEntry.MaxLength;
+
     private readonly FileSystemXmlRepository _files = new(directory, loggers);
     private bool _hasSkippedKey;
 
@@ -24,32 +29,19 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
     public List<KeyRingEntry> Read()
     {
         var entries = new List<KeyRingEntry>();
+        directory.Create();
 
-        try
+        foreach (var file in directory.EnumerateFiles("*.xml"))
         {
-            foreach (var element in _files.GetAllElements())
+            if (ReadFile(file) is { } entry)
             {
-                if (KeyRingEntry.From(element) is { } entry)
-                {
-                    entries.Add(entry);
-                }
-                else if (element.Name == "revocation")
-                {
-                    throw new InvalidDataException(
-                        "A revocation lacks its key or date. Restore or remove it."
-                    );
-                }
-                else if (!_hasSkippedKey)
-                {
-                    _hasSkippedKey = true;
-                    KeyRingLog.KeySkipped(logger, FullName);
-                }
+                entries.Add(entry);
             }
-        }
-        catch (XmlException)
-        {
-            // The message of the parser can quote the file, and so a part of a key.
-            throw new InvalidDataException($"{FirstDamagedFile()} is not XML. Restore or remove it.");
+            else if (!_hasSkippedKey)
+            {
+                _hasSkippedKey = true;
+                KeyRingLog.KeySkipped(logger, FullName);
+            }
         }
 
         foreach (var file in directory.EnumerateFiles($"*{DeletionExtension}"))
@@ -101,6 +93,40 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
         }
     }
 
+    /// <summary>Returns null for a file that can be skipped.</summary>
+    private static KeyRingEntry? ReadFile(FileInfo file)
+    {
+        // A file of this class has the exact text of its entry. Any other is indented, and that white space does not count.
+        var text = file.Length <= MaxEntryBytes ? File.ReadAllText(file.FullName) : null;
+
+        if (KeyRingEntry.Parse(text) is { } exact && exact.Xml == text)
+        {
+            return exact;
+        }
+
+        var element = Load(file);
+        var entry = KeyRingEntry.From(element);
+        return entry is null && element.Name == "revocation"
+            ? throw new InvalidDataException(
+                $"A revocation lacks its key or date. Restore or remove {file.Name}."
+            )
+            : entry;
+    }
+
+    private static XElement Load(FileInfo file)
+    {
+        try
+        {
+            using var stream = file.OpenRead();
+            return XElement.Load(stream);
+        }
+        catch (Exception exception) when (exception is XmlException or ArgumentException)
+        {
+            // The message of the parser can quote the file, and so a part of a key.
+            throw new InvalidDataException($"{file.Name} is not XML. Restore or remove it.");
+        }
+    }
+
     private void Write(KeyRingEntry entry)
     {
         if (entry.Kind == EntryKind.Deletion)
@@ -112,29 +138,41 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
 
         try
         {
-            _files.StoreElement(entry.ToElement(), entry.Name);
+            Create($"{entry.Name}.xml", entry.Xml);
         }
-        catch (IOException) when (Read().Exists(stored => stored.Name == entry.Name))
+        catch (IOException) when (File.Exists(Path.Combine(FullName, $"{entry.Name}.xml")))
         {
-            // Another instance with the same directory has written it first.
+            // Usually another instance with the same directory has written it first. Otherwise a skipped file has the name.
+            if (!Read().Exists(stored => stored.Name == entry.Name))
+            {
+                Create($"{entry.Name}-{KeyRingEntry.HashOf(entry.Xml)}.xml", entry.Xml);
+            }
         }
     }
 
-    private string FirstDamagedFile()
+    /// <summary>The file appears whole or not at all, and only its owner may read it.</summary>
+    private void Create(string name, string text)
     {
-        foreach (var file in directory.EnumerateFiles("*.xml"))
+        var temporary = Path.Combine(FullName, $"{Guid.NewGuid():N}.tmp");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+
+        if (!OperatingSystem.IsWindows())
         {
-            try
-            {
-                using var stream = file.OpenRead();
-                System.Xml.Linq.XElement.Load(stream);
-            }
-            catch (XmlException)
-            {
-                return file.Name;
-            }
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        return "A file";
+        try
+        {
+            using (var stream = new FileStream(temporary, options))
+            {
+                stream.Write(Encoding.UTF8.GetBytes(text));
+            }
+
+            File.Move(temporary, Path.Combine(FullName, name));
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
     }
 }

@@ -27,6 +27,12 @@ internal sealed class KeyRingEntry
 {
     public const int MaxLength = 64 * 1024;
 
+    /// <summary>A key has about ten levels. Other repositories indent each level, so a deep element would take far more than its length.</summary>
+    public const int MaxDepth = 32;
+
+    /// <summary>The attribute of a key that has its <see cref="FormerName"/>.</summary>
+    public const string FormerNameAttribute = "swimFormerName";
+
     private KeyRingEntry(EntryKind kind, string name, string xml)
     {
         Kind = kind;
@@ -47,6 +53,12 @@ internal sealed class KeyRingEntry
     /// <summary>The creation date of a key, or the date before which all keys are revoked.</summary>
     public DateTimeOffset Date { get; private init; }
 
+    /// <summary>The application name under which a key was used before it came into the ring, if that is known.</summary>
+    public string? FormerName { get; private init; }
+
+    /// <summary>Whether the entry is a key whose secret no certificate or vault protects.</summary>
+    public bool HasPlainSecret { get; private init; }
+
     public static string NameOfKey(Guid id) => $"key-{id:D}";
 
     public static string NameOfRevocation(Guid id) => $"revocation-{id:D}";
@@ -56,19 +68,30 @@ internal sealed class KeyRingEntry
     public static KeyRingEntry DeletionOf(Guid id) =>
         new(EntryKind.Deletion, NameOfDeletion(id), $"<deletion id=\"{id:D}\" />") { KeyId = id };
 
-    /// <summary>Reads the text of an element; null if it is malformed or too long.</summary>
-    public static KeyRingEntry? Parse(string? xml)
-    {
-        if (xml is null || xml.Length > MaxLength)
-        {
-            return null;
-        }
+    public static KeyRingEntry RevocationOf(Guid id, DateTimeOffset date) =>
+        From(
+            new XElement(
+                "revocation",
+                new XAttribute("version", 1),
+                new XElement("revocationDate", date),
+                new XElement("key", new XAttribute("id", id))
+            )
+        )!;
 
+    /// <summary>Reads the text of an element; null if it is malformed, too long or too deep, or lacks a part that Data Protection needs.</summary>
+    public static KeyRingEntry? Parse(string? text)
+    {
         try
         {
-            // Unlike XElement.Parse, this reader refuses a DTD.
-            using var reader = XmlReader.Create(new StringReader(xml));
-            return From(XElement.Load(reader));
+            if (text is null || text.Length > MaxLength || IsTooDeep(text))
+            {
+                return null;
+            }
+
+            // The white space stays, because the name of an unknown element is the hash of this text at every release.
+            var whole = XElement.Parse(text, LoadOptions.PreserveWhitespace);
+            var xml = whole.ToString(SaveOptions.DisableFormatting);
+            return xml.Length > MaxLength ? null : Read(XElement.Parse(xml), xml);
         }
         catch (Exception exception) when (exception is XmlException or ArgumentException)
         {
@@ -77,29 +100,79 @@ internal sealed class KeyRingEntry
         }
     }
 
-    /// <summary>Reads an element; null if it is too long, or lacks a part that Data Protection needs.</summary>
+    /// <summary>Reads an element; null where <see cref="Parse"/> refuses its text.</summary>
     public static KeyRingEntry? From(XElement element)
     {
-        var xml = element.ToString(SaveOptions.DisableFormatting);
-
-        return xml.Length > MaxLength ? null
-            : element.Name == "key" ? ReadKey(element, xml)
-            : element.Name == "revocation" ? ReadRevocation(element, xml)
-            : element.Name == "deletion" ? ReadDeletion(element)
-            : new KeyRingEntry(EntryKind.Other, $"element-{HashOf(xml)}", xml);
+        try
+        {
+            return Parse(element.ToString(SaveOptions.DisableFormatting));
+        }
+        catch (Exception exception) when (exception is XmlException or ArgumentException)
+        {
+            return null;
+        }
     }
+
+    /// <summary>The keys among some entries that none of the others revokes.</summary>
+    public static IEnumerable<KeyRingEntry> ValidKeys(IReadOnlyCollection<KeyRingEntry> entries)
+    {
+        var revoked = entries
+            .Where(one => one.Kind == EntryKind.Revocation)
+            .Select(one => one.KeyId)
+            .ToHashSet();
+        var earliest = RevokedBefore(entries);
+        return entries.Where(one =>
+            one.Kind == EntryKind.Key && one.Date >= earliest && !revoked.Contains(one.KeyId)
+        );
+    }
+
+    /// <summary>The date before which some entries revoke all keys.</summary>
+    public static DateTimeOffset RevokedBefore(IEnumerable<KeyRingEntry> entries) =>
+        entries
+            .Where(one => one.Kind == EntryKind.RevocationOfAll)
+            .Select(one => one.Date)
+            .DefaultIfEmpty()
+            .Max();
 
     public static string HashOf(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 16));
 
     public XElement ToElement() => XElement.Parse(Xml);
 
+    /// <exception cref="XmlException">The text is malformed or has a DTD, which XElement.Parse would accept.</exception>
+    private static bool IsTooDeep(string text)
+    {
+        using var reader = XmlReader.Create(new StringReader(text));
+
+        while (reader.Read())
+        {
+            if (reader.Depth > MaxDepth)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static KeyRingEntry? Read(XElement element, string xml) =>
+        element.Name == "key" ? ReadKey(element, xml)
+        : element.Name == "revocation" ? ReadRevocation(element, xml)
+        : element.Name == "deletion" ? ReadDeletion(element)
+        : new KeyRingEntry(EntryKind.Other, $"element-{HashOf(xml)}", xml);
+
     private static KeyRingEntry? ReadKey(XElement key, string xml) =>
         IdOf(key) is { } id
         && DateOf(key, "creationDate") is { } created
         && DateOf(key, "activationDate") is not null
         && DateOf(key, "expirationDate") is not null
-            ? new KeyRingEntry(EntryKind.Key, NameOfKey(id), xml) { KeyId = id, Date = created }
+            ? new KeyRingEntry(EntryKind.Key, NameOfKey(id), xml)
+            {
+                KeyId = id,
+                Date = created,
+                FormerName = key.Attribute(FormerNameAttribute)?.Value,
+                HasPlainSecret = KeyElements.PlainSecretsOf(key).Any(),
+            }
             : null;
 
     private static KeyRingEntry? ReadRevocation(XElement revocation, string xml)

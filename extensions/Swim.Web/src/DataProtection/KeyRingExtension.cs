@@ -61,16 +61,17 @@ internal sealed class KeyRingExtension(
     /// <summary>Completes when each other instance has confirmed the current ring, or has failed to. Any thread may call it.</summary>
     public Task ShareAsync() => Request(done => When(Share(), done));
 
-    /// <summary>Reads the directory and asks all other instances. Any thread may call it.</summary>
+    /// <summary>Reads the directory and the former repository, and asks all other instances. Any thread may call it.</summary>
     public Task LookUpAsync() =>
         Request(done =>
         {
             var hasAnswers = Share(evenIfConfirmed: true);
             var isSynced = Sync();
+            var isRead = ReadFormer();
 
             // Instances that start together can serve requests before gossip has introduced them, so a young one also waits for those.
             var newcomers = Now.Ticks < _meetingUntil ? KeyRingWaits.MaxWait : TimeSpan.Zero;
-            When(() => false, () => When(() => hasAnswers() && isSynced(), done), newcomers);
+            When(() => false, () => When(() => hasAnswers() && isSynced() && isRead(), done), newcomers);
         });
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
@@ -120,7 +121,7 @@ internal sealed class KeyRingExtension(
             {
                 KeyRingLog.NotHandedOver(logger);
             }
-            else if (!exchange.HasPeers && store.DirectoryName is null)
+            else if (!exchange.HasPeers && store.Place is null)
             {
                 KeyRingLog.KeysEnd(logger);
             }
@@ -167,11 +168,7 @@ internal sealed class KeyRingExtension(
 
         _exchange = new KeyRingExchange(Effects, rule, store, problems, logger, Proceed);
         problems.MemberStarted();
-        KeyRingLog.Sharing(
-            logger,
-            application,
-            store.DirectoryName is { } path ? $"in {path}" : "only in memory"
-        );
+        KeyRingLog.Sharing(logger, application, store.Place is { } path ? $"in {path}" : "only in memory");
         var hasSeeds = options.Seeds.Count > 0 || options.SeedProviders.Count > 0;
         _meetingUntil = hasSeeds ? Now.Ticks + MeetingTime.Ticks : 0;
         ExchangeFirst(_exchange);
@@ -264,6 +261,19 @@ internal sealed class KeyRingExtension(
     {
         var hasEnded = false;
         store.BeginSync(Effects, () => Post(() => hasEnded = true));
+        return () => hasEnded;
+    }
+
+    /// <summary>Begins to read the former repository, if there is one. The result tells whether that has ended.</summary>
+    private Func<bool> ReadFormer()
+    {
+        if (store.Former is not { } former)
+        {
+            return () => true;
+        }
+
+        var hasEnded = false;
+        Effects.Begin(() => former.SyncAsync(writes: false), _ => Post(() => hasEnded = true));
         return () => hasEnded;
     }
 

@@ -35,7 +35,21 @@ internal static partial class KeyRingLog
     [LoggerMessage(
         106,
         LogLevel.Warning,
-        "A key in {Directory} is skipped, because it lacks its id or a date"
+        "A key in {Directory} is skipped, because it lacks its id or a date, or is too large"
     )]
     public static partial void KeySkipped(ILogger logger, string directory);
+
+    [LoggerMessage(
+        107,
+        LogLevel.Information,
+        "The key ring has taken {Count} keys from {Place}, where ASP.NET Core kept them before. They only read what was protected then"
+    )]
+    public static partial void DefaultKeysTaken(ILogger logger, int count, string place);
+
+    [LoggerMessage(
+        108,
+        LogLevel.Warning,
+        "The Data Protection keys in {Place} cannot be read, so what they protected before PersistKeysToSwim may be unreadable. {Reason}"
+    )]
+    public static partial void DefaultKeysUnread(ILogger logger, string place, string reason);
 }

@@ -16,13 +16,15 @@ internal sealed class KeyRingMessage
     /// <summary>The XML of entries that the receiver lacks.</summary>
     public required string[] Entries { get; init; }
 
-    /// <summary>Reads a payload; null if it is malformed or has another format.</summary>
+    private bool IsWithinLimits => Math.Max(Names.Length, Entries.Length) <= KeyRingReplica.MaxEntries;
+
+    /// <summary>Reads a payload; null if it is malformed, lists more than a ring holds, or has another format.</summary>
     public static KeyRingMessage? Read(ReadOnlySpan<byte> payload)
     {
         try
         {
             var message = JsonSerializer.Deserialize(payload, KeyRingJson.Default.KeyRingMessage);
-            return message?.Format == CurrentFormat ? message : null;
+            return message?.Format == CurrentFormat && message.IsWithinLimits ? message : null;
         }
         catch (JsonException)
         {

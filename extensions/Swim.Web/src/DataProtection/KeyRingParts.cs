@@ -1,8 +1,8 @@
-using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using Swim.Host;
 
 namespace Swim.Web.DataProtection;
@@ -10,39 +10,71 @@ namespace Swim.Web.DataProtection;
 /// <summary>Assembles the parts of the key ring that do not depend on Data Protection's key manager, which itself needs them.</summary>
 internal sealed class KeyRingParts
 {
+    private readonly IMemberContext _member;
+    private readonly ILogger _logger;
+    private readonly string? _readOnlyDirectory;
+    private int _takeOvers;
+
     public KeyRingParts(IServiceProvider services, string cluster, DirectoryInfo? directory)
     {
         var loggers = services.GetRequiredService<ILoggerFactory>();
-        var chosenName = services
-            .GetRequiredService<IOptions<DataProtectionOptions>>()
-            .Value.ApplicationDiscriminator;
-        var application = string.IsNullOrEmpty(chosenName) ? DefaultNameOf(services) : chosenName;
-        var member = services.GetMemberContext(cluster);
-        var logger = member.CreateLogger(loggers.CreateLogger<KeyRingService>());
-        Problems = new KeyRingProblems(member.SetHint, logger);
+        _member = services.GetMemberContext(cluster);
+        _logger = _member.CreateLogger(loggers.CreateLogger<KeyRingService>());
+        _readOnlyDirectory = services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
+        Names = ApplicationNames.Of(services);
+        Problems = new KeyRingProblems(_member.SetHint, _logger);
 
         // A test host neither reads the keys of production nor adds its own to them.
-        directory = member.IsTestHost ? null : directory;
+        directory = _member.IsTestHost ? null : directory;
         Store = new KeyRingStore(
-            directory is null ? null : new KeyDirectory(directory, loggers, logger),
+            directory is null ? null : new KeyDirectory(directory, loggers, _logger),
             Problems
         );
-        Extension = KeyRingExtension.Attach(member, application, Store, Problems, MakeKey, logger);
-        Waits = new KeyRingWaits(Store.Replica, Extension, member);
+        Extension = KeyRingExtension.Attach(_member, Names.Own, Store, Problems, MakeKey, _logger);
+        Waits = new KeyRingWaits(Store.Replica, Extension, _member);
         Repository = new SwimXmlRepository(Store, Waits);
+        var environment = services.GetService<IHostEnvironment>()?.EnvironmentName;
+        Checks = new KeyRingChecks(_member, Store, Problems, Names, environment);
 
         // Data Protection makes a key when it is asked for its default one and has none.
         Task MakeKey() =>
             Task.FromResult(services.GetRequiredService<SharedKeyRing>().GetCurrentKeyRing().DefaultKeyId);
     }
 
+    public ApplicationNames Names { get; }
     public KeyRingProblems Problems { get; }
     public KeyRingStore Store { get; }
     public KeyRingExtension Extension { get; }
     public KeyRingWaits Waits { get; }
     public SwimXmlRepository Repository { get; }
+    public KeyRingChecks Checks { get; }
 
-    /// <summary>The name of an application that sets none, which is usually that of its assembly.</summary>
-    public static string DefaultNameOf(IServiceProvider services) =>
-        services.GetService<IHostEnvironment>()?.ApplicationName is { Length: > 0 } name ? name : "default";
+    /// <summary>It is null unless the application has set another repository too.</summary>
+    public KeyMirror? Mirror { get; private set; }
+
+    /// <summary>Puts the ring in the place of the repository that Data Protection would use otherwise, and connects the two.</summary>
+    public void TakeOver(KeyManagementOptions options)
+    {
+        var former = options.XmlRepository == Repository ? null : options.XmlRepository;
+        options.XmlRepository = Repository;
+
+        // The container makes the options anew for each of their interfaces.
+        if (_member.IsTestHost || Interlocked.Increment(ref _takeOvers) > 1)
+        {
+            return;
+        }
+
+        if (former is null)
+        {
+            var formerName = Names.IsChosen ? null : Names.ContentRoot;
+            new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Take(_readOnlyDirectory);
+        }
+        else
+        {
+            Store.Former = new FormerRepository(former, Store, Problems);
+            Mirror = KeyMirror.Attach(_member, Names.Own, Store.Replica, Store.Former);
+        }
+
+        Checks.Begin(options.XmlEncryptor);
+    }
 }

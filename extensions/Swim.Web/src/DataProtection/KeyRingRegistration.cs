@@ -32,10 +32,14 @@ internal static class KeyRingRegistration
         services.AddLogging();
         services.AddSingleton(provider => new KeyRingParts(provider, cluster, directory));
         services.AddSingleton(CreateRing);
-        services.AddSingleton<IHostedService>(provider => new KeyRingService(Parts(provider).Extension));
+        services.AddSingleton<IHostedService>(CreateService);
         services.AddSingleton<IStartupFilter>(provider => new StartupGate(Parts(provider).Waits));
-        services.AddOptions<KeyManagementOptions>().Configure<KeyRingParts>(SetRepository);
-        services.AddOptions<KeyManagementOptions>().PostConfigure<KeyRingParts>(SetRepository);
+
+        // The first step keeps ASP.NET Core from choosing a repository, and the second finds one that the application has set.
+        services
+            .AddOptions<KeyManagementOptions>()
+            .Configure<KeyRingParts>((options, parts) => options.XmlRepository ??= parts.Repository)
+            .PostConfigure<KeyRingParts>((options, parts) => parts.TakeOver(options));
 
         if (!SetAside<IKeyRingProvider>(services, ServiceLifetime.Transient))
         {
@@ -53,11 +57,13 @@ internal static class KeyRingRegistration
         // The default name is the content root, which would keep instances in different folders from reading each other's cookies.
         if (SetAside<IApplicationDiscriminator>(services, ServiceLifetime.Singleton))
         {
-            services.AddSingleton<IApplicationDiscriminator>(provider => new ApplicationName(
-                KeyRingParts.DefaultNameOf(provider)
-            ));
+            services.AddSingleton<IApplicationDiscriminator>(provider => new DefaultName(provider));
         }
     }
+
+    /// <summary>The name that ASP.NET Core gives an application that sets none, which is its content root.</summary>
+    public static string? ContentRootOf(IServiceProvider services) =>
+        services.GetKeyedService<IApplicationDiscriminator>(Replaced)?.Discriminator?.Trim();
 
     private static KeyRingParts Parts(IServiceProvider services) =>
         services.GetRequiredService<KeyRingParts>();
@@ -82,17 +88,11 @@ internal static class KeyRingRegistration
         return true;
     }
 
-    /// <summary>Runs in the order of registration and again at the end, so that it notices another repository on either side.</summary>
-    private static void SetRepository(KeyManagementOptions options, KeyRingParts parts)
+    private static KeyRingService CreateService(IServiceProvider services)
     {
-        options.XmlRepository ??= parts.Repository;
-
-        if (options.XmlRepository != parts.Repository)
-        {
-            throw new InvalidOperationException(
-                "The application calls PersistKeysToSwim and another PersistKeysTo method. Keep one of them. To keep the keys of PersistKeysToFileSystem, pass its directory to PersistKeysToSwim."
-            );
-        }
+        // Reading the options completes the parts, which must happen before the member starts.
+        _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
+        return new KeyRingService(Parts(services));
     }
 
     private static SharedKeyRing CreateRing(IServiceProvider services)
@@ -126,14 +126,23 @@ internal static class KeyRingRegistration
             return root;
         }
 
-        // Only a directory can have brought keys from the time before this name.
-        var former = services.GetKeyedService<IApplicationDiscriminator>(Replaced)?.Discriminator;
-        var isRenamed =
-            Parts(services).Store.DirectoryName is not null && name == KeyRingParts.DefaultNameOf(services);
-        return isRenamed && !string.IsNullOrEmpty(former)
-            ? new RenamedProtector(root.CreateProtector(name), root.CreateProtector(former))
-            : root.CreateProtector(name);
-    }
+        var parts = Parts(services);
 
-    private sealed record ApplicationName(string? Discriminator) : IApplicationDiscriminator;
+        if (name != parts.Names.Default || parts.Names.ContentRoot is not { Length: > 0 } contentRoot)
+        {
+            return root.CreateProtector(name);
+        }
+
+        // Instances without Swim still use the former repository, and know only the content root.
+        var (current, other) =
+            parts.Store.Former is not null && !parts.Names.IsChosen
+                ? (contentRoot, name)
+                : (name, contentRoot);
+        return new RenamedProtector(
+            root.CreateProtector(current),
+            root.CreateProtector,
+            other,
+            parts.Store.Replica
+        );
+    }
 }

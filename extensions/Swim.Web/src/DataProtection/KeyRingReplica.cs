@@ -11,6 +11,12 @@ internal sealed class KeyRingReplica
     /// <summary>The limit of all entries. It is above that of keys, so that a full ring can still revoke and delete them.</summary>
     public const int MaxEntries = 10_000;
 
+    /// <summary>The limit of unknown elements, which must not take the room of keys.</summary>
+    public const int MaxOthers = 1_000;
+
+    /// <summary>The limit of the text of all entries. Keys may fill three quarters of it, and unknown elements one.</summary>
+    public const int MaxCharacters = 32 << 20;
+
     // JSON writes at most six bytes for a character, so a message with this many, and with all names, stays below the limit of a payload.
     private const int MaxMessageCharacters = 512 * 1024;
 
@@ -19,6 +25,8 @@ internal sealed class KeyRingReplica
     private TaskCompletionSource _changed = new();
     private volatile int _keyCount;
     private volatile int _version;
+    private int _otherCount;
+    private int _characters;
 
     /// <summary>A number that rises with each change.</summary>
     public int Version => _version;
@@ -45,6 +53,14 @@ internal sealed class KeyRingReplica
         lock (_lock)
         {
             return _entries.ContainsKey(KeyRingEntry.NameOfKey(key)) || IsDeleted(key);
+        }
+    }
+
+    public KeyRingEntry? FindKey(Guid id)
+    {
+        lock (_lock)
+        {
+            return _entries.GetValueOrDefault(KeyRingEntry.NameOfKey(id));
         }
     }
 
@@ -128,19 +144,44 @@ internal sealed class KeyRingReplica
 
         if (entry is { Kind: EntryKind.Deletion, KeyId: { } deleted })
         {
-            _keyCount -= _entries.Remove(KeyRingEntry.NameOfKey(deleted)) ? 1 : 0;
-            _entries.Remove(KeyRingEntry.NameOfRevocation(deleted));
+            Remove(KeyRingEntry.NameOfKey(deleted));
+            Remove(KeyRingEntry.NameOfRevocation(deleted));
         }
 
-        var isKey = entry.Kind == EntryKind.Key;
-
-        if (_entries.Count >= MaxEntries || (isKey && _keyCount >= MaxKeys))
+        if (!HasRoomFor(entry))
         {
             return false;
         }
 
         _entries.Add(entry.Name, entry);
-        _keyCount += isKey ? 1 : 0;
+        Count(entry, 1);
         return true;
+    }
+
+    private bool HasRoomFor(KeyRingEntry entry)
+    {
+        var characters = _characters + entry.Xml.Length;
+        return _entries.Count < MaxEntries
+            && entry.Kind switch
+            {
+                EntryKind.Other => _otherCount < MaxOthers && characters <= MaxCharacters / 4,
+                EntryKind.Key => _keyCount < MaxKeys && characters <= MaxCharacters / 4 * 3,
+                _ => characters <= MaxCharacters,
+            };
+    }
+
+    private void Remove(string name)
+    {
+        if (_entries.Remove(name, out var entry))
+        {
+            Count(entry, -1);
+        }
+    }
+
+    private void Count(KeyRingEntry entry, int change)
+    {
+        _keyCount += entry.Kind == EntryKind.Key ? change : 0;
+        _otherCount += entry.Kind == EntryKind.Other ? change : 0;
+        _characters += entry.Xml.Length * change;
     }
 }

@@ -3,19 +3,38 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Web.DataProtection;
 
 /// <summary>Has the start of the host wait for the first exchange, and fail if the keys would travel unencrypted. It names the category of the log.</summary>
-internal sealed class KeyRingService(KeyRingExtension extension) : IHostedLifecycleService
+internal sealed class KeyRingService(KeyRingParts parts) : IHostedLifecycleService, IDisposable
 {
+    private static readonly TimeSpan MaxCopyWait = TimeSpan.FromSeconds(10);
+
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>The member has been started before this, because it was registered first.</summary>
-    public Task StartedAsync(CancellationToken cancellationToken) =>
-        extension.Started.WaitAsync(cancellationToken);
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        await parts.Extension.Started.WaitAsync(cancellationToken).ConfigureAwait(false);
+        parts.Checks.MemberStarted();
+
+        // The next deployment may have only the former repository, so this one should not count as complete before that has all keys.
+        if (parts is { Mirror: { } mirror, Store.Former.IsBehind: true })
+        {
+            await mirror
+                .FirstCopy.WaitAsync(MaxCopyWait, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        Dispose();
+        return Task.CompletedTask;
+    }
+
+    public void Dispose() => parts.Checks.Dispose();
 }

@@ -37,11 +37,21 @@ internal sealed class KeyRingStore
     }
 
     public static string FullRing =>
-        $"A key ring holds at most {KeyRingReplica.MaxKeys} keys and {KeyRingReplica.MaxEntries} entries in all. Delete keys that are no longer needed.";
+        $"A key ring holds at most {KeyRingReplica.MaxKeys} keys, and {KeyRingReplica.MaxEntries} entries with {KeyRingReplica.MaxCharacters} characters in all. Delete keys that are no longer needed.";
 
     public KeyRingReplica Replica { get; } = new();
 
     public string? DirectoryName => _directory?.FullName;
+
+    /// <summary>The repository that the application has kept beside the ring; null if there is none. It is set before the member starts.</summary>
+    public FormerRepository? Former { get; set; }
+
+    /// <summary>Where the keys outlast the instances; null if they do not.</summary>
+    public string? Place => DirectoryName ?? Former?.Name;
+
+    /// <summary>Why reading or saving has failed. The message of an unexpected exception could quote a key.</summary>
+    public static string ReasonOf(Exception exception) =>
+        KeyDirectory.IsFailure(exception) ? exception.Message : exception.GetType().Name;
 
     /// <summary>Adds entries and saves them.</summary>
     public void Add(IEnumerable<KeyRingEntry> entries)
@@ -86,11 +96,9 @@ internal sealed class KeyRingStore
             }
             catch (Exception exception)
             {
-                // The message of an unexpected exception could quote a key.
-                var reason = KeyDirectory.IsFailure(exception) ? exception.Message : exception.GetType().Name;
                 _problems.Report(
                     Subject,
-                    $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {reason}"
+                    $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {ReasonOf(exception)}"
                 );
             }
         }

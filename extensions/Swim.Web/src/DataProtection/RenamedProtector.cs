@@ -4,14 +4,31 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Protects under the application's name, and also unprotects what was protected under its content root, which is ASP.NET Core's default
-/// name. So an application that comes from <c>PersistKeysToFileSystem</c> keeps its logins and its stored data.
+/// Protects under one name of the application, and also unprotects under its others. ASP.NET Core's default name is the content root, and
+/// Swim's is that of the host. So an application that sets no name keeps its logins and its stored data when it moves to Swim.
 /// </summary>
-internal sealed class RenamedProtector(IDataProtector current, IDataProtector former)
-    : IPersistedDataProtector
+/// <param name="current">The protector of the name in use.</param>
+/// <param name="named">Makes the protector with the same purposes for another name.</param>
+/// <param name="otherName">The default name that is not in use.</param>
+/// <param name="replica">Knows the name under which a key was used in another folder.</param>
+internal sealed class RenamedProtector(
+    IDataProtector current,
+    Func<string, IDataProtector> named,
+    string otherName,
+    KeyRingReplica replica
+) : IPersistedDataProtector
 {
+    // In a payload, the id of the key follows a fixed header.
+    private const int KeyIdStart = 4;
+    private const int KeyIdEnd = KeyIdStart + 16;
+
     public IDataProtector CreateProtector(string purpose) =>
-        new RenamedProtector(current.CreateProtector(purpose), former.CreateProtector(purpose));
+        new RenamedProtector(
+            current.CreateProtector(purpose),
+            name => named(name).CreateProtector(purpose),
+            otherName,
+            replica
+        );
 
     public byte[] Protect(byte[] plaintext) => current.Protect(plaintext);
 
@@ -34,15 +51,30 @@ internal sealed class RenamedProtector(IDataProtector current, IDataProtector fo
                 out wasRevoked
             );
         }
-        catch (CryptographicException)
+        catch (CryptographicException) when (KeyOf(protectedData) is { } key)
         {
             requiresMigration = true;
-            return ((IPersistedDataProtector)former).DangerousUnprotect(
-                protectedData,
-                ignoreRevocationErrors,
-                out _,
-                out wasRevoked
-            );
+
+            try
+            {
+                return UnprotectAs(otherName, protectedData, ignoreRevocationErrors, out wasRevoked);
+            }
+            catch (CryptographicException) when (key.FormerName is { } name && name != otherName)
+            {
+                return UnprotectAs(name, protectedData, ignoreRevocationErrors, out wasRevoked);
+            }
         }
     }
+
+    /// <summary>Null if the key is unknown. Another name would then only repeat its lookup.</summary>
+    private KeyRingEntry? KeyOf(byte[] payload) =>
+        payload.Length < KeyIdEnd ? null : replica.FindKey(new Guid(payload.AsSpan(KeyIdStart..KeyIdEnd)));
+
+    private byte[] UnprotectAs(string name, byte[] payload, bool ignoresRevocation, out bool wasRevoked) =>
+        ((IPersistedDataProtector)named(name)).DangerousUnprotect(
+            payload,
+            ignoresRevocation,
+            out _,
+            out wasRevoked
+        );
 }

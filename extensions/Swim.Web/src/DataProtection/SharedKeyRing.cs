@@ -122,7 +122,9 @@ internal sealed class SharedKeyRing(
         }
 
         isRevoked = cached?.Key.IsRevoked == true;
-        return cached is null ? null : cached.Encryptor ?? Decrypt(cached);
+        return cached is null || FutureKeys.IsRefused(cached.Key.CreationDate)
+            ? null
+            : cached.Encryptor ?? Decrypt(cached);
     }
 
     private IAuthenticatedEncryptor? Decrypt(CachedKey cached)

@@ -16,7 +16,8 @@ public static class SwimDataProtectionBuilderExtensions
     /// <remarks>
     /// Instances belong together if they have the same name in <c>SetApplicationName</c>, which defaults to the application name of the host.
     /// This method adds the member as <c>AddSwim</c> does. The host refuses to start unless the cluster encrypts its traffic or the member
-    /// is on loopback.
+    /// is on loopback. If the application also calls another <c>PersistKeysTo</c> method, that repository is read and written too, so that
+    /// instances with and without Swim can run side by side. Otherwise the keys in ASP.NET Core's default folder stay readable.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
     /// <returns>The builder.</returns>

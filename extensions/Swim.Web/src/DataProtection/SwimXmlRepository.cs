@@ -3,15 +3,17 @@ using Microsoft.AspNetCore.DataProtection.Repositories;
 
 namespace Swim.Web.DataProtection;
 
-/// <summary>The repository that Data Protection's key manager reads and changes. Reading never waits for the network.</summary>
+/// <summary>The repository that Data Protection's key manager reads and changes. Reading never waits for other instances.</summary>
 internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) : IDeletableXmlRepository
 {
-    public IReadOnlyCollection<XElement> GetAllElements() =>
+    public IReadOnlyCollection<XElement> GetAllElements()
+    {
+        store.Former?.ReadOnce();
+        return
         [
-            .. store
-                .Replica.Entries.Where(one => one.Kind != EntryKind.Deletion)
-                .Select(one => one.ToElement()),
+            .. store.Replica.Entries.Where(one => one.Kind != EntryKind.Deletion).Select(FutureKeys.Show),
         ];
+    }
 
     public void StoreElement(XElement element, string friendlyName)
     {
@@ -19,19 +21,25 @@ internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) 
         var entry =
             KeyRingEntry.From(element)
             ?? throw new ArgumentException(
-                $"The element must have its id and dates, and at most {KeyRingEntry.MaxLength} characters.",
+                $"The element must have its id and dates, and at most {KeyRingEntry.MaxLength} characters and {KeyRingEntry.MaxDepth} levels.",
                 nameof(element)
             );
 
         // Data Protection makes a key whenever it has no usable one. Until that date, each request would add another revoked key.
-        if (entry.Kind == EntryKind.Key && RevokedBefore() is { } date && entry.Date < date)
+        var known = store.Replica.Entries;
+        var date = KeyRingEntry.RevokedBefore(known);
+
+        if (entry.Kind == EntryKind.Key && entry.Date < date)
         {
             throw new InvalidOperationException(
                 $"No Data Protection key can be made before {date:u}, because all keys up to that time are revoked. Check the clocks."
             );
         }
 
-        Add([entry]);
+        KeyRingEntry[] entries =
+            entry.Kind == EntryKind.RevocationOfAll ? [entry, .. FutureKeys.RevocationsOf(known)] : [entry];
+        store.Former?.Save(entries);
+        Add(entries);
     }
 
     /// <summary>
@@ -54,11 +62,6 @@ internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) 
         ]);
         return true;
     }
-
-    private DateTimeOffset? RevokedBefore() =>
-        store
-            .Replica.Entries.Where(entry => entry.Kind == EntryKind.RevocationOfAll)
-            .Max(entry => (DateTimeOffset?)entry.Date);
 
     private void Add(KeyRingEntry[] entries)
     {

@@ -107,19 +107,35 @@ internal sealed class HubReceiver(
         message.Fail(exception.Message);
     }
 
-    /// <summary>It awaits no task, so that a join at another instance does not depend on the thread pool of this one.</summary>
+    /// <summary>Without a former backplane it awaits no task, so that a join at another instance does not depend on the thread pool of this one.</summary>
     private void ChangeGroup(SwimMessage call, GroupChange change)
     {
-        if (
-            hubs.Find(change.Hub)?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded) is
-            { } version
-        )
+        var hub = hubs.Find(change.Hub);
+        var version = hub?.ChangeGroup(change.ConnectionId, change.Group, change.IsAdded);
+
+        if (version is null)
         {
-            confirmations.Confirm(version, () => Reply(ConnectionOutcome.Done));
+            Reply(ConnectionOutcome.NotHere);
+        }
+        else if (hub!.Former is { } former)
+        {
+            effects.Begin(() => former.ChangeGroupAsync(change), Confirm);
         }
         else
         {
-            Reply(ConnectionOutcome.NotHere);
+            Confirm(failure: null);
+        }
+
+        void Confirm(Exception? failure)
+        {
+            if (failure is null)
+            {
+                confirmations.Confirm(version.Value, () => Reply(ConnectionOutcome.Done));
+            }
+            else
+            {
+                Fail(call, failure);
+            }
         }
 
         void Reply(ConnectionOutcome outcome) =>

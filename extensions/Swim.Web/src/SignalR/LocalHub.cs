@@ -16,6 +16,9 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
 
     public ClientResults Results { get; } = new();
 
+    /// <summary>It is null unless the hub has another backplane too. It is set before the first connection.</summary>
+    public IFormerBackplane? Former { get; set; }
+
     /// <summary>Returns the version of the routes that the peers must know to reach the connection.</summary>
     public ulong Add(LocalConnection connection)
     {
@@ -91,6 +94,11 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
     /// <summary>Writes a message to its receivers at this instance, without waiting for any. Returns null if it has none.</summary>
     public SharedMessage? Deliver(Delivery delivery)
     {
+        if (Former is not null && delivery.Excluded is [.., IFormerBackplane.Mark])
+        {
+            return null;
+        }
+
         SharedMessage? message = null;
         var excluded = delivery.Excluded;
         var excludedSet = excluded.Count > MaxSearched ? excluded.ToHashSet(StringComparer.Ordinal) : null;

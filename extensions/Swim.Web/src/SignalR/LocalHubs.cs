@@ -7,7 +7,19 @@ internal sealed class LocalHubs(OwnRoutes routes, HubBackplaneTelemetry telemetr
 {
     private readonly ConcurrentDictionary<string, LocalHub> _hubs = new(StringComparer.Ordinal);
 
-    public LocalHub GetOrAdd(string name) => _hubs.GetOrAdd(name, _ => new LocalHub(name, routes, telemetry));
+    /// <summary>Is raised when the application begins to use a hub.</summary>
+    public event Action? Used;
+
+    public OwnRoutes Routes => routes;
+
+    public ICollection<LocalHub> All => _hubs.Values;
+
+    public LocalHub GetOrAdd(string name)
+    {
+        var hub = _hubs.GetOrAdd(name, _ => new LocalHub(name, routes, telemetry));
+        Used?.Invoke();
+        return hub;
+    }
 
     public LocalHub? Find(string name) => _hubs.GetValueOrDefault(name);
 }

@@ -30,6 +30,15 @@ internal sealed class RouteTable(int capacity = RouteTable.MaxRoutes)
         }
     }
 
+    /// <summary>Unlike <see cref="MayContain"/>, it is false while the table is unknown.</summary>
+    public bool Contains(ulong route)
+    {
+        lock (_lock)
+        {
+            return IsKnown && _routes.Contains(route);
+        }
+    }
+
     public void Apply(TablePart part)
     {
         lock (_lock)

@@ -73,9 +73,10 @@ public static class SwimSignalRBuilderExtensions
         services.Replace(ServiceDescriptor.Singleton(provider => CreateBackplane(provider, cluster)));
         services.AddExtension(cluster, (provider, _) => provider.GetRequiredService<HubBackplane>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
-        services.Replace(
-            ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>))
-        );
+
+        // The last registration counts, and an earlier one stays for KeepBackplaneBesideSwim.
+        services.AddSingleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>));
+        MappedHubs.Add(services, cluster);
         KeptLocalHub.AddBlazor(services);
         return builder;
     }
@@ -92,6 +93,26 @@ public static class SwimSignalRBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         KeptLocalHub.Add<THub>(builder.Services);
+        return builder;
+    }
+
+    /// <summary>
+    /// Keeps the backplane that the application had before, such as Redis, beside that of Swim. The instance
+    /// then exchanges messages with instances that have either one, so that a rolling deployment can change
+    /// the backplane without losing a message. Call it after both backplanes have been added.
+    /// </summary>
+    /// <param name="builder">The builder that <c>AddSignalR</c> returned.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="InvalidOperationException">One of the two backplanes has not been added.</exception>
+    /// <example>
+    /// <code>
+    /// builder.Services.AddSignalR().AddStackExchangeRedis(redis).AddSwim().KeepBackplaneBesideSwim();
+    /// </code>
+    /// </example>
+    public static ISignalRServerBuilder KeepBackplaneBesideSwim(this ISignalRServerBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        HubBridge.Add(builder.Services);
         return builder;
     }
 

@@ -1,0 +1,98 @@
+using System.Xml.Linq;
+using Microsoft.AspNetCore.DataProtection.Repositories;
+using Microsoft.AspNetCore.DataProtection.XmlEncryption;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Swim.Web.DataProtection;
+
+/// <summary>
+/// Takes the keys from the place that ASP.NET Core uses if an application sets no repository. All applications of a user share that place,
+/// and only their names keep them apart. So the copies never protect anything, and revocations there do not reach the ring's own keys.
+/// </summary>
+/// <param name="store">Gets the copies.</param>
+/// <param name="formerName">The name that the application had without Swim; null if that is its name now.</param>
+/// <param name="encryptor">What protects the application's keys, if anything does.</param>
+/// <param name="logger">The log of the key ring.</param>
+internal sealed class DefaultKeys(
+    KeyRingStore store,
+    string? formerName,
+    IXmlEncryptor? encryptor,
+    ILogger logger
+)
+{
+    /// <summary>The setting with which a platform such as Azure Container Apps provides the keys.</summary>
+    public const string ReadOnlySetting = "ReadOnlyDataProtectionKeyDirectory";
+
+    // This is enough for 25 years, and leaves the ring room for its own keys.
+    private const int MaxKeys = 100;
+
+    /// <summary>It only logs a failure, because an application that never used these keys must still start.</summary>
+    /// <param name="readOnlyDirectory">The value of <see cref="ReadOnlySetting"/>.</param>
+    public void Take(string? readOnlyDirectory)
+    {
+        var place = DirectoryOf(readOnlyDirectory);
+
+        try
+        {
+            var elements = place is null ? ReadRegistry() : Read(place);
+            var entries = elements.Select(KeyRingEntry.From).OfType<KeyRingEntry>().ToList();
+            var copies = KeyRingEntry
+                .ValidKeys(entries)
+                .OrderByDescending(key => key.Date)
+                .Take(MaxKeys)
+                .Where(key => !store.Replica.Covers(key))
+                .Select(Copy)
+                .OfType<KeyRingEntry>()
+                .ToList();
+
+            if (copies.Count > 0)
+            {
+                store.Add(copies);
+                KeyRingLog.DefaultKeysTaken(logger, copies.Count, place ?? "the registry");
+            }
+        }
+        catch (Exception exception)
+        {
+            KeyRingLog.DefaultKeysUnread(logger, place ?? "the registry", KeyRingStore.ReasonOf(exception));
+        }
+    }
+
+    /// <summary>The directory that ASP.NET Core would choose; null if the user has no profile.</summary>
+    private static string? DirectoryOf(string? readOnlyDirectory)
+    {
+        if (!string.IsNullOrEmpty(readOnlyDirectory))
+        {
+            return readOnlyDirectory;
+        }
+
+        var isAppService = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("WEBSITE_INSTANCE_ID"));
+        return isAppService && Environment.GetEnvironmentVariable("HOME") is { Length: > 0 } home
+            ? Path.Combine(home, "ASP.NET", "DataProtection-Keys")
+            : FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName;
+    }
+
+    private static IReadOnlyCollection<XElement> Read(string directory) =>
+        Directory.Exists(directory)
+            ? new FileSystemXmlRepository(new(directory), NullLoggerFactory.Instance).GetAllElements()
+            : [];
+
+    private static IReadOnlyCollection<XElement> ReadRegistry() =>
+        OperatingSystem.IsWindows() && RegistryXmlRepository.DefaultRegistryKey is { } key
+            ? new RegistryXmlRepository(key, NullLoggerFactory.Instance).GetAllElements()
+            : [];
+
+    private KeyRingEntry? Copy(KeyRingEntry key)
+    {
+        var element = key.ToElement();
+        element.SetAttributeValue(KeyRingEntry.FormerNameAttribute, formerName);
+        KeyElements.Retire(element);
+
+        if (encryptor is not null)
+        {
+            KeyElements.Encrypt(element, encryptor);
+        }
+
+        return KeyRingEntry.From(element);
+    }
+}

@@ -1,0 +1,38 @@
+using System.Xml.Linq;
+using Microsoft.AspNetCore.DataProtection.XmlEncryption;
+
+namespace Swim.Web.DataProtection;
+
+/// <summary>Edits the XML of a key, in the format that ASP.NET Core documents.</summary>
+internal static class KeyElements
+{
+    private static readonly XNamespace Schema = "http://schemas.asp.net/2015/03/dataProtection";
+
+    public static IEnumerable<XElement> PlainSecretsOf(XElement key) =>
+        key.Descendants().Where(one => one.Attribute(Schema + "requiresEncryption")?.Value == "true");
+
+    /// <summary>Dates a key so that it still unprotects, and no release chooses it to protect.</summary>
+    public static void Retire(XElement key)
+    {
+        // The day allows for an instance whose clock is behind.
+        var yesterday = DateTimeOffset.UtcNow.AddDays(-1);
+        key.SetElementValue("activationDate", DateTimeOffset.UnixEpoch);
+
+        if ((DateTimeOffset?)key.Element("expirationDate") > yesterday)
+        {
+            key.SetElementValue("expirationDate", yesterday);
+        }
+    }
+
+    public static void Encrypt(XElement key, IXmlEncryptor encryptor)
+    {
+        foreach (var secret in PlainSecretsOf(key).ToList())
+        {
+            var encrypted = encryptor.Encrypt(new XElement(secret));
+            var decryptor = new XAttribute("decryptorType", encrypted.DecryptorType.AssemblyQualifiedName!);
+            secret.ReplaceWith(
+                new XElement(Schema + "encryptedSecret", decryptor, encrypted.EncryptedElement)
+            );
+        }
+    }
+}

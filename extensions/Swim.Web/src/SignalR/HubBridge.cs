@@ -1,0 +1,47 @@
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Swim.Web.SignalR;
+
+/// <summary>The other backplane of a hub that has two, as far as Swim's backplane must know it.</summary>
+internal interface IFormerBackplane
+{
+    /// <summary>
+    /// The last excluded connection of a message that has also been sent through the former backplane. An instance that has that
+    /// backplane ignores the message. To any other, of any release, it is the id of an unknown connection.
+    /// </summary>
+    const string Mark = "swim:bridged";
+
+    /// <summary>Repeats a change that another instance has made for a connection of this one.</summary>
+    Task ChangeGroupAsync(GroupChange change);
+}
+
+/// <summary>Registers the <see cref="BridgedHubLifetimeManager{THub}"/> over the two backplanes of a container.</summary>
+internal static class HubBridge
+{
+    public const string FormerKey = "swim:former-backplane";
+    public const string SwimKey = "swim:backplane";
+
+    public static void Add(IServiceCollection services)
+    {
+        var managers = services
+            .Where(service => service.ServiceType == typeof(HubLifetimeManager<>) && !service.IsKeyedService)
+            .ToList();
+        var swim = managers.Find(one => one.ImplementationType == typeof(SwimHubLifetimeManager<>));
+        var former = managers.FindLast(one =>
+            one.ImplementationType != typeof(DefaultHubLifetimeManager<>)
+            && one.ImplementationType?.Assembly != typeof(HubBridge).Assembly
+        );
+
+        if (swim is null || former is null)
+        {
+            throw new InvalidOperationException(
+                "KeepBackplaneBesideSwim needs two backplanes. Call it after AddSwim() and the method of the other one, such as AddStackExchangeRedis. If the application has only Swim's, remove the call."
+            );
+        }
+
+        services.AddKeyedSingleton(typeof(HubLifetimeManager<>), FormerKey, former.ImplementationType!);
+        services.AddKeyedSingleton(typeof(HubLifetimeManager<>), SwimKey, swim.ImplementationType!);
+        services.AddSingleton(typeof(HubLifetimeManager<>), typeof(BridgedHubLifetimeManager<>));
+    }
+}

@@ -1,0 +1,193 @@
+using System.Security.Cryptography;
+using System.Xml.Linq;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
+
+namespace Swim.Web.Tests.DataProtection;
+
+/// <summary>The keys that an application had before Swim, in the default folder or in a repository of any kind.</summary>
+public sealed class FormerKeysTests : IDisposable
+{
+    private readonly Folder _folder = new();
+    private readonly ListRepository _repository = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Keys_of_the_default_folder_are_read_at_all_instances_and_protect_nothing()
+    {
+        await using var before = await LoginSite.StartAsync(InProfile("old"));
+        var login = await before.LogInAsync("ann");
+        var old = before.KeyIds.Single();
+
+        await using var one = await LoginSite.StartAsync(At("old") with { DefaultKeys = _folder["profile"] });
+        await using var two = await LoginSite.StartAsync(At("new") with { Seed = one });
+
+        Assert.Equal("ann", await one.UserOfAsync(login));
+        Assert.Equal("ann", await two.UserOfAsync(login));
+        Assert.NotEqual(old, new Guid(two.Protector.Protect([1]).AsSpan(4, 16)));
+        Assert.Single(Directory.GetFiles(_folder["profile"]));
+        Assert.Empty(one.Findings.Concat(one.Problems));
+    }
+
+    [Fact]
+    public async Task The_default_folder_brings_neither_revoked_keys_nor_the_logins_of_another_application()
+    {
+        await using var before = await LoginSite.StartAsync(InProfile("old"));
+        var revoked = await before.LogInAsync("ann");
+        before.Keys.RevokeAllKeys(DateTimeOffset.UtcNow);
+        await using var other = await LoginSite.StartAsync(InProfile("other"));
+        var foreign = await other.LogInAsync("bob");
+
+        await using var one = await LoginSite.StartAsync(At("old") with { DefaultKeys = _folder["profile"] });
+
+        Assert.Equal("anonymous", await one.UserOfAsync(revoked));
+        Assert.Equal("anonymous", await one.UserOfAsync(foreign));
+    }
+
+    [Fact]
+    public async Task Keys_of_the_default_folder_get_the_certificate_of_the_application()
+    {
+        using var certificate = KeySecrecyTests.CreateCertificate();
+        await using var before = await LoginSite.StartAsync(InProfile("old"));
+        var login = await before.LogInAsync("ann");
+
+        await using var one = await LoginSite.StartAsync(
+            At("old") with
+            {
+                DefaultKeys = _folder["profile"],
+                Directory = _folder["keys"],
+                Protection = builder => builder.ProtectKeysWithCertificate(certificate),
+            }
+        );
+
+        Assert.Equal("ann", await one.UserOfAsync(login));
+        Assert.DoesNotContain(
+            Directory.GetFiles(_folder["keys"]),
+            file => File.ReadAllText(file).Contains("masterKey")
+        );
+    }
+
+    [Fact]
+    public async Task A_damaged_default_folder_is_a_warning_that_names_it()
+    {
+        await File.WriteAllTextAsync(_folder["bad.xml"], "<key><SECRET", Deadline.Token);
+
+        await using var one = await LoginSite.StartAsync(new() { DefaultKeys = _folder[""] });
+
+        await one.Log.SaysAsync($"{_folder[""]} cannot be read");
+        Assert.DoesNotContain("SECRET", $"{one.Log}");
+    }
+
+    [Fact]
+    public async Task Without_a_name_instances_with_and_without_Swim_accept_each_other_and_a_warning_gives_the_name()
+    {
+        await using var old = await LoginSite.StartAsync(
+            At("app") with
+            {
+                UsesSwim = false,
+                Protection = UseRepository,
+            }
+        );
+        var login = await old.LogInAsync("ann");
+
+        await using var both = await LoginSite.StartAsync(At("app") with { Protection = UseRepository });
+
+        Assert.Equal("ann", await both.UserOfAsync(login));
+        Assert.Equal("bob", await old.UserOfAsync(await both.LogInAsync("bob")));
+        Assert.Contains($"SetApplicationName(@\"{_folder["app"]}", await both.FindsAsync("login-name"));
+    }
+
+    [Fact]
+    public async Task Keys_and_revocations_of_either_side_reach_the_other_and_none_is_stored_twice()
+    {
+        await using var swim = await LoginSite.StartAsync();
+        var login = await swim.LogInAsync("ann");
+        var sites = await Task.WhenAll(
+            LoginSite.StartAsync(Both with { Seed = swim }),
+            LoginSite.StartAsync(Both with { Seed = swim })
+        );
+        await using var one = sites[0];
+        await using var two = sites[1];
+        await using var old = await LoginSite.StartAsync(Both with { UsesSwim = false });
+        Assert.Equal("ann", await old.UserOfAsync(login));
+
+        var made = two.CreateKey();
+        Assert.Contains(made, old.KeyIds);
+        swim.Keys.RevokeKey(made);
+        await Deadline.UntilAsync(
+            () => old.Keys.GetAllKeys().Single(key => key.KeyId == made).IsRevoked,
+            () => "the revocation is in the repository"
+        );
+
+        old.Keys.RevokeAllKeys(DateTimeOffset.UtcNow);
+        old.CreateKey();
+        await using var restarted = await LoginSite.StartAsync(Both with { UsesSwim = false });
+        Assert.Equal("bob", await two.UserOfAsync(await restarted.LogInAsync("bob")));
+        Assert.Equal("anonymous", await two.UserOfAsync(login));
+        Assert.Empty(one.Problems.Concat(two.Problems).Concat(one.Findings));
+    }
+
+    [Fact]
+    public async Task While_the_repository_fails_no_key_is_made_and_a_hint_says_so()
+    {
+        await using var old = await LoginSite.StartAsync(Both with { UsesSwim = false });
+        var login = await old.LogInAsync("ann");
+        _repository.Fails = true;
+
+        await using var both = await LoginSite.StartAsync(Both);
+        Assert.Throws<CryptographicException>(() => both.Protector.Protect("text"));
+        Assert.Contains("cannot be exchanged with ListRepository", Assert.Single(both.Problems));
+
+        _repository.Fails = false;
+        Assert.Equal("ann", await both.UserOfAsync(login));
+        Assert.Equal(old.KeyIds, both.KeyIds);
+    }
+
+    [Fact]
+    public void The_other_repository_may_be_set_first()
+    {
+        var builder = new ServiceCollection().AddDataProtection();
+        UseRepository(builder);
+        builder.PersistKeysToSwim();
+        using var services = builder.Services.BuildServiceProvider();
+        _repository.StoreElement(XElement.Parse("<note />"), "note");
+
+        var options = services
+            .GetRequiredService<Microsoft.Extensions.Options.IOptions<KeyManagementOptions>>()
+            .Value;
+
+        Assert.NotSame(_repository, options.XmlRepository);
+        Assert.Contains(options.XmlRepository!.GetAllElements(), element => element.Name == "note");
+    }
+
+    private SiteSetup Both =>
+        new() { Protection = builder => UseRepository(builder.SetApplicationName("Shop")) };
+
+    private void UseRepository(IDataProtectionBuilder builder) =>
+        builder.AddKeyManagementOptions(options => options.XmlRepository = _repository);
+
+    private SiteSetup At(string folder) =>
+        new() { ContentRoot = Directory.CreateDirectory(_folder[folder]).FullName };
+
+    private SiteSetup InProfile(string folder) =>
+        At(folder) with
+        {
+            UsesSwim = false,
+            Protection = builder => builder.PersistKeysToFileSystem(new DirectoryInfo(_folder["profile"])),
+        };
+
+    /// <summary>Like the list in Redis, it does not notice an element that is stored twice.</summary>
+    private sealed class ListRepository : IXmlRepository
+    {
+        private readonly System.Collections.Concurrent.ConcurrentQueue<string> _texts = new();
+
+        public bool Fails { get; set; }
+
+        public IReadOnlyCollection<XElement> GetAllElements() =>
+            Fails ? throw new IOException("It is down.") : [.. _texts.Select(XElement.Parse)];
+
+        public void StoreElement(XElement element, string friendlyName) => _texts.Enqueue($"{element}");
+    }
+}

@@ -1,0 +1,125 @@
+using Microsoft.AspNetCore.SignalR;
+
+namespace Swim.Web.Tests.SignalR;
+
+/// <summary>The steps of <c>docs/moving-from-redis.md</c> for SignalR, with Microsoft's backplane on a real Redis.</summary>
+public sealed class HubBridgeTests : HubFarm
+{
+    private readonly List<(HubServer Server, HubClient Client)> _running = [];
+    private int _sent;
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Rolling_deployments_from_Redis_to_Swim_and_back_lose_and_repeat_no_message()
+    {
+        Needs.Redis();
+        using var redis = await RedisServer.StartAsync();
+
+        foreach (
+            var backplanes in new[]
+            {
+                Backplanes.Redis,
+                Backplanes.Both,
+                Backplanes.Swim,
+                Backplanes.Both,
+                Backplanes.Redis,
+            }
+        )
+        {
+            await ReplaceOneAsync(backplanes, redis);
+            await ReplaceOneAsync(backplanes, redis);
+        }
+    }
+
+    [Fact]
+    public void The_bridge_needs_both_backplanes()
+    {
+        Action<ISignalRServerBuilder>[] halves = [one => one.AddSwim(), one => one.AddStackExchangeRedis()];
+
+        foreach (var half in halves)
+        {
+            var signalR = new ServiceCollection().AddSignalR();
+            half(signalR);
+
+            Assert.Contains(
+                "needs two backplanes",
+                Assert.Throws<InvalidOperationException>(signalR.KeepBackplaneBesideSwim).Message
+            );
+        }
+    }
+
+    /// <summary>The clients of the running instances get messages all the while, and a repeated one would break their order.</summary>
+    private async Task ReplaceOneAsync(Backplanes backplanes, RedisServer redis)
+    {
+        var seed = _running.Select(one => one.Server).LastOrDefault(MixedServers.HasSwim);
+        var starting = Own(MixedServers.Create(backplanes, redis, seed)).StartAsync();
+        await ChatUntilAsync(starting);
+        var client = await ConnectAsync(await starting, user: "ann");
+        await client.JoinAsync("room");
+        _running.Add((await starting, client));
+        await ChatUntilAsync(Task.CompletedTask);
+
+        if (_running.Count > 2)
+        {
+            var oldest = _running[0];
+            _running.RemoveAt(0);
+            await ChatUntilAsync(oldest.Server.DisposeAsync().AsTask());
+        }
+    }
+
+    private async Task ChatUntilAsync(Task step)
+    {
+        do
+        {
+            foreach (var clients in _running.Select(one => one.Server.Clients))
+            {
+                foreach (var audience in new[] { clients.All, clients.Group("room"), clients.User("ann") })
+                {
+                    var text = $"{_sent++}";
+                    await audience.SendAsync("Text", text, Deadline.Token);
+                    await Task.WhenAll(_running.Select(one => one.Client.ExpectAsync(text)));
+                }
+            }
+        } while (!step.IsCompleted && _running.Count > 0);
+
+        await step;
+    }
+}
+
+// Most tests of the contract send from the first instance to a client of the second.
+
+[Trait("Tier", "Long")]
+public sealed class RedisToBridgeTests : BackplaneContract, IClassFixture<RedisToBridgeTests.Three>
+{
+    public RedisToBridgeTests(Three servers)
+        : base(servers) => Needs.Redis();
+
+    public sealed class Three() : MixedServers(Backplanes.Redis, Backplanes.Both);
+}
+
+[Trait("Tier", "Long")]
+public sealed class BridgeToRedisTests : BackplaneContract, IClassFixture<BridgeToRedisTests.Three>
+{
+    public BridgeToRedisTests(Three servers)
+        : base(servers) => Needs.Redis();
+
+    public sealed class Three() : MixedServers(Backplanes.Both, Backplanes.Redis);
+}
+
+[Trait("Tier", "Long")]
+public sealed class SwimToBridgeTests : BackplaneContract, IClassFixture<SwimToBridgeTests.Three>
+{
+    public SwimToBridgeTests(Three servers)
+        : base(servers) => Needs.Redis();
+
+    public sealed class Three() : MixedServers(Backplanes.Swim, Backplanes.Both);
+}
+
+[Trait("Tier", "Long")]
+public sealed class BridgeToSwimTests : BackplaneContract, IClassFixture<BridgeToSwimTests.Three>
+{
+    public BridgeToSwimTests(Three servers)
+        : base(servers) => Needs.Redis();
+
+    public sealed class Three() : MixedServers(Backplanes.Both, Backplanes.Swim);
+}
