@@ -259,6 +259,12 @@ internal sealed class KeyRingExtension(
     /// <summary>Begins to sync the directory. The result tells whether that has ended.</summary>
     private Func<bool> Sync()
     {
+        // The stop ends every wait, and the host may have ended before the files were written.
+        if (_isStopped)
+        {
+            return () => true;
+        }
+
         var hasEnded = false;
         store.BeginSync(Effects, () => Post(() => hasEnded = true));
         return () => hasEnded;

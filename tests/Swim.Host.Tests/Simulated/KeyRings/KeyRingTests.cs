@@ -208,6 +208,21 @@ public sealed class KeyRingTests
     }
 
     [Fact]
+    public void An_instance_that_has_stopped_writes_no_file()
+    {
+        using var folder = new Folder();
+        var one = new VirtualKeyRing(_cluster, AddLocal(_cluster), directory: folder["keys"]);
+        _cluster.Run(3);
+        one.Store.Add(Keys(1));
+        Directory.Delete(folder["keys"], recursive: true);
+
+        one.Extension.Stop();
+        _cluster.Run(1);
+
+        Assert.False(Directory.Exists(folder["keys"]));
+    }
+
+    [Fact]
     public void An_instance_that_stops_at_once_first_joins_and_hands_its_key_over()
     {
         var one = Start();
