@@ -79,6 +79,8 @@ items:
         items:
           - name: Options and telemetry
             href: docs/forwarding-reference.md
+      - name: No sticky sessions
+        href: docs/affinity.md
   - name: Deploy it
     items:
       - name: Production checklist

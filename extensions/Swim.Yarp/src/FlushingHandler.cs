@@ -13,7 +13,10 @@ internal sealed class FlushingHandler(HttpMessageHandler inner) : DelegatingHand
         CancellationToken cancellationToken
     )
     {
-        if (request.Content is { } content && HopAttempt.Of(request)?.Body is { IsStreamed: true } body)
+        if (
+            request.Content is { } content
+            && HopAttempt.Of(request)?.Request.Body is { IsStreamed: true } body
+        )
         {
             request.Content = new ObservedContent(content, body);
         }

@@ -23,7 +23,7 @@ public sealed class ForwardToOwnerAttribute : Attribute, IResourceFilter
 
     // Without the services, the attribute would be ignored, and every request would silently run where it arrived.
     void IResourceFilter.OnResourceExecuting(ResourceExecutingContext context) =>
-        _ = ForwardingCluster.Of(context.HttpContext.RequestServices);
+        ForwardingCluster.RequireOwners(context.HttpContext.RequestServices);
 
     void IResourceFilter.OnResourceExecuted(ResourceExecutedContext context) { }
 }

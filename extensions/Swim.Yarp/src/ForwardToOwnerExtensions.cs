@@ -28,7 +28,7 @@ public static class ForwardToOwnerExtensions
     /// <param name="builder">An endpoint, a group, a hub or the controllers.</param>
     /// <param name="selectKey">
     /// Returns the key, or null to run the request where it arrived. It runs after all middleware, at the first instance and again at the
-    /// owner, and must not read the body.
+    /// owner, so the middleware of both sees the request.
     /// </param>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <returns>The builder.</returns>
@@ -61,7 +61,7 @@ public static class ForwardToOwnerExtensions
         builder.Add(endpoint =>
         {
             // Without the services, the metadata would be ignored, and every request would silently run where it arrived.
-            _ = ForwardingCluster.Of(endpoint.ApplicationServices);
+            ForwardingCluster.RequireOwners(endpoint.ApplicationServices);
             endpoint.Metadata.Add(key);
         });
         return builder;

@@ -1,25 +1,30 @@
 using System.Runtime.CompilerServices;
-using Microsoft.AspNetCore.Antiforgery;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Matching;
+using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Yarp;
 
 /// <summary>
 /// Replaces each matched endpoint that has an <see cref="OwnerKey"/> by one that first finds the owner. As part of routing, it works for
-/// attributes too, and needs no place in the application's pipeline.
+/// attributes too, and needs no place in the application's pipeline. If the key is a route value and another instance owns it, the request
+/// ends here, and no later middleware sees it.
 /// </summary>
 internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolicy, IEndpointSelectorPolicy
 {
-    private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
+    private readonly ConditionalWeakTable<Endpoint, Replacement> _replacements = [];
 
     // Other policies reject candidates, or resolve dynamic ones, before this one.
     public override int Order => int.MaxValue;
 
+    private OwnerGate Gate => field ??= services.GetRequiredService<OwnerGate>();
+
     public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) =>
-        ContainsDynamicEndpoints(endpoints) || endpoints.Any(endpoint => OwnerKey.Of(endpoint) is not null);
+        ContainsDynamicEndpoints(endpoints) || endpoints.Any(OwnerKey.IsOn);
 
     public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
     {
@@ -37,26 +42,23 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
                 replacement = _replacements.GetValue(endpoint, Replace);
             }
 
-            if (replacement != endpoint)
-            {
-                candidates.ReplaceEndpoint(i, replacement, candidates[i].Values);
-                KeepForm(httpContext.Request, endpoint);
-            }
+            var values = candidates[i].Values;
+            var isForAnother =
+                replacement.RouteValue is { } name
+                && OwnerKey.In(values, name) is { } key
+                && Gate.IsForAnother(httpContext, key);
+            candidates.ReplaceEndpoint(i, isForAnother ? replacement.Diverting : replacement.Gated, values);
         }
 
         return Task.CompletedTask;
     }
 
-    /// <summary>The antiforgery middleware reads the form before the endpoint runs, and the owner needs it too.</summary>
-    private static void KeepForm(HttpRequest request, Endpoint endpoint)
+    /// <summary>The metadata that makes routing run an endpoint at once. Its class is not public.</summary>
+    private static EndpointMetadataCollection ShortCircuit()
     {
-        if (
-            endpoint.Metadata.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: true }
-            && request.HasFormContentType
-        )
-        {
-            request.EnableBuffering();
-        }
+        var builder = new RouteEndpointBuilder(null, RoutePatternFactory.Parse("/"), order: 0);
+        new Conventions(builder).ShortCircuit();
+        return new(builder.Metadata);
     }
 
     private static bool HasRouteValue(Endpoint endpoint, string name) =>
@@ -64,16 +66,14 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
         || pattern.GetParameter(name) is not null
         || pattern.Defaults.ContainsKey(name);
 
-    private Endpoint Replace(Endpoint endpoint)
+    private Replacement Replace(Endpoint endpoint)
     {
         if (OwnerKey.Of(endpoint) is not { } key || endpoint.RequestDelegate is not { } local)
         {
-            return endpoint;
+            return new(endpoint, null, null);
         }
 
-        var forwarder = services.GetRequiredService<OwnerForwarder>();
-        RequestDelegate handle = context =>
-            key.Select(context) is { } hash ? forwarder.HandleAsync(context, hash, local) : local(context);
+        RequestDelegate handle = context => Gate.HandleAsync(context, key.Select(context), local);
 
         if (IsMisspelled(key, endpoint))
         {
@@ -83,9 +83,19 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
                 );
         }
 
-        return endpoint is RouteEndpoint route
-            ? new RouteEndpoint(handle, route.RoutePattern, route.Order, route.Metadata, route.DisplayName)
-            : new Endpoint(handle, endpoint.Metadata, endpoint.DisplayName);
+        return new(
+            endpoint.With(handle, endpoint.Metadata),
+            endpoint.With(Divert, ShortCircuit()),
+            key.RouteValue
+        );
+
+        Task Divert(HttpContext context)
+        {
+            context
+                .Features.GetRequiredFeature<Diversion>()
+                .Begin(new Destination.Owner(key.Select(context)!.Value));
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Some endpoints of a group may lack its route value, such as the one that lists all carts. If all do, it is a mistake.</summary>
@@ -100,4 +110,27 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
         return key.IsRequired
             || !all.Any(other => OwnerKey.Of(other)?.RouteValue == name && HasRouteValue(other, name));
     }
+
+    /// <param name="Gated">Decides after all middleware.</param>
+    /// <param name="Diverting">Gives the request back at once.</param>
+    /// <param name="RouteValue">The route value that is the key; null if only a function of the application knows the key.</param>
+    private sealed record Replacement(Endpoint Gated, Endpoint? Diverting, string? RouteValue);
+
+    private sealed class Conventions(EndpointBuilder builder) : IEndpointConventionBuilder
+    {
+        public void Add(Action<EndpointBuilder> convention) => convention(builder);
+    }
+}
+
+internal static class Endpoints
+{
+    /// <summary>An endpoint with the same route and name.</summary>
+    public static Endpoint With(
+        this Endpoint endpoint,
+        RequestDelegate handle,
+        EndpointMetadataCollection metadata
+    ) =>
+        endpoint is RouteEndpoint route
+            ? new RouteEndpoint(handle, route.RoutePattern, route.Order, metadata, route.DisplayName)
+            : new Endpoint(handle, metadata, endpoint.DisplayName);
 }

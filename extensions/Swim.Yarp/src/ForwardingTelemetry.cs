@@ -3,6 +3,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
+using Swim.Partitioning;
 
 namespace Swim.Yarp;
 
@@ -30,7 +31,16 @@ internal enum RetryReason
 /// <summary>Why an attempt has not run the request.</summary>
 /// <param name="Reason">The kind of the cause.</param>
 /// <param name="Text">The cause for the log, as the end of a sentence.</param>
-internal sealed record Obstacle(RetryReason Reason, string Text);
+internal sealed record Obstacle(RetryReason Reason, string Text)
+{
+    public static Obstacle NoOwner { get; } =
+        new(RetryReason.NoOwner, "no member owns keys, or this one is still joining");
+
+    /// <summary>The key that the refusing instance has found for the request; null if it has named none.</summary>
+    public KeyHash? Key { get; init; }
+
+    public bool IsOtherApplication { get; init; }
+}
 
 /// <summary>
 /// The metrics and log entries of forwarding, which <c>docs/forwarding-reference.md</c> describes. They name the endpoint of a request, and

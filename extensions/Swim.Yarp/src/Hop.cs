@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Swim.Partitioning;
 
 namespace Swim.Yarp;
 
@@ -26,6 +27,7 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
     public const string HeaderName = "Swim-Hop";
 
     private const string RefusalHeaderName = "Swim-Refused";
+    private const string KeyHeaderName = "Swim-Key";
     private const string NoClient = "-";
     private const int MaxLength = 256;
 
@@ -36,7 +38,7 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
             ? new IPEndPoint(new IPAddress(address.GetAddressBytes()), request.ClientPort)
             : null;
         var hop = new Hop(ticket.Id, request.Scheme, client, "");
-        return hop with { Signature = hop.SignatureOf(ticket.Secret, method, request.Target) };
+        return hop with { Signature = hop.SignatureOf(ticket.Secret, method, request.Target!) };
     }
 
     /// <summary>Reads a header, which any client can have written. Returns null if it has another form.</summary>
@@ -58,12 +60,13 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
     /// Answers that the request has not run. The answer repeats the signature, which the application never sees, so no response of the
     /// application can make the sender repeat a request.
     /// </summary>
-    public static Task RefuseAsync(HttpResponse response, Hop? hop, Refusal refusal)
+    public static Task RefuseAsync(HttpResponse response, Hop? hop, Refusal refusal, KeyHash? key = null)
     {
         response.StatusCode = StatusCodes.Status421MisdirectedRequest;
         response.ContentType = "text/plain";
         response.Headers.CacheControl = "no-store";
         response.Headers[RefusalHeaderName] = hop?.TextOf(refusal);
+        response.Headers[KeyHeaderName] = key?.Value.ToString(CultureInfo.InvariantCulture);
         return response.WriteAsync(
             refusal == Refusal.Ticket
                 ? $"The header {HeaderName} is only for the instances of this application. Send the request without it.\n"
@@ -90,6 +93,13 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
             : text == TextOf(Refusal.NotOwner) ? Refusal.NotOwner
             : null;
     }
+
+    /// <summary>The key that a refusal names. An instance of release 0.1.0-alpha.0.698 names none.</summary>
+    public static KeyHash? KeyIn(HttpResponseMessage refusal) =>
+        refusal.Headers.NonValidated.TryGetValues(KeyHeaderName, out var values)
+        && ulong.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+            ? KeyHash.FromValue(value)
+            : default(KeyHash?);
 
     public override string ToString() => $"{Fields()} {Signature}";
 

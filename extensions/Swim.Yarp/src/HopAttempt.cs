@@ -1,12 +1,13 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
+using Swim.Partitioning;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace Swim.Yarp;
 
 /// <summary>One attempt to send a request to an owner. It writes the request for YARP, and notes how far it came.</summary>
-internal sealed class HopAttempt(HopTicket ticket, ForwardedBody? body) : HttpTransformer
+internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTransformer
 {
     private static readonly HttpRequestOptionsKey<HopAttempt> OptionKey = new(nameof(HopAttempt));
     private static readonly UriCreationOptions Verbatim = new()
@@ -14,11 +15,13 @@ internal sealed class HopAttempt(HopTicket ticket, ForwardedBody? body) : HttpTr
         DangerousDisablePathAndQueryCanonicalization = true,
     };
 
+    // YARP drops these, because a proxy usually has another name than its destination.
+    private static readonly string[] SiteHeaders = [HeaderNames.StrictTransportSecurity, HeaderNames.AltSvc];
+
     private Hop? _hop;
     private volatile bool _wasSent;
 
-    /// <summary>The body of the request; null if it has none.</summary>
-    public ForwardedBody? Body => body;
+    public HopRequest Request => request;
 
     /// <summary>Whether any of the request may have reached the owner.</summary>
     public bool WasSent => _wasSent;
@@ -26,8 +29,11 @@ internal sealed class HopAttempt(HopTicket ticket, ForwardedBody? body) : HttpTr
     /// <summary>Why the owner has not run the request; null if it did not say so.</summary>
     public Refusal? Refusal { get; private set; }
 
-    public static HopAttempt? Of(HttpRequestMessage request) =>
-        request.Options.TryGetValue(OptionKey, out var attempt) ? attempt : null;
+    /// <summary>The key that the owner has named in its refusal.</summary>
+    public KeyHash? RefusedKey { get; private set; }
+
+    public static HopAttempt? Of(HttpRequestMessage message) =>
+        message.Options.TryGetValue(OptionKey, out var attempt) ? attempt : null;
 
     /// <summary>
     /// Notes that the headers of the request are being written to a connection, and allows that only once. When a connection closes without a
@@ -53,68 +59,106 @@ internal sealed class HopAttempt(HopTicket ticket, ForwardedBody? body) : HttpTr
         CancellationToken cancellationToken
     )
     {
-        var arrived = httpContext.Features.GetRequiredFeature<ArrivedRequest>();
-        var request = httpContext.Features.GetRequiredFeature<IHttpRequestFeature>();
-        var current = request.Headers;
+        await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken)
+            .ConfigureAwait(false);
 
-        // YARP knows which headers a proxy may pass on, but reads them only from the request.
-        request.Headers = HeadersToSend(httpContext, arrived);
-
-        try
+        if (httpContext.Request.Headers.UpgradeInsecureRequests is { Count: > 0 } wish)
         {
-            await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        finally
-        {
-            request.Headers = current;
+            proxyRequest.Headers.TryAddWithoutValidation(HeaderNames.UpgradeInsecureRequests, $"{wish}");
         }
 
-        _hop = Hop.Sign(ticket, proxyRequest.Method.Method, arrived);
+        _hop = Hop.Sign(ticket, proxyRequest.Method.Method, request.Arrived);
         proxyRequest.Headers.TryAddWithoutValidation(Hop.HeaderName, $"{_hop}");
-        proxyRequest.Headers.ExpectContinue = Body?.IsStreamed;
-        proxyRequest.RequestUri = new Uri(destinationPrefix + arrived.Target, Verbatim);
+        proxyRequest.Headers.Remove(HeaderNames.Expect);
+
+        if (request is { IsWebSocket: false, Body.IsStreamed: true })
+        {
+            proxyRequest.Headers.ExpectContinue = true;
+        }
+
+        proxyRequest.RequestUri = new Uri(destinationPrefix + request.Arrived.Target, Verbatim);
         proxyRequest.Options.Set(OptionKey, this);
     }
 
-    public override ValueTask<bool> TransformResponseAsync(
+    public override async ValueTask<bool> TransformResponseAsync(
         HttpContext httpContext,
         HttpResponseMessage? proxyResponse,
         CancellationToken cancellationToken
     )
     {
-        Refusal = proxyResponse is null ? null : _hop!.RefusalIn(proxyResponse);
-
-        if (proxyResponse is null || Refusal is not null)
+        if (proxyResponse is null)
         {
-            return ValueTask.FromResult(false);
+            return false;
         }
 
-        // The same middleware has run at both instances, and YARP would append the owner's headers to those of this one.
-        foreach (
-            var header in proxyResponse.Headers.NonValidated.Concat(
-                proxyResponse.Content.Headers.NonValidated
-            )
-        )
+        Refusal = _hop!.RefusalIn(proxyResponse);
+
+        if (Refusal is not null)
         {
-            httpContext.Response.Headers.Remove(header.Key);
+            RefusedKey = Hop.KeyIn(proxyResponse);
+            return false;
         }
 
-        return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken)
+            .ConfigureAwait(false);
+
+        foreach (var name in SiteHeaders)
+        {
+            if (proxyResponse.Headers.NonValidated.TryGetValues(name, out var values))
+            {
+                httpContext.Response.Headers[name] = values.ToArray();
+            }
+        }
+
+        if (!request.IsWebSocket)
+        {
+            await FlushIfIdleAsync(httpContext.Response, proxyResponse, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        return true;
     }
 
-    private static HeaderDictionary HeadersToSend(HttpContext context, ArrivedRequest arrived)
+    /// <summary>
+    /// YARP sends the headers with the first byte of the body. An owner that has sent them alone has flushed them, as an event stream does,
+    /// and its client may wait for them. A read of no bytes tells whether the body is there, and takes nothing from it.
+    /// </summary>
+    private static async ValueTask FlushIfIdleAsync(
+        HttpResponse response,
+        HttpResponseMessage from,
+        CancellationToken cancellationToken
+    )
     {
-        var headers = new HeaderDictionary(arrived.Headers.Length);
-        Array.ForEach(arrived.Headers, headers.Add);
-        headers.Remove(HeaderNames.Expect);
+        var body = await from.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        var arrival = body.ReadAsync(Memory<byte>.Empty, cancellationToken);
 
-        if (ForwardedBody.IsDecompressed(context))
+        if (!arrival.IsCompleted)
         {
-            headers.Remove(HeaderNames.ContentEncoding);
-            headers.Remove(HeaderNames.ContentLength);
+            await response.Body.FlushAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
-        return headers;
+        _ = await arrival.ConfigureAwait(false);
     }
+}
+
+/// <summary>What all attempts to forward one request have in common.</summary>
+/// <param name="Context">The request.</param>
+/// <param name="Arrived">How it arrived.</param>
+/// <param name="Body">Its body; null if it has none.</param>
+/// <param name="IsOfHub">Whether it is a poll or an event stream of a hub's client.</param>
+internal sealed record HopRequest(
+    HttpContext Context,
+    ArrivedRequest Arrived,
+    ForwardedBody? Body,
+    bool IsOfHub
+)
+{
+    public bool IsWebSocket { get; } =
+        Context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }
+            && Context.Request.Headers.Upgrade is [{ } protocol]
+            && protocol.Equals("websocket", StringComparison.OrdinalIgnoreCase)
+        || Context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
+
+    /// <summary>Whether it would keep this instance from stopping, because only the application at its other end closes it.</summary>
+    public bool IsEndless => IsWebSocket || IsOfHub;
 }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.Forwarder;
@@ -22,6 +21,11 @@ internal sealed class HopClient(
         ActivityTimeout = Timeout.InfiniteTimeSpan,
     };
 
+    private static readonly ForwarderRequestConfig Http1 = Negotiated with
+    {
+        Version = HttpVersion.Version11,
+    };
+
     // Without TLS nothing is negotiated, and a port that has accepted HTTP/2 speaks nothing else.
     private static readonly ForwarderRequestConfig PlainHttp2 = Negotiated with
     {
@@ -32,52 +36,51 @@ internal sealed class HopClient(
     private readonly HttpMessageInvoker _invoker = new(new FlushingHandler(CreateHandler(options.Value)));
 
     /// <summary>Sends the request, and copies the response to the client unless the attempt was refused.</summary>
-    /// <param name="context">The request.</param>
     /// <param name="address">The owner's scheme, host and port.</param>
     /// <param name="attempt">Writes the request.</param>
     /// <param name="gone">Ends the request when the owner is gone.</param>
-    public async Task<ForwarderError> SendAsync(
-        HttpContext context,
+    public async ValueTask<ForwarderError> SendAsync(
         string address,
         HopAttempt attempt,
         CancellationToken gone
     )
     {
-        var isPlainHttp2 =
-            HttpProtocol.IsHttp2(context.Request.Protocol)
-            && context.Features.GetRequiredFeature<ArrivedRequest>().Scheme == Uri.UriSchemeHttp
-            && address.StartsWith("http:", StringComparison.Ordinal);
-
-        // A WebSocket would keep this instance from stopping, because only its owner's application can close it.
-        var isWebSocket =
-            context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }
-            || context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
-        using var ending = isWebSocket
+        var request = attempt.Request;
+        using var ending = request.IsEndless
             ? CancellationTokenSource.CreateLinkedTokenSource(gone, lifetime.ApplicationStopping)
             : null;
-        var source = context.Request.Body;
-        context.Request.Body = attempt.Body ?? source;
 
-        try
+        if (request.Body is { } body)
         {
-            return await forwarder
-                .SendAsync(
-                    context,
-                    address,
-                    _invoker,
-                    isPlainHttp2 ? PlainHttp2 : Negotiated,
-                    attempt,
-                    ending?.Token ?? gone
-                )
-                .ConfigureAwait(false);
+            request.Context.Request.Body = body;
         }
-        finally
-        {
-            context.Request.Body = source;
-        }
+
+        return await forwarder
+            .SendAsync(
+                request.Context,
+                address,
+                _invoker,
+                ConfigOf(request.Arrived, address),
+                attempt,
+                ending?.Token ?? gone
+            )
+            .ConfigureAwait(false);
     }
 
     public void Dispose() => _invoker.Dispose();
+
+    /// <summary>The owner gets the client's version of HTTP. Only an address of the options may lead to a listener that lacks it.</summary>
+    private ForwarderRequestConfig ConfigOf(ArrivedRequest arrived, string address)
+    {
+        if (HttpProtocol.IsHttp11(arrived.Protocol) && options.Value.Address is null)
+        {
+            return Http1;
+        }
+
+        var isPlain =
+            arrived.Scheme == Uri.UriSchemeHttp && address.StartsWith("http:", StringComparison.Ordinal);
+        return isPlain && HttpProtocol.IsHttp2(arrived.Protocol) ? PlainHttp2 : Negotiated;
+    }
 
     private static SocketsHttpHandler CreateHandler(OwnerForwardingOptions options)
     {
@@ -89,7 +92,9 @@ internal sealed class HopClient(
             EnableMultipleHttp2Connections = true,
             ActivityHeadersPropagator = new ReverseProxyPropagator(DistributedContextPropagator.Current),
             ConnectTimeout = TimeSpan.FromSeconds(3),
-            Expect100ContinueTimeout = Timeout.InfiniteTimeSpan,
+
+            // A server does not ask for the body once its response has started, and may not have sent that response yet.
+            Expect100ContinueTimeout = TimeSpan.FromSeconds(1),
         };
         options.ConfigureHandler?.Invoke(handler);
         var selectEncoding = handler.RequestHeaderEncodingSelector;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Swim.Host;
@@ -51,13 +52,17 @@ internal sealed partial class OwnListeners(
     /// <param name="position">The position of the listener at which the request arrived, or -1.</param>
     /// <param name="scheme">The scheme of that listener.</param>
     public static string? Choose(string?[] listeners, int position, string scheme) =>
-        listeners
-            .Index()
-            .Where(listener => listener.Item is not null)
-            .OrderByDescending(listener => listener.Item!.StartsWith($"{scheme}:", StringComparison.Ordinal))
-            .ThenByDescending(listener => listener.Index == position)
-            .Select(listener => listener.Item)
-            .FirstOrDefault();
+        listeners is [var only]
+            ? only
+            : listeners
+                .Index()
+                .Where(listener => listener.Item is not null)
+                .OrderByDescending(listener =>
+                    listener.Item!.StartsWith($"{scheme}:", StringComparison.Ordinal)
+                )
+                .ThenByDescending(listener => listener.Index == position)
+                .Select(listener => listener.Item)
+                .FirstOrDefault();
 
     /// <summary>The listeners for a ticket of this instance.</summary>
     public string?[] ForOthers()
@@ -65,6 +70,12 @@ internal sealed partial class OwnListeners(
         var addresses = options.Value.Address is { } address ? [address] : Addresses;
         return [.. addresses.Select(one => ForOthers(one, _cluster.Identity.EndPoint.Address))];
     }
+
+    /// <summary>The address at which this instance reaches the listener at which a request has arrived; null if there is none.</summary>
+    public string? OfArrival(HttpContext context, string scheme) =>
+        context.Connection is { LocalIpAddress: { } address, LocalPort: > 0 and var port }
+            ? $"{scheme}://{new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, port)}"
+            : Choose(ForOthers(), position: -1, scheme);
 
     /// <summary>The position of the listener with this port; -1 if there is none.</summary>
     public int PositionOf(int port) =>

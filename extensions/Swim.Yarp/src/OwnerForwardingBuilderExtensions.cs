@@ -1,8 +1,4 @@
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Swim.Host;
 using Swim.Partitioning;
 using Swim.Yarp;
@@ -26,71 +22,16 @@ public static class OwnerForwardingBuilderExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
-        var services = builder.Services;
-        var added = services.FirstOrDefault(service => service.ServiceType == typeof(ForwardingCluster));
+        var cluster = ForwardingServices.Add(builder, configure);
 
-        if (added is null)
+        if (!cluster.HasOwners)
         {
-            AddServices(builder);
-        }
-        else if (
-            added.ImplementationInstance is ForwardingCluster { Name: var other }
-            && other != builder.Name
-        )
-        {
-            throw new InvalidOperationException(
-                $"Requests are already forwarded in the cluster '{other}'. Call AddOwnerForwarding for one cluster only."
-            );
-        }
-
-        if (configure is not null)
-        {
-            services.Configure(configure);
+            cluster.HasOwners = true;
+            builder.Services.AddSingleton<OwnerGate>();
+            builder.Services.AddSingleton<MatcherPolicy, ForwardingPolicy>();
+            builder.AddOwnership();
         }
 
         return builder;
-    }
-
-    private static void AddServices(ISwimBuilder builder)
-    {
-        var (services, name) = (builder.Services, builder.Name);
-        services.AddSingleton(new ForwardingCluster(name));
-        services
-            .AddOptions<OwnerForwardingOptions>()
-            .Validate(
-                options => options.RetryTimeout is { TotalHours: >= 0 and <= 1 },
-                "RetryTimeout must be from zero to one hour."
-            )
-            .Validate(
-                options => options.Address is null || OwnListeners.IsValid(options.Address),
-                "Address must be http://HOST:PORT or https://HOST:PORT, where HOST can be * for the address of the member."
-            )
-            .ValidateOnStart();
-        services.AddMetrics().AddHttpForwarder();
-        services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton(provider => new ForwardingTelemetry(
-            provider.GetMemberContext(name),
-            provider.GetRequiredService<ILoggerFactory>()
-        ));
-        services.AddSingleton<OwnListeners>();
-        services.AddSingleton<TicketIssuer>();
-        services.AddSingleton(provider =>
-            provider
-                .GetMemberContext(name)
-                .Attach(effects => new OwnerDirectory(
-                    effects,
-                    provider.GetRequiredService<IHostEnvironment>()
-                ))
-                .Shared
-        );
-        services.AddSingleton<HopClient>();
-        services.AddSingleton<OwnerForwarder>();
-        services.AddHostedService<ForwardingWarnings>();
-        services.AddSingleton<MatcherPolicy, ForwardingPolicy>();
-
-        // The first filter is the outermost, so it also comes before the one for ASPNETCORE_FORWARDEDHEADERS_ENABLED.
-        services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, ArrivalFilter>());
-
-        builder.AddOwnership().AddMessageHandler(HopTicket.CallName, TicketIssuer.AnswerAsync);
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Routing;
 using Swim.Partitioning;
 
 namespace Swim.Yarp;
@@ -16,14 +17,17 @@ internal sealed record OwnerKey(
 )
 {
     public static OwnerKey OfRouteValue(string name, bool isRequired) =>
-        new(
-            context =>
-                context.Request.RouteValues[name] is { } value
-                    ? HashOf(Convert.ToString(value, CultureInfo.InvariantCulture))
-                    : null,
-            name,
-            isRequired
-        );
+        new(context => In(context.Request.RouteValues, name), name, isRequired);
+
+    /// <summary>The key that a route value is; null if there is none of that name.</summary>
+    public static KeyHash? In(RouteValueDictionary? values, string name) =>
+        values?[name] is { } value
+            ? HashOf(Convert.ToString(value, CultureInfo.InvariantCulture))
+            : default(KeyHash?);
+
+    public static bool IsOn(Endpoint endpoint) =>
+        endpoint.Metadata.GetMetadata<OwnerKey>() is not null
+        || endpoint.Metadata.GetMetadata<ForwardToOwnerAttribute>() is not null;
 
     /// <summary>The key of an endpoint. An attribute is closer to its action than a convention for all controllers, so it comes first.</summary>
     public static OwnerKey? Of(Endpoint endpoint) =>

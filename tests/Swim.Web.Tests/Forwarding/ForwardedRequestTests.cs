@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.WebSockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Antiforgery;
@@ -47,7 +46,8 @@ public sealed class ForwardedRequestTests
                         return next(context);
                     }
                 );
-                app.MapGet("/see/{id}", () => shard.Name).ForwardToOwner("id");
+                // With a callback for the key, the middleware of the first instance sees the request too.
+                app.MapGet("/see/{id}", () => shard.Name).ForwardToOwner(_ => "key");
             },
         };
         var (entry, owner) = await shards.StartPairAsync();
@@ -189,7 +189,7 @@ public sealed class ForwardedRequestTests
     }
 
     [Fact]
-    public async Task A_body_that_middleware_has_read_or_decompressed_arrives_whole_or_is_an_error()
+    public async Task A_body_that_middleware_has_read_or_decompressed_arrives_whole()
     {
         var protection = new EphemeralDataProtectionProvider();
         await using var shards = new Shards
@@ -209,7 +209,7 @@ public sealed class ForwardedRequestTests
                 );
                 app.MapPost("/form/{id}", ([FromForm] string item) => $"{shard.Name}:{item}")
                     .ForwardToOwner("id");
-                app.MapPost("/read", () => "")
+                app.MapPost("/read", (HttpRequest request) => $"{shard.Name}:{request.Form["item"]}")
                     .ForwardToOwner(context => context.Request.ReadFormAsync().Result["item"]);
             },
         };
@@ -237,10 +237,59 @@ public sealed class ForwardedRequestTests
             await shards.PostAsync(entry, "/form/7", new FormUrlEncodedContent(form)).TextAsync()
         );
         Assert.Equal($"200 b:{text}", await shards.PostAsync(entry, "/echo/7", compressed).TextAsync());
-        Assert.Matches(
-            "^500 .*EnableBuffering",
+        Assert.Equal(
+            "200 b:tea",
             await shards.PostAsync(entry, "/read", new FormUrlEncodedContent(form)).TextAsync()
         );
+    }
+
+    [Fact]
+    public async Task A_key_that_is_a_route_value_keeps_the_request_from_the_middleware_of_the_first_instance()
+    {
+        await using var shards = new Shards
+        {
+            Map = (app, shard) =>
+                app.Use(
+                    (context, next) =>
+                    {
+                        shard.Handled.Enqueue("middleware");
+                        return next(context);
+                    }
+                ),
+        };
+        var (entry, owner) = await shards.StartPairAsync();
+
+        Assert.Equal("b:", await shards.GetAsync(entry, "/echo/7"));
+        Assert.Equal((0, 2), (entry.Handled.Count, owner.Handled.Count));
+    }
+
+    [Fact]
+    public async Task A_key_that_middleware_changes_after_routing_still_decides()
+    {
+        await using var shards = new Shards
+        {
+            Map = (app, _) =>
+                app.Use(
+                    (context, next) =>
+                    {
+                        context.Request.RouteValues["id"] = context.Request.Query["real"].ToString();
+                        return next(context);
+                    }
+                ),
+        };
+        var (a, b) = await shards.StartPairAsync();
+        await shards.ShareAsync();
+        var keys = Enumerable.Range(0, 100).ToLookup(key => a.Ownership.IsMine($"{key}"));
+
+        Assert.Equal(
+            "a:",
+            await shards.GetAsync(a, $"/echo/{keys[false].First()}?real={keys[true].First()}")
+        );
+        Assert.Equal(
+            "b:",
+            await shards.GetAsync(a, $"/echo/{keys[true].First()}?real={keys[false].First()}")
+        );
+        Assert.Equal((1, 1), (a.Handled.Count, b.Handled.Count));
     }
 
     [Theory]
@@ -251,7 +300,7 @@ public sealed class ForwardedRequestTests
         string expected
     )
     {
-        using var certificate = CreateCertificate();
+        using var certificate = ShopCertificate.Create();
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -294,22 +343,6 @@ public sealed class ForwardedRequestTests
             expected,
             await client.GetAsync($"{entry.App.Urls.Last()}/tls/7", Deadline.Token).TextAsync()
         );
-    }
-
-    private static X509Certificate2 CreateCertificate()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=shop.example", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName("shop.example");
-        request.CertificateExtensions.Add(names.Build());
-        using var made = request.CreateSelfSigned(
-            DateTimeOffset.UtcNow.AddDays(-1),
-            DateTimeOffset.UtcNow.AddDays(1)
-        );
-
-        // Windows serves TLS only with a key that has been imported.
-        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pfx), null);
     }
 
     /// <summary>A request body that is still written while the response is read.</summary>

@@ -32,7 +32,7 @@ public sealed class ForwardingRetryTests
 
         Assert.Equal($"200 {winner}:{body}", await answer);
         Assert.Single(a.Handled.Concat(b.Handled));
-        Assert.Equal(0, a.Requests("received") + a.Requests("refused"));
+        Assert.Equal((1, 0), (owner.Requests("received"), a.Requests("refused")));
     }
 
     [Theory]

@@ -19,6 +19,10 @@ public readonly record struct KeyHash
     /// <summary>The 64-bit hash value of the key.</summary>
     public ulong Value { get; }
 
+    /// <summary>Returns the hash that has this <see cref="Value"/>, for example one that another member has sent.</summary>
+    /// <param name="value">The value of a hash.</param>
+    public static KeyHash FromValue(ulong value) => new(value);
+
     /// <summary>Computes the hash of a binary key.</summary>
     /// <param name="key">The key; it may be empty.</param>
     public static KeyHash Of(ReadOnlySpan<byte> key) => new(XxHash3.HashToUInt64(key));

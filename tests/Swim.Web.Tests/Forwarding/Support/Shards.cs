@@ -66,6 +66,23 @@ internal sealed class Shards : IAsyncDisposable
         );
     }
 
+    /// <summary>Makes all instances divide the keys evenly among all.</summary>
+    public async Task ShareAsync()
+    {
+        foreach (var shard in _all)
+        {
+            await shard.Cluster.UpdateTagsAsync(
+                _all.ToDictionary(viewer => viewer.Name, _ => "1"),
+                Deadline.Token
+            );
+        }
+
+        await Deadline.UntilAsync(
+            () => _all.All(viewer => viewer.Ownership.Current.Members.Count == _all.Count),
+            () => "all own keys"
+        );
+    }
+
     public Task<string> GetAsync(Shard entry, string path) =>
         Client.GetStringAsync(entry.Url + path, Deadline.Token);
 

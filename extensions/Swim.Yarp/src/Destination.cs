@@ -1,0 +1,28 @@
+using Swim.Partitioning;
+
+namespace Swim.Yarp;
+
+/// <summary>Where a request is to run.</summary>
+internal abstract record Destination
+{
+    /// <summary>How long the request has waited so far.</summary>
+    public Patience Patience { get; init; } = new();
+
+    /// <summary>The member that owns a key when an attempt is made.</summary>
+    public sealed record Owner(KeyHash Key) : Destination;
+
+    /// <summary>The instance that has the state of a client, or this one once that is gone.</summary>
+    /// <param name="Instance">The instance.</param>
+    /// <param name="IsEndless">Whether the request lasts until one of its ends closes it, like a poll of a hub's client.</param>
+    public sealed record Home(NodeIdentity Instance, bool IsEndless) : Destination;
+}
+
+/// <summary>What one request has spent of its <see cref="OwnerForwardingOptions.RetryTimeout"/>.</summary>
+internal sealed class Patience
+{
+    /// <summary>When its first attempt began; null before that.</summary>
+    public long? StartedAt { get; set; }
+
+    /// <summary>How often it has waited.</summary>
+    public int Pauses { get; set; }
+}

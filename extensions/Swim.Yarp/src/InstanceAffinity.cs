@@ -1,0 +1,152 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Session;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Swim.Yarp;
+
+/// <summary>
+/// Gives clients the token of this instance, and finds the instance whose token a request has. A client shows it in one of three places.
+/// <list type="bullet">
+/// <item>A SignalR client gets it before the token of its connection, and repeats both in the query. It needs no cookies.</item>
+/// <item>A browser gets a cookie for the path of Blazor's hub, because a circuit outlasts its connection.</item>
+/// <item>A client with a session in memory gets a cookie beside that of the session.</item>
+/// </list>
+/// </summary>
+internal sealed class InstanceAffinity(
+    IServiceProvider services,
+    InstanceToken own,
+    InstanceDirectory directory
+)
+{
+    private const string ConnectionMark = "swim.";
+    private const string QueryMark = $"id={ConnectionMark}";
+    private const string CircuitCookie = "swim-circuit";
+    private const string SessionSuffix = ".swim-instance";
+
+    // It is null unless sessions are in memory, because every instance can read those of a shared store.
+    private readonly CookieBuilder? _session =
+        services.GetService<IServiceProviderIsService>()?.IsService(typeof(ISessionStore)) == true
+        && services.GetService<IDistributedCache>() is MemoryDistributedCache
+            ? services.GetRequiredService<IOptions<SessionOptions>>().Value.Cookie
+            : null;
+
+    /// <summary>What this instance puts before the token of a connection.</summary>
+    public string ConnectionPrefix => $"{ConnectionMark}{own.Text}.";
+
+    private string SessionCookie => field ??= _session!.Name + SessionSuffix;
+
+    /// <summary>Returns null if the request is to run here, because it names no other instance that is active.</summary>
+    public async ValueTask<Destination?> FindHomeAsync(HttpContext context)
+    {
+        var request = context.Request;
+        var ofConnection = ConnectionTokenIn(request, out _);
+        var token = ofConnection ?? TokenIn(request, CircuitCookie) ?? SessionTokenIn(request);
+
+        if (token is null || token == own.Text)
+        {
+            return null;
+        }
+
+        return await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false) is { } instance
+            ? new Destination.Home(
+                instance,
+                IsEndless: ofConnection is not null && HttpMethods.IsGet(request.Method)
+            )
+            : null;
+    }
+
+    /// <summary>Prepares a request that runs here.</summary>
+    public void Accept(HttpContext context)
+    {
+        var request = context.Request;
+
+        if (ConnectionTokenIn(request, out var prefixAt) is not null)
+        {
+            request.QueryString = new(request.QueryString.Value!.Remove(prefixAt, ConnectionPrefix.Length));
+        }
+
+        // The callback that is registered first runs last, and so sees the cookie that the session sets.
+        if (_session is not null)
+        {
+            context.Response.OnStarting(state => ClaimSession((HttpContext)state), context);
+        }
+    }
+
+    /// <summary>
+    /// Makes the browser come back here when it reconnects to its circuit. The cookie has no path, so the browser keeps it for that of the
+    /// hub, as it sees it through any proxy. An application in the frame of another site needs SameSite=None, which only HTTPS allows.
+    /// </summary>
+    public void ClaimCircuit(HttpContext context)
+    {
+        var isSecure = context.Request.IsHttps;
+        var options = new CookieOptions
+        {
+            Path = null,
+            HttpOnly = true,
+            Secure = isSecure,
+            SameSite = isSecure ? SameSiteMode.None : SameSiteMode.Lax,
+        };
+        SetCookie(context, CircuitCookie, options);
+    }
+
+    private static string? TokenIn(HttpRequest request, string cookie) =>
+        request.Headers.Cookie.Count > 0
+        && request.Cookies[cookie] is { } token
+        && InstanceToken.IsValid(token)
+            ? token
+            : null;
+
+    private static string? ConnectionTokenIn(HttpRequest request, out int prefixAt)
+    {
+        var query = request.QueryString.Value ?? "";
+        var at = query.StartsWith($"?{QueryMark}", StringComparison.Ordinal)
+            ? 0
+            : query.IndexOf($"&{QueryMark}", StringComparison.Ordinal);
+        var start = at + 1 + QueryMark.Length;
+        var end = start + InstanceToken.Length;
+        prefixAt = start - ConnectionMark.Length;
+        return
+            at >= 0
+            && end < query.Length
+            && query[end] == '.'
+            && InstanceToken.IsValid(query.AsSpan(start..end))
+            ? query[start..end]
+            : null;
+    }
+
+    private string? SessionTokenIn(HttpRequest request) =>
+        _session is not null
+        && TokenIn(request, SessionCookie) is { } token
+        && request.Cookies.ContainsKey(_session.Name!)
+            ? token
+            : null;
+
+    /// <summary>A session belongs here if it has just begun, or if its instance is gone. It then continues empty under its old cookie.</summary>
+    private Task ClaimSession(HttpContext context)
+    {
+        var request = context.Request;
+        var hasBegun = context.Response.Headers.SetCookie.Any(cookie =>
+            cookie!.StartsWith($"{_session!.Name}=", StringComparison.Ordinal)
+        );
+        var isHomeless =
+            request.Cookies.ContainsKey(_session!.Name!)
+            && (
+                TokenIn(request, SessionCookie) is not { } token
+                || (token != own.Text && !directory.Knows(token))
+            );
+
+        if (hasBegun || isHomeless)
+        {
+            SetCookie(context, SessionCookie, _session.Build(context));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>It passes by the policy for consent, because the feature that the user has asked for does not work without it.</summary>
+    private void SetCookie(HttpContext context, string name, CookieOptions options) =>
+        context.Response.Headers.Append("Set-Cookie", options.CreateCookieHeader(name, own.Text).ToString());
+}

@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using Swim.Host;
+
+namespace Swim.Yarp;
+
+/// <summary>Knows the active member behind each <see cref="InstanceToken"/>. Requests use it without a turn.</summary>
+internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(effects)
+{
+    // A new instance can answer a client before gossip has brought its token here.
+    private static readonly TimeSpan GossipTime = TimeSpan.FromSeconds(1);
+
+    // This instance can get requests before it has heard of the others.
+    private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<string, NodeIdentity> _members = [];
+    private readonly Dictionary<NodeIdentity, string> _tokens = [];
+    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public bool Knows(string token) => _members.ContainsKey(token);
+
+    /// <summary>Returns null if no member has the token, also after the time that news of it would take.</summary>
+    public async ValueTask<NodeIdentity?> FindAsync(string token, CancellationToken aborted)
+    {
+        var clock = Member.StopClock;
+        var startedAt = clock.GetTimestamp();
+
+        while (true)
+        {
+            var changed = _changed.Task;
+
+            if (_members.TryGetValue(token, out var member))
+            {
+                return member;
+            }
+
+            var remaining = (Member.View.IsJoining ? JoinTime : GossipTime) - clock.GetElapsedTime(startedAt);
+
+            if (remaining <= TimeSpan.Zero || aborted.IsCancellationRequested)
+            {
+                return null;
+            }
+
+            await changed
+                .WaitAsync(remaining, clock, aborted)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
+    {
+        // A process keeps its token under a new identity, so the old identity has to be removed first.
+        foreach (var member in members.OrderBy(member => TokenOf(member) is not null))
+        {
+            var token = TokenOf(member);
+
+            if (_tokens.TryGetValue(member, out var known) && known != token)
+            {
+                _tokens.Remove(member);
+                _members.TryRemove(known, out _);
+            }
+
+            if (token is not null && _members.TryAdd(token, member))
+            {
+                _tokens[member] = token;
+            }
+        }
+
+        var ended = _changed;
+        _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        ended.SetResult();
+    }
+
+    private string? TokenOf(NodeIdentity member) =>
+        View.Snapshot is { } snapshot && snapshot.StandingOf(member) == Standing.Active
+            ? snapshot.GetMetadata(member).Tags.GetValueOrDefault(InstanceToken.Tag)
+            : null;
+}

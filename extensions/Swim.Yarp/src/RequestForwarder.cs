@@ -1,0 +1,312 @@
+using System.Net;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Hosting;
+using Swim.Host;
+using Swim.Partitioning;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace Swim.Yarp;
+
+/// <summary>
+/// Sends a request to its destination, and tries again for as long as it is certain that the request has not run.
+/// <para>
+/// The destination can become this instance between two attempts. The request is then sent to this instance's own server like to any other,
+/// because it has left the application's pipeline, and a context cannot pass through that twice.
+/// </para>
+/// </summary>
+internal sealed class RequestForwarder(
+    IServiceProvider services,
+    OwnerDirectory directory,
+    OwnListeners listeners,
+    TicketIssuer issuer,
+    HopClient client,
+    RetryWaits waits,
+    ForwardingTelemetry telemetry,
+    IHostApplicationLifetime lifetime
+)
+{
+    private readonly IMemberContext _member = services.GetMemberContext(ForwardingCluster.Of(services).Name);
+    private NetworkSet? _networks;
+
+    private IOwnership Ownership => field ??= ForwardingCluster.Get<IOwnership>(services);
+
+    private NodeIdentity Self => _member.View.Snapshot!.Identity;
+
+    public async Task ForwardAsync(HttpContext context, ArrivedRequest arrived, Destination destination)
+    {
+        if (arrived.Target is null)
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+            return;
+        }
+
+        var body = arrived.Body is null
+            ? null
+            : await ForwardedBody.PrepareAsync(context, arrived.Body).ConfigureAwait(false);
+        var patience = destination.Patience;
+        var request = new HopRequest(
+            context,
+            arrived,
+            body,
+            destination is Destination.Home { IsEndless: true }
+        );
+        var wasCorrected = false;
+        waits.Begin(patience);
+
+        while (true)
+        {
+            ResetResponse(context);
+            var map = destination is Destination.Owner ? Ownership.Current : null;
+            var obstacle = Resolve(destination, map) is { } target
+                ? await TryAsync(request, target).ConfigureAwait(false)
+                : Obstacle.NoOwner;
+
+            if (obstacle is null)
+            {
+                return;
+            }
+
+            ResetResponse(context);
+
+            if (body?.TryRewind() == false)
+            {
+                await waits.GiveUpAsync(context, patience, obstacle).ConfigureAwait(false);
+                return;
+            }
+
+            // A first correction needs no pause, because it is no sign of a change that has to settle.
+            var corrected = Correct(destination, obstacle);
+            var isNews = corrected != destination && !wasCorrected;
+            wasCorrected |= isNews;
+            destination = corrected;
+
+            if (!isNews && !await waits.TryWaitAsync(context, patience, obstacle, map).ConfigureAwait(false))
+            {
+                return;
+            }
+        }
+    }
+
+    private static void ResetResponse(HttpContext context)
+    {
+        context.Response.StatusCode = StatusCodes.Status200OK;
+        context.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = null;
+        context.Features.Set<IForwarderErrorFeature>(null);
+    }
+
+    /// <summary>Whether another attempt would fail in the same way, as with a certificate that is not trusted.</summary>
+    private static bool IsLasting(ForwarderError error, Exception? cause) =>
+        error == ForwarderError.RequestCreation
+        || cause
+            is HttpRequestException
+            {
+                HttpRequestError: HttpRequestError.SecureConnectionError,
+                InnerException: not IOException
+            };
+
+    private NodeIdentity? Resolve(Destination destination, OwnershipMap? map) =>
+        destination switch
+        {
+            Destination.Owner owner => map!.OwnerOf(owner.Key),
+            Destination.Home home when _member.View.Snapshot!.StandingOf(home.Instance) == Standing.Active =>
+                home.Instance,
+            _ => Self,
+        };
+
+    /// <summary>
+    /// The middleware of an instance that refuses may have found another key than routing did here. And a token of a client may name an
+    /// instance of another application.
+    /// </summary>
+    private Destination Correct(Destination destination, Obstacle obstacle) =>
+        (destination, obstacle) switch
+        {
+            (_, { Key: { } key }) when ForwardingCluster.Of(services).HasOwners => new Destination.Owner(key)
+            {
+                Patience = destination.Patience,
+            },
+            (Destination.Home home, { IsOtherApplication: true }) => home with { Instance = Self },
+            _ => destination,
+        };
+
+    /// <summary>Returns null if the request has been answered.</summary>
+    private async Task<Obstacle?> TryAsync(HopRequest request, NodeIdentity identity)
+    {
+        if (identity == Self)
+        {
+            var own = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "");
+            return await SendAsync(request, identity, owner: null, own).ConfigureAwait(false);
+        }
+
+        var owner = directory.Get(identity);
+        HopTicket ticket;
+
+        try
+        {
+            ticket = await owner
+                .GetTicketAsync()
+                .WaitAsync(request.Context.RequestAborted)
+                .ConfigureAwait(false);
+        }
+        catch (SwimMessageException exception) when (exception.Error == MessageError.NoReceiver)
+        {
+            return Blame(
+                identity,
+                RetryReason.NoTicket,
+                "does not accept forwarded requests. It needs AddOwnerForwarding, or Swim:InstanceOf must keep it from owning keys"
+            );
+        }
+        catch (Exception exception)
+            when (exception is SwimMessageException or JsonException or ObjectDisposedException)
+        {
+            return Blame(identity, RetryReason.NoTicket, $"gave no ticket. {exception.Message}");
+        }
+
+        // Another application would get the client's credentials, and would run any endpoint that it has at this path.
+        if (!directory.IsOfThisApplication(identity, ticket))
+        {
+            return Blame(
+                identity,
+                RetryReason.NoTicket,
+                "is another application. Set Swim:InstanceOf at both"
+            ) with
+            {
+                IsOtherApplication = true,
+            };
+        }
+
+        return await SendAsync(request, identity, owner, ticket).ConfigureAwait(false);
+    }
+
+    private async Task<Obstacle?> SendAsync(
+        HopRequest request,
+        NodeIdentity identity,
+        RemoteOwner? owner,
+        HopTicket ticket
+    )
+    {
+        var context = request.Context;
+        var position = ticket.Listeners.Length > 1 ? listeners.PositionOf(context.Connection.LocalPort) : 0;
+
+        if (OwnListeners.Choose(ticket.Listeners, position, request.Arrived.Scheme) is not { } address)
+        {
+            await FailAsync(context, identity, "its server listens at no address that others can reach")
+                .ConfigureAwait(false);
+            return null;
+        }
+
+        if (owner is not null && !MaySendTo(address))
+        {
+            var reason =
+                $"its address {address} is not within AllowedNetworks, and it has not proved that it has the cluster's key";
+            await FailAsync(context, identity, reason).ConfigureAwait(false);
+            return null;
+        }
+
+        var attempt = new HopAttempt(ticket, request);
+        var error = await client.SendAsync(address, attempt, owner?.Gone ?? default).ConfigureAwait(false);
+        var cause = context.GetForwarderErrorFeature()?.Exception;
+
+        if (attempt.Refusal == Refusal.NotOwner)
+        {
+            const string Text =
+                "names another owner. If that lasts, compare the options of the ownership at both";
+            return Blame(identity, RetryReason.NotOwner, Text) with { Key = attempt.RefusedKey };
+        }
+
+        if (attempt.Refusal == Refusal.Ticket)
+        {
+            owner?.Discard(ticket);
+            return Blame(
+                identity,
+                RetryReason.NoTicket,
+                $"refused its own ticket at {address}, or another instance listens there"
+            );
+        }
+
+        if (
+            error != ForwarderError.None
+            && !attempt.WasSent
+            && !IsLasting(error, cause)
+            && !IsEndedByStop(request)
+        )
+        {
+            return Blame(
+                identity,
+                RetryReason.Unreachable,
+                $"cannot be reached at {address}. {cause?.Message}"
+            );
+        }
+
+        await FinishAsync(request, identity, error, cause).ConfigureAwait(false);
+        return null;
+    }
+
+    /// <summary>
+    /// The owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be
+    /// within AllowedNetworks. A host name could stand for any address, so it is not.
+    /// </summary>
+    private bool MaySendTo(string address)
+    {
+        if (
+            _member.Options is not { AllowedNetworks.Count: > 0 } node
+            || node is { HasKeys: true, Encryption: SwimEncryption.Required }
+        )
+        {
+            return true;
+        }
+
+        _networks ??= new NetworkSet(node.AllowedNetworks);
+        return Uri.TryCreate(address, UriKind.Absolute, out var uri)
+            && IPAddress.TryParse(uri.Host, out var host)
+            && _networks.Allows(host);
+    }
+
+    private Obstacle Blame(NodeIdentity owner, RetryReason reason, string text) =>
+        new(reason, $"the owner {directory.Describe(owner)} {text}");
+
+    private bool IsEndedByStop(HopRequest request) =>
+        request.IsEndless && lifetime.ApplicationStopping.IsCancellationRequested;
+
+    private Task FinishAsync(HopRequest request, NodeIdentity owner, ForwarderError error, Exception? cause)
+    {
+        var context = request.Context;
+
+        // A client that disconnects or sends a broken body is no failure of the owner.
+        var isByClient =
+            error
+                is ForwarderError.RequestBodyClient
+                    or ForwarderError.ResponseBodyClient
+                    or ForwarderError.UpgradeRequestClient
+                    or ForwarderError.UpgradeResponseClient
+            || (
+                context.RequestAborted.IsCancellationRequested
+                && cause is OperationCanceledException or AggregateException
+            );
+
+        if (error == ForwarderError.None || isByClient || IsEndedByStop(request))
+        {
+            telemetry.Ended(Outcome.Forwarded);
+            return Task.CompletedTask;
+        }
+
+        return FailAsync(context, owner, $"{error}. {cause?.GetBaseException().Message}");
+    }
+
+    private Task FailAsync(HttpContext context, NodeIdentity owner, string reason)
+    {
+        telemetry.Failed(context, directory.Describe(owner), reason);
+
+        if (context.Response.HasStarted)
+        {
+            return Task.CompletedTask;
+        }
+
+        context.Response.StatusCode = StatusCodes.Status502BadGateway;
+        context.Response.ContentType = "text/plain";
+        return context.Response.WriteAsync(
+            "The instance that owns this resource did not answer. It may have run the request.\n"
+        );
+    }
+}

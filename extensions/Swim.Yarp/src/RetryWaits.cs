@@ -1,0 +1,92 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Swim.Partitioning;
+
+namespace Swim.Yarp;
+
+/// <summary>Lets requests wait for another attempt, and answers those that may wait no longer.</summary>
+internal sealed class RetryWaits(
+    IServiceProvider services,
+    ForwardingTelemetry telemetry,
+    TimeProvider clock,
+    IOptions<OwnerForwardingOptions> options
+)
+{
+    private const int MaxWaitingRequests = 10_000;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+
+    private int _waiting;
+
+    /// <summary>Notes the time of a request's first attempt.</summary>
+    public long Begin(Patience patience) => patience.StartedAt ??= clock.GetTimestamp();
+
+    /// <summary>Waits for a pause, or until the owners change. Returns false if it has answered the request with 503 instead.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="patience">What it has waited so far.</param>
+    /// <param name="obstacle">Why its last attempt has failed.</param>
+    /// <param name="map">The owners at that attempt; null if they do not matter.</param>
+    public async Task<bool> TryWaitAsync(
+        HttpContext context,
+        Patience patience,
+        Obstacle obstacle,
+        OwnershipMap? map
+    )
+    {
+        var remaining = options.Value.RetryTimeout - clock.GetElapsedTime(Begin(patience));
+
+        if (remaining <= TimeSpan.Zero || _waiting >= MaxWaitingRequests)
+        {
+            await GiveUpAsync(context, patience, obstacle).ConfigureAwait(false);
+            return false;
+        }
+
+        telemetry.Retrying(context, obstacle);
+        TimeSpan[] bounds = [FirstPause * Math.Pow(2, Math.Min(patience.Pauses++, 10)), MaxPause, remaining];
+        await WaitForChangeAsync(map, bounds.Min(), context.RequestAborted).ConfigureAwait(false);
+        return true;
+    }
+
+    public Task GiveUpAsync(HttpContext context, Patience patience, Obstacle obstacle)
+    {
+        telemetry.GaveUp(context, obstacle, clock.GetElapsedTime(Begin(patience)));
+        context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        context.Response.ContentType = "text/plain";
+        context.Response.Headers.RetryAfter = "1";
+        return context.Response.WriteAsync(
+            "No instance accepts requests for this resource now. The request has not run.\n"
+        );
+    }
+
+    private async Task WaitForChangeAsync(OwnershipMap? map, TimeSpan pause, CancellationToken aborted)
+    {
+        using var timeout = new CancellationTokenSource(pause, clock);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, aborted);
+        Interlocked.Increment(ref _waiting);
+
+        try
+        {
+            var hasChanged =
+                map is not null
+                && await ForwardingCluster
+                    .Get<IOwnership>(services)
+                    .WatchAsync(ending.Token)
+                    .AnyAsync(change => change.After != map, ending.Token)
+                    .ConfigureAwait(false);
+
+            if (!hasChanged)
+            {
+                await Task.Delay(Timeout.Infinite, ending.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (!aborted.IsCancellationRequested)
+        {
+            // The pause is over.
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waiting);
+        }
+    }
+}
