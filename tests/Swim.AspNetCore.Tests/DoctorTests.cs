@@ -36,6 +36,103 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public void A_lost_machine_is_one_problem_before_and_after_it_is_declared_down()
+    {
+        var lost = FakeCluster.IdentityOf(1);
+        var reports = Reports(_cluster.Identity, lost, FailedCarriers.Udp | FailedCarriers.Tcp);
+
+        var problem = Assert.Single(Problems(reports));
+        Assert.Equal(("unreachable", 1), (problem.Id, problem.Links.Count));
+
+        _cluster.Publish(lost, MemberStatus.Down);
+        problem = Assert.Single(Problems(reports));
+        Assert.Equal("member-down", problem.Id);
+        Assert.StartsWith("web-1", Assert.Single(problem.At));
+    }
+
+    [Fact]
+    public void A_member_that_has_left_is_no_problem()
+    {
+        var left = FakeCluster.IdentityOf(1);
+        _cluster.Publish(left, MemberStatus.Down, ushort.MaxValue);
+
+        Assert.Empty(Problems(Reports(_cluster.Identity, left, FailedCarriers.Udp)));
+    }
+
+    [Fact]
+    public void A_member_that_takes_no_part_does_not_blame_the_others_for_their_silence()
+    {
+        // It can neither refute nor renew its identity.
+        var cluster = new FakeCluster(generation: ulong.MaxValue);
+        var other = FakeCluster.IdentityOf(1);
+        cluster.Learn(other, MemberStatus.Alive);
+        cluster.Learn(cluster.Identity, MemberStatus.Down, ushort.MaxValue - 1);
+
+        var view = new DoctorVerdict(
+            cluster.Snapshot,
+            [other],
+            new Dictionary<NodeIdentity, CheckupReport>()
+        ).View();
+
+        Assert.Equal("not-joined", Assert.Single(view.Problems).Id);
+    }
+
+    [Fact]
+    public void Blocked_UDP_explains_a_lost_link_and_a_missing_report()
+    {
+        var reports = Reports(
+            _cluster.Identity,
+            FakeCluster.IdentityOf(1),
+            FailedCarriers.Udp,
+            new CheckupFinding("lost-link", false, "")
+        );
+
+        Assert.Equal("udp-blocked", Assert.Single(Problems(reports)).Id);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_joining_or_has_left_does_not_call_the_cluster_ready()
+    {
+        using var silent = new System.Net.Sockets.UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var options = new SwimNodeOptions { BindEndPoint = new(IPAddress.Loopback, 0) };
+        await using var left = SwimNode.Start(options);
+        await using var joining = SwimNode.Start(
+            options with
+            {
+                Seeds = [SeedAddress.Parse($"{silent.Client.LocalEndPoint}")],
+                AloneAfter = TimeSpan.FromHours(1),
+                JoinRetryMin = TimeSpan.FromMinutes(1),
+                JoinRetryMax = TimeSpan.FromMinutes(1),
+            }
+        );
+        await left.LeaveAsync(Deadline.Token);
+
+        foreach (var node in new[] { joining, left })
+        {
+            var view = await new Doctor(node, TimeProvider.System)
+                .ExamineAsync()
+                .Within("the member reports");
+            Assert.Equal((false, "not-joined"), (view.IsReady, Assert.Single(view.Problems).Id));
+        }
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_tool_takes_a_member_that_is_down_for_replaced_if_as_many_run_as_expected()
+    {
+        var cluster = Scene.ClusterOf(members: 2);
+        cluster.Publish(FakeCluster.IdentityOf(1), MemberStatus.Down);
+        await using var server = await DashboardServer.StartAsync(cluster);
+
+        var (code, output) = await server.SwimAsync("doctor");
+        Assert.Contains("member-down at web-1", output);
+        Assert.Equal(1, code);
+
+        (code, _) = await server.SwimAsync("doctor", "--members", "1");
+        Assert.Equal(0, code);
+    }
+
+    [Fact]
     public async Task Callers_share_one_round_of_questions_for_two_seconds()
     {
         await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });
@@ -91,4 +188,16 @@ public sealed class DoctorTests
         Assert.Equal((1, "tcp-blocked"), (code, problem.Text("id")));
         Assert.Equal($"{closed.LocalEndPoint}", Assert.Single(problem.Items("links")).Text("to"));
     }
+
+    private static Dictionary<NodeIdentity, CheckupReport> Reports(
+        NodeIdentity from,
+        NodeIdentity to,
+        FailedCarriers carriers,
+        params CheckupFinding[] findings
+    ) => new() { [from] = new(3, [(to, carriers)], findings) };
+
+    private IReadOnlyList<ProblemView> Problems(Dictionary<NodeIdentity, CheckupReport> reports) =>
+        new DoctorVerdict(_cluster.Snapshot, [_cluster.Identity, FakeCluster.IdentityOf(1)], reports)
+            .View()
+            .Problems;
 }

@@ -56,6 +56,21 @@ public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
     }
 
     [Fact]
+    public async Task A_member_that_is_down_stands_above_the_troubles_of_features()
+    {
+        var cluster = Scene.ClusterOf(members: 3);
+        cluster.GetPages().Add(new TroubledPage("caches"));
+        cluster.Publish(FakeCluster.IdentityOf(1), MemberStatus.Down);
+        var page = await OpenAsync(cluster);
+        await page.HasAsync(".banner:visible", 2);
+
+        Assert.True(
+            await page.TopAsync("#trouble-down") < await page.TopAsync("#feature-troubles"),
+            "the symptom is above its cause"
+        );
+    }
+
+    [Fact]
     public async Task A_member_that_is_down_is_told_from_another_of_its_name()
     {
         var cluster = Scene.ClusterOf(members: 2);
@@ -164,6 +179,14 @@ public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
         await Chromium.KeepAsync(page, "light-hints");
         cluster.Hints = [];
         await page.HasAsync("#hints:visible", 0);
+
+        cluster.Hints =
+        [
+            Hint(SwimHintKind.NoSeeds, "It begins a cluster of its own."),
+            Hint(SwimHintKind.CheckFailed, "no-seeds: Set Seeds."),
+        ];
+        await page.ReadsAsync("#hints:visible p", "no-seeds: Set Seeds.");
+        await page.HasAsync(".banner:visible", 1);
 
         SwimHint Hint(SwimHintKind kind, string text) =>
             new(kind, DateTimeOffset.UnixEpoch, cluster.Identity, cluster.Identity.EndPoint, text);

@@ -59,8 +59,8 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
         }
 
         var own = hints
-            .Where(hint => hint.IsOwn || hint.Kind == SwimHintKind.TcpBlocked)
-            .OrderBy(hint => (hint != isolation, !hint.IsCause))
+            .Where(hint => hint.IsOwn || hint.IsCauseAtOther(snapshot))
+            .OrderBy(hint => hint.Rank)
             .ToList();
         var hint = own.Count > 0 ? $". {string.Join(' ', own)}" : "";
 

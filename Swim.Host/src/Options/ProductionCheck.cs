@@ -4,16 +4,27 @@ namespace Swim.Host;
 /// <param name="Id">The name by which settings and pipelines refer to it. It never changes.</param>
 internal sealed record ProductionCheck(string Id)
 {
-    public static ProductionCheck NoSettings { get; } = new("no-settings");
-    public static ProductionCheck NoKey { get; } = new("no-key");
-    public static ProductionCheck PlainAccepted { get; } = new("plain-accepted");
-    public static ProductionCheck NoSeeds { get; } = new("no-seeds");
-    public static ProductionCheck LocalPreset { get; } = new("local-preset");
-    public static ProductionCheck DoubtfulSetting { get; } = new("doubtful-setting");
-    public static ProductionCheck OpenDashboard { get; } = new("open-dashboard");
-    public static ProductionCheck ForwardingUnreachable { get; } = new("forwarding-unreachable");
-    public static ProductionCheck LoginName { get; } = new("login-name");
-    public static ProductionCheck LoginKeysOpen { get; } = new("login-keys-open");
-    public static ProductionCheck LoginKeysPlain { get; } = new("login-keys-plain");
-    public static ProductionCheck UnmappedHub { get; } = new("unmapped-hub");
+    // It comes first, because the initializers below fill it in their order.
+    private static readonly List<string> Defined = [];
+
+    public static IReadOnlyList<string> Ids => Defined;
+
+    public static ProductionCheck NoSettings { get; } = Define("no-settings");
+    public static ProductionCheck NoKey { get; } = Define("no-key");
+    public static ProductionCheck PlainAccepted { get; } = Define("plain-accepted");
+    public static ProductionCheck NoSeeds { get; } = Define("no-seeds");
+    public static ProductionCheck LocalPreset { get; } = Define("local-preset");
+    public static ProductionCheck DoubtfulSetting { get; } = Define("doubtful-setting");
+    public static ProductionCheck OpenDashboard { get; } = Define("open-dashboard");
+    public static ProductionCheck ForwardingUnreachable { get; } = Define("forwarding-unreachable");
+    public static ProductionCheck LoginName { get; } = Define("login-name");
+    public static ProductionCheck LoginKeysOpen { get; } = Define("login-keys-open");
+    public static ProductionCheck LoginKeysPlain { get; } = Define("login-keys-plain");
+    public static ProductionCheck UnmappedHub { get; } = Define("unmapped-hub");
+
+    private static ProductionCheck Define(string id)
+    {
+        Defined.Add(id);
+        return new(id);
+    }
 }

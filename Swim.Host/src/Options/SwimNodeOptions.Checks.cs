@@ -62,6 +62,14 @@ public sealed partial record SwimNodeOptions
             yield return warning;
         }
 
+        foreach (var id in AcknowledgedChecks.Except(ProductionCheck.Ids, StringComparer.OrdinalIgnoreCase))
+        {
+            var advice = Spelling.Nearest(id, ProductionCheck.Ids) is { } nearest
+                ? $"Did you mean {nearest}?"
+                : $"The checks are {string.Join(", ", ProductionCheck.Ids)}.";
+            yield return $"AcknowledgedChecks has {PrintableText.Quoted(id)}, which is no check and has no effect. {advice}";
+        }
+
         if (IsPortOptional && local.Port != BindEndPoint.Port)
         {
             yield return $"Bind has no port, and {BindEndPoint.Port} is taken, so this member listens at {local}. Write a port if others have this member as a seed, or 0 for any free one.";

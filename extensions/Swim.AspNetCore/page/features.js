@@ -49,8 +49,9 @@ export class FeatureList {
     fill(find("feature-troubles"), hasCause ? [] : troubled.toSorted((a, b) => isBad(b) - isBad(a)), banner);
 
     const affected = hasCause ? troubled.map(({ name, title }) => ({ name, title })) : [];
-    find("symptoms").hidden = affected.length === 0;
-    fill(find("symptoms"), [affected], symptoms);
+    const line = /** @type {HTMLElement} */ (find("symptoms"));
+    line.hidden = affected.length === 0;
+    fill(line, [affected], symptoms);
   }
 }
 
@@ -84,9 +85,9 @@ function symptoms(pages) {
   const sentence = make("span", "", "This may be why these pages report trouble: ");
 
   for (const [at, { name, title }] of pages.entries()) {
-    const link = make("a", "", title);
-    link.href = linkToPage(name);
-    sentence.append(link, at < pages.length - 1 ? ", " : ".");
+    const anchor = make("a", "", title);
+    anchor.href = linkToPage(name);
+    sentence.append(anchor, at < pages.length - 1 ? ", " : ".");
   }
 
   return sentence;

@@ -8,6 +8,9 @@ const named = 6;
 // Hints of what may well be meant. Any other kind is an alarm, also one that this page does not know.
 const calmKinds = new Set(["no-seeds"]);
 
+// Where a check calls the lack of seeds a mistake, the calm hint would only repeat it.
+const isAboutSeeds = (hint) => hint.kind === "check-failed" && /^no-(seeds|settings):/.test(hint.text);
+
 // Hints that say nothing new while a member cannot talk to the others.
 export const symptomKinds = new Set(["job-waits", "no-owner"]);
 
@@ -35,7 +38,8 @@ export class Trouble {
       alarms.unshift({ kind: "defunct", text: "It takes no part in the cluster any more: what it shows is from before." });
     write(find("hints-title"), this.#title(alarms.map((hint) => hint.member ?? status.endpoint)));
     this.#drawHints("hints", "hint-list", alarms, now);
-    this.#drawHints("remarks", "remarks", status.hints.filter((hint) => calmKinds.has(hint.kind)), now);
+    const remarks = alarms.some(isAboutSeeds) ? [] : status.hints.filter((hint) => calmKinds.has(hint.kind));
+    this.#drawHints("remarks", "remarks", remarks, now);
     if (alarms.length || isFeatureInTrouble) this.#hintedAt = now;
 
     const [down, suspect] = ["down", "suspect"].map((name) => this.#drawSilent(name));

@@ -227,7 +227,7 @@ internal sealed partial class DashboardMonitor(
     {
         var snapshot = cluster.Snapshot;
         var self = Roster.Self?.Status;
-        var hints = cluster.Hints.OrderByDescending(hint => hint.IsCause).ToList();
+        var hints = cluster.Hints.OrderBy(hint => hint.Rank).ToList();
 
         return new StatusView(
             snapshot.Identity.ToString(),
@@ -249,16 +249,8 @@ internal sealed partial class DashboardMonitor(
             ViewConversion.Convert(cluster.Statistics),
             [.. hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)],
             _lastTroubleAt,
-            [.. hints.Where(hint => !hint.IsOwn && IsAboutMember(hint)).Select(Why.ViewOf)]
+            [.. hints.Where(hint => hint.IsCauseAtOther(snapshot)).Select(Why.ViewOf)]
         );
-
-        // A stranger at the address of a known member is that member with other keys or another cluster name.
-        bool IsAboutMember(SwimHint hint) =>
-            hint.IsCause
-            || (
-                hint.Kind == SwimHintKind.Stranger
-                && snapshot.TryGetMember(NodeIdentity.Unknown(hint.Member), out _)
-            );
     }
 
     private List<MemberView> Members()

@@ -59,7 +59,7 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
         var own = reports.GetValueOrDefault(before.Identity) ?? new(0, [], []);
         reports[before.Identity] = own with { Findings = Checkup.FindingsOf(cluster.Hints) };
         Volatile.Write(ref _endedAt, clock.GetTimestamp());
-        return new DoctorVerdict(cluster.Snapshot, asked, reports).View();
+        return new DoctorVerdict(cluster.Snapshot, asked, reports, cluster.IsJoining).View();
     }
 
     /// <summary>This member, and others evenly among the addresses, because each tries those that follow it.</summary>

@@ -20,7 +20,7 @@ internal sealed record DoctorView(
 );
 
 /// <summary>One thing that is wrong.</summary>
-/// <param name="Id">The id of a production check, the kind of a hint, <c>tcp-blocked</c>, <c>udp-blocked</c> or <c>no-report</c>.</param>
+/// <param name="Id">The id of a production check, the kind of a hint, or an id of the doctor, such as <c>tcp-blocked</c>.</param>
 /// <param name="At">The members that have it or have noticed it, each by its name and address.</param>
 /// <param name="Text">The mistake and its cure.</param>
 /// <param name="Links">The pairs that fail, if it is about the network.</param>
@@ -38,22 +38,43 @@ internal sealed record FailedLinkView(string From, string To);
 /// <param name="snapshot">What the member that asked knows now.</param>
 /// <param name="asked">The members that were asked.</param>
 /// <param name="reports">The answers.</param>
+/// <param name="isJoining">Whether the member that asked still looks for its cluster.</param>
 internal sealed class DoctorVerdict(
     SwimSnapshot<NodeIdentity> snapshot,
     IReadOnlyList<NodeIdentity> asked,
-    IReadOnlyDictionary<NodeIdentity, CheckupReport> reports
+    IReadOnlyDictionary<NodeIdentity, CheckupReport> reports,
+    bool isJoining = false
 )
 {
+    /// <summary>The id of the problem that members are down. Only a caller who knows how many there should be can tell that they were replaced.</summary>
+    public const string MemberDown = "member-down";
+
     private const int MaxNamed = 5;
+    private const int MaxDownListed = 32;
+    private const FailedCarriers Both = FailedCarriers.Udp | FailedCarriers.Tcp;
 
     public DoctorView View()
     {
-        List<ProblemView> links =
+        // A member that was declared down or has left since the trial says nothing about firewalls.
+        List<FailedLink> failed =
         [
-            .. LinkProblems(FailedCarriers.Udp, "udp-blocked", "UDP"),
-            .. LinkProblems(FailedCarriers.Tcp, "tcp-blocked", "TCP"),
+            .. from report in reports
+            from failure in report.Value.Failures
+            where snapshot.StandingOf(failure.Member) is Standing.Active or Standing.Unknown
+            orderby report.Key.AddressBits, report.Key.Port
+            select new FailedLink(report.Key, failure.Member, failure.Carriers),
         ];
-        List<ProblemView> problems = [.. links, .. Findings(links), .. MissingReports()];
+        var lost = failed.ToLookup(link => link.Carriers == Both && !reports.ContainsKey(link.To));
+        List<ProblemView> problems =
+        [
+            .. OwnAbsence(),
+            .. Unreachable(lost[true]),
+            .. LinkProblems(lost[false], FailedCarriers.Udp, "udp-blocked", "UDP"),
+            .. LinkProblems(lost[false], FailedCarriers.Tcp, "tcp-blocked", "TCP"),
+            .. Findings(failed),
+            .. DownMembers(),
+            .. MissingReports(failed),
+        ];
 
         return new DoctorView(
             problems.Count == 0,
@@ -65,17 +86,40 @@ internal sealed class DoctorVerdict(
         );
     }
 
-    /// <summary>One firewall fails many pairs, so the member that is part of the most gets one problem for all of them, and so on.</summary>
-    private IEnumerable<ProblemView> LinkProblems(FailedCarriers carrier, string id, string protocol)
+    /// <summary>A member that is not in the cluster can say nothing about it. A hint that knows why is the better answer.</summary>
+    private IEnumerable<ProblemView> OwnAbsence()
     {
-        List<(NodeIdentity From, NodeIdentity To)> open =
-        [
-            .. from report in reports
-            from failure in report.Value.Failures
-            where failure.Carriers.HasFlag(carrier)
-            orderby report.Key.AddressBits, report.Key.Port
-            select (report.Key, failure.Member),
-        ];
+        var knowsWhy = reports.GetValueOrDefault(snapshot.Identity)?.Findings.Any(one => one.IsCause) == true;
+        var text =
+            snapshot.ConnectionState == ConnectionState.Defunct
+                ? "This member has left the cluster or was declared down. Restart it, or ask another member."
+            : isJoining && !knowsWhy
+                ? "This member is still looking for its cluster. Ask again in a few seconds."
+            : null;
+        return text is null ? [] : [new("not-joined", [snapshot.Describe(snapshot.Identity)], text, [])];
+    }
+
+    /// <summary>A member that answers in no way has more likely stopped than that two rules of a firewall are missing.</summary>
+    private IEnumerable<ProblemView> Unreachable(IEnumerable<FailedLink> failed) =>
+        from link in failed
+        group link by link.To into same
+        let name = snapshot.Describe(same.Key)
+        select new ProblemView(
+            "unreachable",
+            [name],
+            $"{name} answers {List(same.Select(link => link.From))} neither over UDP nor over TCP. Its process or machine has stopped, or the network drops all their packets.",
+            [.. same.Select(link => link.View)]
+        );
+
+    /// <summary>One firewall fails many pairs, so the member that is part of the most gets one problem for all of them, and so on.</summary>
+    private IEnumerable<ProblemView> LinkProblems(
+        IEnumerable<FailedLink> failed,
+        FailedCarriers carrier,
+        string id,
+        string protocol
+    )
+    {
+        var open = failed.Where(link => link.Carriers.HasFlag(carrier)).ToList();
 
         while (open.Count > 0)
         {
@@ -97,9 +141,7 @@ internal sealed class DoctorVerdict(
                     : "",
                 $"Allow {protocol} between the ports of these members, in both directions.",
             ];
-            var pairs = inward
-                .Concat(outward)
-                .Select(link => new FailedLinkView($"{link.From.EndPoint}", $"{link.To.EndPoint}"));
+            var pairs = inward.Concat(outward).Select(link => link.View);
             yield return new(
                 id,
                 [name],
@@ -110,10 +152,10 @@ internal sealed class DoctorVerdict(
     }
 
     /// <summary>Instances have the same settings, so each id is one problem, with the text of one member that has it.</summary>
-    private IEnumerable<ProblemView> Findings(List<ProblemView> links) =>
+    private IEnumerable<ProblemView> Findings(List<FailedLink> failed) =>
         from report in reports
         from finding in report.Value.Findings
-        where !links.Exists(link => link.Id == finding.Id)
+        where !failed.Exists(link => link.Explains(finding, report.Key))
         orderby finding.IsCause descending, report.Key != snapshot.Identity
         group (Member: report.Key, finding.Text) by finding.Id into same
         let text = same.Select(each => each.Text).FirstOrDefault(text => text.Length > 0)
@@ -124,14 +166,36 @@ internal sealed class DoctorVerdict(
             []
         );
 
-    private IEnumerable<ProblemView> MissingReports()
+    private IEnumerable<ProblemView> DownMembers()
     {
+        var down = snapshot
+            .MembershipState.Select(record => record.Identity)
+            .Where(member => snapshot.StandingOf(member) == Standing.Silent)
+            .Take(MaxDownListed)
+            .Select(snapshot.Describe)
+            .ToList();
+
+        if (down.Count > 0)
+        {
+            const string Text =
+                "Such a member stopped answering without leaving: its process or machine has stopped, or the network has cut it off. Start it again, or use 'swim remove' if it is gone for good.";
+            yield return new(MemberDown, down, Text, []);
+        }
+    }
+
+    private IEnumerable<ProblemView> MissingReports(List<FailedLink> failed)
+    {
+        // A report travels by datagram, so a failed link to its member explains why it is missing.
         var silent = asked
+            .Where(member =>
+                !failed.Exists(link => link.To == member && link.Carriers.HasFlag(FailedCarriers.Udp))
+            )
             .Where(member => !reports.ContainsKey(member) && snapshot.StandingOf(member) == Standing.Active)
             .Select(snapshot.Describe)
             .ToList();
 
-        if (silent.Count > 0)
+        // A member that takes no part has sent no question.
+        if (silent.Count > 0 && snapshot.ConnectionState != ConnectionState.Defunct)
         {
             const string Text =
                 "There was no answer in time. Such a member is overloaded or hard to reach, or runs a release that has no doctor.";
@@ -148,5 +212,19 @@ internal sealed class DoctorVerdict(
             <= MaxNamed => $"{string.Join(", ", names[..^1])} and {names[^1]}",
             _ => $"{string.Join(", ", names[..MaxNamed])} and {names.Count - MaxNamed} more",
         };
+    }
+
+    private sealed record FailedLink(NodeIdentity From, NodeIdentity To, FailedCarriers Carriers)
+    {
+        public FailedLinkView View => new($"{From.EndPoint}", $"{To.EndPoint}");
+
+        /// <summary>Whether a hint of a member says no more than this.</summary>
+        public bool Explains(CheckupFinding finding, NodeIdentity at) =>
+            finding.Id switch
+            {
+                "tcp-blocked" => Carriers.HasFlag(FailedCarriers.Tcp),
+                "lost-link" => Carriers.HasFlag(FailedCarriers.Udp) && (at == From || at == To),
+                _ => false,
+            };
     }
 }

@@ -60,14 +60,30 @@ public sealed partial class ProductionCheckTests
         Assert.Equal(ids, string.Join(' ', hinted));
     }
 
+    [Theory]
+    [InlineData("no-kee", "Did you mean no-key?")]
+    [InlineData("tcp-blocked", "The checks are no-settings, ")]
+    public async Task An_acknowledgement_that_names_no_check_is_a_doubtful_setting(string id, string advice)
+    {
+        var settings = $"Bind=127.0.0.1:0|AcknowledgedChecks=No-Seeds,{id}";
+        await using var host = await Create("Production", settings).StartedAsync();
+
+        var hint = Assert.Single(host.Cluster.Hints, hint => hint.Kind == SwimHintKind.CheckFailed);
+        Assert.StartsWith("doubtful-setting: AcknowledgedChecks has", hint.Text);
+        Assert.Contains(advice, hint.Text);
+        Assert.DoesNotContain("No-Seeds", hint.Text);
+    }
+
     [Fact]
     public void The_manual_lists_every_check()
     {
         var ids = typeof(ProductionCheck)
             .GetProperties(BindingFlags.Public | BindingFlags.Static)
+            .Where(property => property.PropertyType == typeof(ProductionCheck))
             .Select(property => ((ProductionCheck)property.GetValue(null)!).Id);
         var rows = RowOfCheck().Matches(RepositoryFiles.Read("docs/production.md"));
 
+        Assert.Equal(ids.Order(), ProductionCheck.Ids.Order());
         Assert.Equal(ids.Order(), rows.Select(row => row.Groups[1].Value).Order());
     }
 

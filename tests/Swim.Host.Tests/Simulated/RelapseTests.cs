@@ -45,7 +45,7 @@ public sealed class RelapseTests
         hints.HandleNotice(default, seed);
         Ask(4);
         Assert.Equal(SwimHintKind.WrongAddress, Assert.Single(one.Hints).Kind);
-        hints.BelongsToOther(seed);
+        hints.HandleRefusal(seed, SwimError.ForeignCluster);
         Ask(4);
         Assert.Equal(SwimHintKind.Refused, Assert.Single(one.Hints).Kind);
 

@@ -24,6 +24,36 @@ public sealed class VacantSeedsTests
         _cluster.Within(6, () => _cluster.IsWhole);
     }
 
+    [Theory]
+    [InlineData(50, 0)]
+    [InlineData(75, 1)]
+    public void The_first_instance_warns_of_its_seeds_only_if_no_other_starts_within_a_minute(
+        int seconds,
+        int warnings
+    )
+    {
+        var later = _cluster.Add();
+        var first = _cluster.Start(null, later);
+        _cluster.Run(10);
+        var hint = first.Hint(SwimHintKind.NoAnswer);
+
+        _cluster.Run(seconds - 10);
+        Assert.Equal(hint!.Since, first.Hint(SwimHintKind.NoAnswer)!.Since);
+        later.Start();
+        _cluster.Within(10, () => _cluster.IsWhole);
+
+        Assert.Equal(warnings, first.Logged(TestLog.Hint));
+    }
+
+    [Fact]
+    public void A_silent_seed_is_warned_of_within_seconds()
+    {
+        var silent = _cluster.Add();
+        _cluster.Split(silent);
+        var one = _cluster.Start(null, silent);
+        _cluster.Within(10, () => one.Logged(TestLog.Hint) == 1);
+    }
+
     [Fact]
     public void One_silent_seed_makes_it_wait()
     {

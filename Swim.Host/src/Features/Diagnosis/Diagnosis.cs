@@ -14,12 +14,16 @@ internal sealed class Diagnosis : Feature
     // So long after this member first knew another one, it has heard of its earlier generation.
     private static readonly TimeSpan Arrival = TimeSpan.FromMinutes(1);
 
+    // The first instance of a deployment may be this far ahead of the second.
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMinutes(1);
+
     private readonly HostedMember _member;
     private readonly LengthHints _lengths;
 
     // When it first knew another member, and the generation that it came to until shortly after that.
     private long? _arrivedAt;
     private ulong _generation;
+    private long _expectsOthersUntil = long.MinValue;
 
     public Diagnosis(HostedMember member, IPEndPoint local)
     {
@@ -76,10 +80,12 @@ internal sealed class Diagnosis : Feature
         {
             case Finding.SeedsAsked asked:
                 LookAtClock();
+                Joining.ExpectsOthers = _arrivedAt is null && _member.Clock.Now < _expectsOthersUntil;
                 Joining.Asked(asked.Seeds, asked.Unresolved, asked.FailedProviders);
                 break;
             case Finding.NoSeedRuns:
                 Joining.AreSeedsVacant = true;
+                _expectsOthersUntil = _member.Clock.After(HeadStart);
                 break;
             case Finding.OnlySeed:
                 Joining.IsOnlySeed = true;
@@ -120,11 +126,7 @@ internal sealed class Diagnosis : Feature
             return;
         }
 
-        if (refusal == SwimError.ForeignCluster && Joining.IsSeed(source))
-        {
-            Joining.BelongsToOther(source);
-        }
-        else if (Hints.IsNews(SwimHintKind.Stranger, source))
+        if (!Joining.HandleRefusal(source, refusal) && Hints.IsNews(SwimHintKind.Stranger, source))
         {
             Hints.Add(SwimHintKind.Stranger, $"A packet from {source.EndPoint} {advice}.", source);
         }
@@ -145,7 +147,15 @@ internal sealed class Diagnosis : Feature
                 var other = AddressOf(occurred.Identity);
                 Hints.Add(Trouble.LostLink(other.EndPoint, Self.EndPoint), other);
                 break;
-            case SwimEventKind.LinkRestored or SwimEventKind.MemberDown or SwimEventKind.MemberRenamed:
+            case SwimEventKind.LinkRestored or SwimEventKind.MemberDown:
+                Hints.End(SwimHintKind.LostLink, AddressOf(occurred.Identity));
+                break;
+            // A process that has joined at the address of a stranger has the right keys and name.
+            case SwimEventKind.MemberUp:
+                Hints.End(SwimHintKind.Stranger, AddressOf(occurred.Identity));
+                break;
+            case SwimEventKind.MemberRenamed:
+                Hints.End(SwimHintKind.Stranger, AddressOf(occurred.Identity));
                 Hints.End(SwimHintKind.LostLink, AddressOf(occurred.Identity));
                 break;
             case SwimEventKind.MemberRemoved:

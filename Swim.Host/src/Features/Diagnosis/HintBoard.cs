@@ -77,8 +77,8 @@ internal sealed class HintBoard(HostedMember member) : Feature
         return entry.Hint is null || (!entry.IsLogged && member.Clock.Now >= _nextStrangerAt);
     }
 
-    /// <summary>Notes a sign of a trouble, and gives a hint if it is news.</summary>
-    public void Add(SwimHintKind kind, string text, NodeIdentity address = default)
+    /// <summary>Notes a sign of a trouble, and gives a hint if it is news. If the trouble may be normal, a later sign logs it.</summary>
+    public void Add(SwimHintKind kind, string text, NodeIdentity address = default, bool mayBeNormal = false)
     {
         if (!IsNews(kind, address))
         {
@@ -96,7 +96,11 @@ internal sealed class HintBoard(HostedMember member) : Feature
         DueAt = Math.Min(DueAt, entry.ExpiresAt);
         Changed?.Invoke();
 
-        if (!entry.IsLogged && (kind != SwimHintKind.Stranger || member.Clock.Now >= _nextStrangerAt))
+        if (
+            !entry.IsLogged
+            && !mayBeNormal
+            && (kind != SwimHintKind.Stranger || member.Clock.Now >= _nextStrangerAt)
+        )
         {
             entry.IsLogged = true;
             _nextStrangerAt =

@@ -46,6 +46,9 @@ internal sealed class JoinHints(
     /// <summary>Whether the machines of all seeds have said that no member runs there. Any thread may read it.</summary>
     public bool AreSeedsVacant { get; set; }
 
+    /// <summary>Whether this member is the first instance, and the others may yet be starting.</summary>
+    public bool ExpectsOthers { get; set; }
+
     /// <summary>Whether the seeds have turned out to be this member itself. Any thread may read it.</summary>
     public bool IsOnlySeed { get; set; }
 
@@ -99,7 +102,8 @@ internal sealed class JoinHints(
             && WhyUnanswered(unresolved, failedProviders) is var (kind, text)
         )
         {
-            Explain(kind, text);
+            var mayBeNormal = ExpectsOthers && kind == SwimHintKind.NoAnswer && Misconfiguration is null;
+            Explain(kind, text, mayBeNormal);
         }
         else if (!hasSeeds)
         {
@@ -110,11 +114,31 @@ internal sealed class JoinHints(
     /// <summary>Whether this member waits for an answer from there.</summary>
     public bool IsSeed(NodeIdentity source) => _seeds.Any(seed => seed.HasSameAddress(source));
 
-    /// <summary>A seed has another cluster.</summary>
-    public void BelongsToOther(NodeIdentity seed) =>
+    /// <summary>This member has refused a packet. Returns whether it may be in the wrong itself, so that the sender is no stranger.</summary>
+    public bool HandleRefusal(NodeIdentity source, SwimError refusal)
+    {
+        if (!IsSeed(source))
+        {
+            return false;
+        }
+
+        if (refusal != SwimError.ForeignCluster)
+        {
+            // The seed refuses this member in turn, and its notice names both keys.
+            return !_hasJoined && (refusal is SwimError.NotEncrypted or SwimError.UnknownKey);
+        }
+
+        if (IsFaultOf(source))
+        {
+            NoteAnswer();
+            return false;
+        }
+
         Refused(
-            $"The seed {seed.EndPoint} belongs to a cluster with another name, and refuses this member. Set ClusterName to the name of that cluster, or correct Seeds."
+            $"The seed {source.EndPoint} belongs to a cluster with another name, and refuses this member. Set ClusterName to the name of that cluster, or correct Seeds."
         );
+        return true;
+    }
 
     /// <summary>Another member says something of a packet of this one, as anyone can.</summary>
     public void HandleNotice(PacketNotice notice, NodeIdentity source)
@@ -126,6 +150,11 @@ internal sealed class JoinHints(
                 $"{source.EndPoint} refuses the packets of this member, because it has other keys than the cluster. Give that process the keys of the cluster (KeysFile or Keys).",
                 source
             );
+
+            if (IsSeed(source))
+            {
+                NoteAnswer();
+            }
         }
         else if (notice.Reason == SwimError.NotEncrypted)
         {
@@ -165,7 +194,7 @@ internal sealed class JoinHints(
     }
 
     /// <summary>
-    /// A member that has joined had the right keys. They count as wrong only if it has lost all others and several refuse them, as after
+    /// A member that has joined had the right keys and name. They count as wrong only if it has lost all others and several refuse them, as after
     /// a change of keys that it has missed.
     /// </summary>
     private bool IsFaultOf(NodeIdentity refuser)
@@ -175,19 +204,30 @@ internal sealed class JoinHints(
         return _hasJoined && (knowsOthers() || !_hasSeveralRefusers);
     }
 
-    private void Refused(string text)
+    /// <summary>A refusal is an answer, so no firewall is to blame.</summary>
+    private void NoteAnswer()
     {
         _refusedAt = _rounds;
+        board.End(SwimHintKind.NoAnswer);
+    }
+
+    private void Refused(string text)
+    {
+        NoteAnswer();
         Explain(SwimHintKind.Refused, text);
     }
 
     /// <summary>Gives a hint in the place of those that knew less.</summary>
-    private void Explain(SwimHintKind kind, string text)
+    private void Explain(SwimHintKind kind, string text, bool mayBeNormal = false)
     {
         if (board.IsNews(kind))
         {
-            Array.ForEach(Kinds, other => board.End(other));
-            board.Add(kind, text);
+            foreach (var other in Kinds.Where(other => other != kind))
+            {
+                board.End(other);
+            }
+
+            board.Add(kind, text, mayBeNormal: mayBeNormal);
         }
     }
 

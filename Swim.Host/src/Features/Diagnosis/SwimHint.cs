@@ -42,6 +42,25 @@ public sealed record SwimHint(
                 or SwimHintKind.NoAddress
                 or SwimHintKind.TcpBlocked;
 
+    /// <summary>Its place among the hints that an operator reads: causes come first, and what may well be meant comes last.</summary>
+    internal int Rank =>
+        IsOfIsolation ? 0
+        : IsCause ? 1
+        : Kind == SwimHintKind.Stranger ? 2
+        : Kind == SwimHintKind.NoSeeds ? 4
+        : 3;
+
+    /// <summary>
+    /// Whether it says why the observer cannot talk to another member. A stranger at the address of a known member is that member with other
+    /// keys or another cluster name.
+    /// </summary>
+    internal bool IsCauseAtOther(SwimSnapshot<NodeIdentity> snapshot) =>
+        !IsOwn
+        && (
+            IsCause
+            || (Kind == SwimHintKind.Stranger && snapshot.TryGetMember(NodeIdentity.Unknown(Member), out _))
+        );
+
     /// <summary>The text with the names that the observer knew when it gave the hint.</summary>
     internal string? TextWithNames { get; init; }
 

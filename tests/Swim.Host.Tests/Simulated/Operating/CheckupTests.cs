@@ -123,6 +123,53 @@ public sealed class CheckupTests : ChannelTest
         Assert.Equal(all[2].EndPoint, all[0].Hint(SwimHintKind.Stranger)!.Member);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Members_that_seed_each_other_blame_the_one_with_a_wrong_key_or_name_until_it_is_repaired(
+        bool isName
+    )
+    {
+        VirtualMachine[] all = [Cluster.Add(), Cluster.Add(), Cluster.Add()];
+        var (healthy, culprit) = (all[0], all[2]);
+        var right = Defaults with
+        {
+            Keys = [Cluster.DrawKey()],
+            Seeds = [.. all.Select(one => SeedAddress.Parse($"{one.EndPoint}"))],
+        };
+        Array.ForEach(all, one => Start(one, right));
+        Cluster.Within(10, () => Cluster.IsWhole);
+        all[1].Crash();
+        culprit.Crash();
+        Cluster.Run(30);
+
+        Start(
+            culprit,
+            isName ? right with { ClusterName = "staging" } : right with { Keys = [Cluster.DrawKey()] }
+        );
+        Cluster.Run(60);
+
+        Assert.Equal(SwimHintKind.Refused, Assert.Single(culprit.Hints).Kind);
+        var hint = Assert.Single(healthy.Hints, hint => !hint.IsOfIsolation);
+        Assert.Equal((SwimHintKind.Stranger, culprit.EndPoint), (hint.Kind, hint.Member));
+        Assert.True(hint.IsCauseAtOther(healthy.Member.Snapshot));
+
+        culprit.Crash();
+        Start(culprit, right);
+        Cluster.Within(10, () => healthy.Hints.Count + culprit.Hints.Count == 0);
+
+        static void Start(VirtualMachine machine, SwimNodeOptions options)
+        {
+            machine.Options = machine.Options with
+            {
+                Keys = options.Keys,
+                Seeds = options.Seeds,
+                ClusterName = options.ClusterName,
+            };
+            machine.Start();
+        }
+    }
+
     [Fact]
     public void Both_ends_name_MaxConnections_when_the_receiver_has_reached_it()
     {

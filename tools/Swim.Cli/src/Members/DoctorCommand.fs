@@ -17,18 +17,32 @@ module DoctorCommand =
     let private countOf (count: int) (noun: string) : string =
         if count = 1 then $"1 {noun}" else $"{count} {noun}s"
 
-    /// No member knows of an instance that has never joined, so only the caller can miss it.
+    /// No member knows of an instance that has never joined, so only the caller can miss it, or know that a member that is down was replaced.
     let private expecting (expected: int option) (view: DoctorView) : DoctorView =
         match expected with
         | Some count when view.Members < count ->
             let found = countOf view.Members "member"
 
             let text =
-                $"The cluster has {found}, and {count} are expected. The log of a missing instance says why it has not joined."
+                $"The cluster has {found}, and {count} are expected. The log of a missing instance says why it has stopped or not joined."
 
             let problems = [| yield! view.Problems; ProblemView("too-few-members", [||], text, [||]) |]
             DoctorView(false, view.Members, view.Reports, view.LinksTried, view.IsOnLoopback, problems)
-        | _ -> view
+        | Some _ ->
+            let problems =
+                view.Problems
+                |> Seq.filter (fun problem -> problem.Id <> DoctorVerdict.MemberDown)
+                |> Seq.toArray
+
+            DoctorView(
+                Array.isEmpty problems,
+                view.Members,
+                view.Reports,
+                view.LinksTried,
+                view.IsOnLoopback,
+                problems
+            )
+        | None -> view
 
     let private describe (problem: ProblemView) : string =
         let names = problem.At |> Seq.truncate mostNamed |> String.concat ", "
