@@ -3,6 +3,7 @@ using System.Net;
 using BenchmarkDotNet.Running;
 using Swim.Benchmarks;
 using Swim.Benchmarks.Caches;
+using Swim.Benchmarks.Forwarding;
 using Swim.Benchmarks.Messages;
 using Swim.Benchmarks.SignalR;
 using Swim.Host;
@@ -21,6 +22,7 @@ const string Usage = """
                                                       processor time and memory of `swim agent` in a cluster; Linux only
     jobs [--jobs N] [--seconds N] [--json]            three members with idle jobs, a row for each 20 s; it counts all
                                                       traffic on the loopback interface
+    forwarding [--rounds N] [--json]                  requests and WebSockets through another instance, beside YARP alone
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
@@ -87,6 +89,10 @@ switch (args.FirstOrDefault())
         return await SignalRMode.RunAsync(args[1..]);
     case "caches":
         return await CachesMode.RunAsync(args[1..]);
+    case ForwardingMode.Name when Number("--rounds", 7) is >= 1 and <= 100 and var rounds:
+        return args.Contains(CommandLoop.Option)
+            ? await WebServer.RunAsync()
+            : await ForwardingMode.RunAsync(rounds, isJson);
     case "full":
         BenchmarkRunner.Run<FullMode>(null, args[1..]);
         return 0;

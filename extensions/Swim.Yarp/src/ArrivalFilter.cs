@@ -38,9 +38,9 @@ internal sealed class ArrivalFilter(
         // Treating it as a client's request would be wrong if the sender is an instance with an old ticket: it could be forwarded again.
         if (
             hop is null
-            || issuer.SecretOf(hop.Ticket) is not { } secret
+            || issuer.SignerOf(hop.Ticket) is not { } signer
             || RequestTarget.Of(context) is not { } target
-            || !hop.IsSigned(secret, context.Request.Method, target)
+            || !hop.IsSigned(signer, context.Request.Method, target)
         )
         {
             telemetry.Refused(Refusal.Ticket, context.Connection.RemoteIpAddress);

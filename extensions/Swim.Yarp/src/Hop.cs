@@ -38,7 +38,7 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
             ? new IPEndPoint(new IPAddress(address.GetAddressBytes()), request.ClientPort)
             : null;
         var hop = new Hop(ticket.Id, request.Scheme, client, "");
-        return hop with { Signature = hop.SignatureOf(ticket.Secret, method, request.Target!) };
+        return hop with { Signature = hop.SignatureOf(ticket.Signer, method, request.Target!) };
     }
 
     /// <summary>Reads a header, which any client can have written. Returns null if it has another form.</summary>
@@ -74,10 +74,10 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
         );
     }
 
-    public bool IsSigned(byte[] secret, string method, string target) =>
+    public bool IsSigned(HopSigner signer, string method, string target) =>
         CryptographicOperations.FixedTimeEquals(
             Encoding.ASCII.GetBytes(Signature),
-            Encoding.ASCII.GetBytes(SignatureOf(secret, method, target))
+            Encoding.ASCII.GetBytes(SignatureOf(signer, method, target))
         );
 
     /// <summary>Why the receiver refused this hop; null if the response is the application's.</summary>
@@ -104,12 +104,10 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
     public override string ToString() => $"{Fields()} {Signature}";
 
     private string Fields() =>
-        FormattableString.Invariant($"{Ticket} {Scheme} {Client?.ToString() ?? NoClient}");
+        string.Create(CultureInfo.InvariantCulture, $"{Ticket} {Scheme} {Client?.ToString() ?? NoClient}");
 
     private string TextOf(Refusal refusal) => $"{refusal} {Signature}";
 
-    private string SignatureOf(byte[] secret, string method, string target) =>
-        Convert.ToHexStringLower(
-            HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes($"{Fields()} {method} {target}"))
-        );
+    private string SignatureOf(HopSigner signer, string method, string target) =>
+        signer.Sign($"{Fields()} {method} {target}");
 }

@@ -18,6 +18,9 @@ internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, st
     /// <summary>How long the issuer accepts a ticket. A member that has lost the cluster's keys can forward for no longer.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
+    [JsonIgnore]
+    public HopSigner Signer => field ??= new(Id, Secret);
+
     /// <summary>Reads the reply of an issuer. A ticket is used for minutes, so one with an address that cannot be called is refused at once.</summary>
     /// <exception cref="JsonException">The reply is no usable ticket.</exception>
     public static HopTicket Read(ReadOnlySpan<byte> reply) =>

@@ -5,9 +5,12 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Issues the tickets of this process. It stores none, because the secret of each follows from its id.</summary>
+/// <summary>Issues the tickets of this process. It needs to store none, because the secret of each follows from its id.</summary>
 internal sealed class TicketIssuer(TimeProvider clock)
 {
+    private const int RecentSigners = 256;
+
+    private readonly HopSigner?[] _recent = new HopSigner?[RecentSigners];
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
     private readonly long _startedAt = clock.GetTimestamp();
 
@@ -35,8 +38,17 @@ internal sealed class TicketIssuer(TimeProvider clock)
         return new HopTicket(id, Derive(id), listeners, application);
     }
 
-    /// <summary>The secret of a ticket; null if it has expired.</summary>
-    public byte[]? SecretOf(long id) => Now - id <= HopTicket.Lifetime.TotalMilliseconds ? Derive(id) : null;
+    /// <summary>What signs with the secret of a ticket; null if that has expired.</summary>
+    public HopSigner? SignerOf(long id) =>
+        Now - id <= HopTicket.Lifetime.TotalMilliseconds ? Recall(id) : null;
+
+    private HopSigner Recall(long id)
+    {
+        ref var slot = ref _recent[(ulong)id % RecentSigners];
+        var signer = slot is { } recent && recent.Ticket == id ? recent : new HopSigner(id, Derive(id));
+        slot = signer;
+        return signer;
+    }
 
     private byte[] Derive(long id) => HMACSHA256.HashData(_key, BitConverter.GetBytes(id));
 }

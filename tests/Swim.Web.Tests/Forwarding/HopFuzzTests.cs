@@ -36,7 +36,7 @@ public sealed class HopFuzzTests
 
                     if (
                         hop is not null
-                        && _issuer.SecretOf(hop.Ticket) is { } secret
+                        && _issuer.SignerOf(hop.Ticket) is { } secret
                         && hop.IsSigned(secret, "GET", "/carts/7")
                     )
                     {

@@ -37,17 +37,17 @@ public sealed class HopTests
             Connection = { RemoteIpAddress = IPAddress.Parse("fe80::1%2") },
         };
         var hop = Hop.Parse($"{Hop.Sign(ticket, "GET", new ArrivedRequest(context))}")!;
-        var secret = issuer.SecretOf(hop.Ticket)!;
+        var secret = issuer.SignerOf(hop.Ticket)!;
 
         Assert.True(hop.IsSigned(secret, "GET", "/carts/7"));
         Assert.False(hop.IsSigned(secret, "DELETE", "/carts/7"));
         Assert.False(hop.IsSigned(secret, "GET", "/carts/8"));
         Assert.False((hop with { Scheme = "https" }).IsSigned(secret, "GET", "/carts/7"));
         Assert.False((hop with { Client = null }).IsSigned(secret, "GET", "/carts/7"));
-        Assert.False(hop.IsSigned(new TicketIssuer(clock).SecretOf(hop.Ticket)!, "GET", "/carts/7"));
+        Assert.False(hop.IsSigned(new TicketIssuer(clock).SignerOf(hop.Ticket)!, "GET", "/carts/7"));
 
         clock.Advance(HopTicket.Lifetime + TimeSpan.FromSeconds(1));
-        Assert.Null(issuer.SecretOf(hop.Ticket));
+        Assert.Null(issuer.SignerOf(hop.Ticket));
     }
 
     [Fact]
