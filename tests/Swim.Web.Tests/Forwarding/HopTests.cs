@@ -44,6 +44,7 @@ public sealed class HopTests
         Assert.False(hop.IsSigned(secret, "GET", "/carts/8"));
         Assert.False((hop with { Scheme = "https" }).IsSigned(secret, "GET", "/carts/7"));
         Assert.False((hop with { Client = null }).IsSigned(secret, "GET", "/carts/7"));
+        Assert.True(hop.IsSigned(secret, "GET", "/carts/7"));
         Assert.False(hop.IsSigned(new TicketIssuer(clock).SignerOf(hop.Ticket)!, "GET", "/carts/7"));
 
         clock.Advance(HopTicket.Lifetime + TimeSpan.FromSeconds(1));
