@@ -27,6 +27,12 @@ internal sealed partial class ClusterHybridCache
             return;
         }
 
+        if (CircuitsFor(tags) is { } circuits)
+        {
+            await circuits.SetAsync(key, value, options, tags, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         _backplane.ExpireIfDue(key);
         Removal[] removals = [Removal.OfKey(key)];
         var levels = BeginChange(removals);
@@ -222,6 +228,11 @@ internal sealed partial class ClusterHybridCache
 
     private void RemoveFromMemory(in Removal removal, object? stored)
     {
+        if (_circuits.IsValueCreated)
+        {
+            _circuits.Value.Remove(removal);
+        }
+
         if (removal.Kind == RemovalKind.Tag)
         {
             _ = RemoveTagFromMemoryAsync(removal.Name);

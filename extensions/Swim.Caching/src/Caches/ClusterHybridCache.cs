@@ -8,6 +8,7 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
     private readonly Backplane _backplane;
     private readonly RecentWrites _writes;
     private readonly Func<CacheLevels> _createLevels;
+    private readonly Lazy<CircuitStore> _circuits;
     private volatile CacheLevels? _levels;
 
     /// <param name="backplane">Its backplane.</param>
@@ -22,6 +23,9 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         _backplane = backplane;
         _writes = new RecentWrites(backplane, RemoveCopies);
         _createLevels = () => new CacheLevels(services, create, backplane, _writes);
+
+        // It gets levels of its own, because it would keep the entries of the present ones from being collected after a clearing.
+        _circuits = new(() => new CircuitStore(_createLevels(), create));
     }
 
     public Backplane Backplane => _backplane;
@@ -43,6 +47,11 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         CancellationToken cancellationToken = default
     )
     {
+        if (CircuitsFor(tags) is { } circuits)
+        {
+            return circuits.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
+        }
+
         var thread = ReadingThread.Current;
         var cache = BeginRead(thread, key);
         var ticket = thread.SpareTicket ?? new LoadTicket();
@@ -76,6 +85,10 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         var levels = _createLevels();
         return Interlocked.CompareExchange(ref _levels, levels, null) ?? levels;
     }
+
+    /// <summary>A second level keeps a circuit through a clearing, and lets it resume at another instance, so it is an ordinary entry then.</summary>
+    private HybridCache? CircuitsFor(IEnumerable<string>? tags) =>
+        CircuitStore.IsCircuit(tags) && !Levels.HasSecondLevel ? _circuits.Value.Cache : null;
 
     /// <summary>Returns the cache that a read may use (R21.2). The read must follow at once, on the same thread.</summary>
     private HybridCache BeginRead(ReadingThread thread, string key)
