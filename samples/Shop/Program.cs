@@ -14,6 +14,9 @@ builder.Services.AddSignalR().AddSwim();
 
 var swim = builder.Services.AddSwim();
 
+// The chat connects to the instance at which it has negotiated, so the proxy needs no sticky sessions.
+swim.AddInstanceAffinity();
+
 // Saving a price waits for all caches, because the redirect that follows goes to another instance.
 swim.AddClusterCache(cache => cache.WaitForAllInstances = true);
 

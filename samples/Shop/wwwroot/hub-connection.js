@@ -1,7 +1,8 @@
 // A small client for SignalR's JSON protocol, so that the sample needs neither npm nor a CDN. Your application would use the package
 // "@microsoft/signalr" instead, as the README shows.
 //
-// It opens a WebSocket without SignalR's negotiation. A connection is then a single request, so the proxy needs no sticky sessions.
+// Like that package, it first negotiates a token, and then opens a WebSocket with it. The proxy sends these two requests to different
+// instances, and the second forwards the WebSocket to the first.
 
 const SEPARATOR = "\u001e";
 const INVOCATION = 1;
@@ -51,11 +52,25 @@ export class HubConnection {
     return new Promise((resolve, reject) => this.#calls.set(invocationId, { resolve, reject }));
   }
 
-  #connect() {
-    this.#socket = new WebSocket(location.origin.replace("http", "ws") + this.#path);
+  async #connect() {
+    const token = await this.#negotiate().catch(() => undefined);
+
+    if (!token) {
+      this.#reconnect();
+      return;
+    }
+
+    const query = new URLSearchParams({ id: token });
+    this.#socket = new WebSocket(`${location.origin.replace("http", "ws")}${this.#path}?${query}`);
     this.#socket.onopen = () => this.#trySend({ protocol: "json", version: 1 });
     this.#socket.onmessage = (event) => this.#receive(event.data);
     this.#socket.onclose = () => this.#reconnect();
+  }
+
+  /** @returns {Promise<string | undefined>} The token of the new connection. */
+  async #negotiate() {
+    const response = await fetch(`${this.#path}/negotiate?negotiateVersion=1`, { method: "POST" });
+    return response.ok ? (await response.json()).connectionToken : undefined;
   }
 
   #reconnect() {
