@@ -81,6 +81,9 @@ items:
             href: docs/forwarding-reference.md
       - name: No sticky sessions
         href: docs/affinity.md
+        items:
+          - name: Blazor Server
+            href: docs/blazor.md
   - name: Deploy it
     items:
       - name: Production checklist
