@@ -61,7 +61,13 @@ internal sealed class ArrivalFilter(
 
         if (home is not null)
         {
-            await Forwarder.ForwardAsync(context, new ArrivedRequest(context), home).ConfigureAwait(false);
+            if (!_affinity!.TryTurnAwayPoll(context))
+            {
+                await Forwarder
+                    .ForwardAsync(context, new ArrivedRequest(context), home)
+                    .ConfigureAwait(false);
+            }
+
             return;
         }
 

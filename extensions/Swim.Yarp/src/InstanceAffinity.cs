@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Session;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Yarp;
@@ -18,7 +20,8 @@ namespace Swim.Yarp;
 internal sealed class InstanceAffinity(
     IServiceProvider services,
     InstanceToken own,
-    InstanceDirectory directory
+    InstanceDirectory directory,
+    IHostApplicationLifetime lifetime
 )
 {
     private const string ConnectionMark = "swim.";
@@ -56,6 +59,32 @@ internal sealed class InstanceAffinity(
                 IsEndless: ofConnection is not null && HttpMethods.IsGet(request.Method)
             )
             : null;
+    }
+
+    /// <summary>
+    /// Answers a poll for another instance as one that has timed out, if this instance is stopping. The client then polls again through
+    /// another. An error would end its connection, and Microsoft's JavaScript client never reconnects if that happens to its first poll.
+    /// </summary>
+    public bool TryTurnAwayPoll(HttpContext context)
+    {
+        var request = context.Request;
+
+        if (
+            !lifetime.ApplicationStopping.IsCancellationRequested
+            || !HttpMethods.IsGet(request.Method)
+            || ConnectionTokenIn(request, out _) is null
+            || request.Headers.Upgrade.Count > 0
+            || $"{request.Headers.Accept}".Contains("text/event-stream", StringComparison.OrdinalIgnoreCase)
+        )
+        {
+            return false;
+        }
+
+        // A load balancer that chooses an instance for each TCP connection would send the next poll here again.
+        context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        context.Response.Headers.CacheControl = "no-cache, no-store";
+        context.Response.ContentLength = 0;
+        return true;
     }
 
     /// <summary>Prepares a request that runs here.</summary>

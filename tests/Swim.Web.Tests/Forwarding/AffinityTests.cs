@@ -71,6 +71,19 @@ public sealed class AffinityTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_polling_client_connects_and_stays_although_its_first_poll_reaches_a_stopping_instance()
+    {
+        _instances[1].App.Lifetime.StopApplication();
+
+        await using var client = await ConnectAsync(HttpTransportType.LongPolling);
+
+        for (var call = 0; call < 6; call++)
+        {
+            Assert.StartsWith("a ", await client.InvokeAsync<string>("Where", Deadline.Token));
+        }
+    }
+
+    [Fact]
     public async Task A_stateful_connection_continues_through_another_instance()
     {
         await using var client = await ConnectAsync(HttpTransportType.WebSockets, isStateful: true);
