@@ -41,7 +41,7 @@ internal sealed class CircuitStore : IKeyedServiceProvider
         }
         else if (removal.Name is Tag or "*")
         {
-            // Microsoft's cache would remember each removed tag for ever.
+            // Microsoft's cache would remember each removed tag permanently.
             _memory.Clear();
         }
     }
