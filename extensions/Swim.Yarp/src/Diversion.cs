@@ -38,8 +38,13 @@ internal sealed class Diversion
     /// Is called in place of an endpoint. The middleware that has run so far sees an empty response with the status 421, which no cache
     /// keeps. Whatever it still writes is dropped.
     /// </summary>
-    public void Begin(Destination destination)
+    public async Task BeginAsync(Destination destination)
     {
+        if (Request.Body is { } body)
+        {
+            await body.RecoverAsync().ConfigureAwait(false);
+        }
+
         _context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
         _context.Features.Get<IStatusCodePagesFeature>()?.Enabled = false;
         _gate.Close();

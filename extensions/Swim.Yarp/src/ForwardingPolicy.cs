@@ -89,13 +89,10 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
             key.RouteValue
         );
 
-        Task Divert(HttpContext context)
-        {
+        Task Divert(HttpContext context) =>
             context
                 .Features.GetRequiredFeature<Diversion>()
-                .Begin(new Destination.Owner(key.Select(context)!.Value));
-            return Task.CompletedTask;
-        }
+                .BeginAsync(new Destination.Owner(key.Select(context)!.Value));
     }
 
     /// <summary>Some endpoints of a group may lack its route value, such as the one that lists all carts. If all do, it is a mistake.</summary>

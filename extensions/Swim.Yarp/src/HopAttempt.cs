@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
@@ -110,7 +111,7 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
             }
         }
 
-        if (!request.IsWebSocket)
+        if (!request.IsWebSocket && proxyResponse.StatusCode != HttpStatusCode.SwitchingProtocols)
         {
             await FlushIfIdleAsync(httpContext.Response, proxyResponse, cancellationToken)
                 .ConfigureAwait(false);
@@ -130,14 +131,15 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
     )
     {
         var body = await from.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        var arrival = body.ReadAsync(Memory<byte>.Empty, cancellationToken);
+        Task arrival = body.ReadAsync(Memory<byte>.Empty, cancellationToken).AsTask();
 
         if (!arrival.IsCompleted)
         {
             await response.Body.FlushAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
-        _ = await arrival.ConfigureAwait(false);
+        // YARP answers an exception here by clearing the response, which has started. Its own read fails alike, and it handles that.
+        await arrival.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.Forwarder;
@@ -12,7 +13,8 @@ namespace Swim.Yarp;
 internal sealed class HopClient(
     IHttpForwarder forwarder,
     IHostApplicationLifetime lifetime,
-    IOptions<OwnerForwardingOptions> options
+    IOptions<OwnerForwardingOptions> options,
+    IOptions<KestrelServerOptions> server
 ) : IDisposable
 {
     // A forwarded request may be idle for as long as a local one. It ends when its client or its owner is gone.
@@ -33,7 +35,9 @@ internal sealed class HopClient(
         VersionPolicy = HttpVersionPolicy.RequestVersionExact,
     };
 
-    private readonly HttpMessageInvoker _invoker = new(new FlushingHandler(CreateHandler(options.Value)));
+    private readonly HttpMessageInvoker _invoker = new(
+        new FlushingHandler(CreateHandler(options.Value, server.Value))
+    );
 
     /// <summary>Sends the request, and copies the response to the client unless the attempt was refused.</summary>
     /// <param name="address">The owner's scheme, host and port.</param>
@@ -82,7 +86,10 @@ internal sealed class HopClient(
         return isPlain && HttpProtocol.IsHttp2(arrived.Protocol) ? PlainHttp2 : Negotiated;
     }
 
-    private static SocketsHttpHandler CreateHandler(OwnerForwardingOptions options)
+    private static SocketsHttpHandler CreateHandler(
+        OwnerForwardingOptions options,
+        KestrelServerOptions server
+    )
     {
         var handler = new SocketsHttpHandler
         {
@@ -95,6 +102,9 @@ internal sealed class HopClient(
 
             // A server does not ask for the body once its response has started, and may not have sent that response yet.
             Expect100ContinueTimeout = TimeSpan.FromSeconds(1),
+
+            // The owner's server is set up like this one, which writes the headers again.
+            ResponseHeaderEncodingSelector = (name, _) => server.ResponseHeaderEncodingSelector(name),
         };
         options.ConfigureHandler?.Invoke(handler);
         var selectEncoding = handler.RequestHeaderEncodingSelector;
@@ -107,8 +117,10 @@ internal sealed class HopClient(
                 HopAttempt.Of(request)?.NoteSending();
             }
 
-            // Kestrel reads headers as UTF-8.
-            return selectEncoding?.Invoke(name, request) ?? Encoding.UTF8;
+            // Kestrel reads headers as UTF-8, unless it is told otherwise.
+            return selectEncoding?.Invoke(name, request)
+                ?? server.RequestHeaderEncodingSelector(name)
+                ?? Encoding.UTF8;
         };
         return handler;
     }

@@ -72,7 +72,10 @@ internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, For
         {
             if (map.OwnerOf(destination.Key) is not null)
             {
-                context.Features.GetRequiredFeature<Diversion>().Begin(destination);
+                await context
+                    .Features.GetRequiredFeature<Diversion>()
+                    .BeginAsync(destination)
+                    .ConfigureAwait(false);
                 return;
             }
 

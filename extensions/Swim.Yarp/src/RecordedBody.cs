@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
@@ -15,8 +16,9 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
     public const int ShortLength = 16 << 10;
 
     private readonly IRequestBodyPipeFeature? _pipe = context.Features.Get<IRequestBodyPipeFeature>();
-    private (PipeReader Reader, Stream Stream)? _form;
+    private (PipeReader Reader, Stream Stream)? _piped;
     private bool _isReleased;
+    private long _taken;
 
     /// <summary>The server's stream, which has what has not been read.</summary>
     public Stream Source { get; } = context.Request.Body;
@@ -28,8 +30,8 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
     public bool IsLost { get; private set; }
 
     /// <summary>
-    /// Only forms are recorded on this way, because the framework reads them with it. For all else it is the server's own reader, which
-    /// copies nothing and lets middleware look at bytes without taking them.
+    /// What is read on this way is recorded for an endpoint with a key, and before routing only for a form. For all else it is the server's
+    /// own reader, which copies nothing and lets middleware look at any number of bytes without taking them.
     /// </summary>
     PipeReader IRequestBodyPipeFeature.Reader
     {
@@ -37,18 +39,24 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
         {
             var request = context.Request;
 
-            if (request.Body == this && request.HasFormContentType && MayBeForwarded)
+            if (request.Body != this)
             {
-                var reader = PipeReader.Create(this);
-                _form = (reader, reader.AsStream());
-                request.Body = _form.Value.Stream;
-            }
-            else if (request.Body == this)
-            {
-                request.Body = Source;
+                return _piped is { } piped && request.Body == piped.Stream ? piped.Reader : _pipe!.Reader;
             }
 
-            return _form is { } form && request.Body == form.Stream ? form.Reader : _pipe!.Reader;
+            if (MayBeForwarded && (request.HasFormContentType || context.GetEndpoint() is not null))
+            {
+                var recording = PipeReader.Create(this);
+                _piped = (recording, recording.AsStream(leaveOpen: true));
+                request.Body = _piped.Value.Stream;
+                return recording;
+            }
+
+            // The server gives its own reader only while the request has its own stream.
+            request.Body = Source;
+            var reader = _pipe!.Reader;
+            request.Body = this;
+            return reader;
         }
     }
 
@@ -80,12 +88,35 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
     /// <summary>Reads and records the rest.</summary>
     public Task RecordAllAsync() => Recorder().DrainAsync(context.RequestAborted);
 
-    public override ValueTask<int> ReadAsync(
+    /// <summary>
+    /// Takes what was not recorded from middleware that has put a copy in place of the body. That must happen before the middleware returns
+    /// and disposes of its copy. One of another length is not what the client sent.
+    /// </summary>
+    public async Task RecoverAsync()
+    {
+        if (IsLost && context.Request.Body is { CanSeek: true } copy && copy.Length == _taken)
+        {
+            copy.Position = 0;
+            var record = RecordOf(copy);
+            await record.DrainAsync(context.RequestAborted).ConfigureAwait(false);
+            (Record, IsLost) = (record, false);
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public override async ValueTask<int> ReadAsync(
         Memory<byte> buffer,
         CancellationToken cancellationToken = default
-    ) => Next().ReadAsync(buffer, cancellationToken);
+    ) => Count(await Next().ReadAsync(buffer, cancellationToken).ConfigureAwait(false));
 
-    public override int Read(byte[] buffer, int offset, int count) => Next().Read(buffer, offset, count);
+    public override int Read(byte[] buffer, int offset, int count) =>
+        Count(Next().Read(buffer, offset, count));
+
+    private int Count(int bytes)
+    {
+        _taken += bytes;
+        return bytes;
+    }
 
     private Stream Next()
     {
@@ -93,14 +124,12 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
         return IsLost ? Source : Recorder();
     }
 
-    private Stream Recorder()
-    {
-        if (Record is null)
-        {
-            Record = new FileBufferingReadStream(Source, ShortLength);
-            context.Response.RegisterForDisposeAsync(Record);
-        }
+    private Stream Recorder() => Record ??= RecordOf(Source);
 
-        return Record;
+    private FileBufferingReadStream RecordOf(Stream stream)
+    {
+        var record = new FileBufferingReadStream(stream, ShortLength);
+        context.Response.RegisterForDisposeAsync(record);
+        return record;
     }
 }

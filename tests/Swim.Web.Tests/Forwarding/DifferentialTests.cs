@@ -52,6 +52,15 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
         new("POST /hash", "200", () => Bytes(1000), "Transfer-Encoding: chunked"),
         new("POST /hash", "200", Compressed),
         new("POST /small", "refused with 413", () => Bytes(101)),
+        new("POST /small", "refused with 413", () => Bytes(101), "Transfer-Encoding: chunked"),
+        new("POST /hash", "200", () => Bytes(1000), "Expect: 100-continue"),
+        new("POST /hash", "200", () => Bytes(100_000), "Expect: 100-continue"),
+        new("POST /bound", "413", () => Bytes(3_000_000), "Expect: 100-continue"),
+        new("POST /early", "403", () => Bytes(1_000_000), "Expect: 100-continue"),
+        new("POST /early", "403", () => Bytes(1_000_000)),
+        new("POST /blocking", "50000", () => Bytes(50_000)),
+        new("HEAD /sent", "Content-Length: 1000"),
+        new("GET /sent", "Set-Cookie: a=1, b=2"),
         new("POST /lifted", "200", () => Bytes(3_000_000)),
     ];
 
@@ -285,7 +294,7 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
         protocol.EndsWith('2') ? HttpVersion.Version20 : HttpVersion.Version11;
 
     private static string HeadOf(HttpResponseMessage response) =>
-        $"{(int)response.StatusCode} {TextOf(response.Headers)} {TextOf(response.Content.Headers)}";
+        $"{(int)response.StatusCode} {response.ReasonPhrase} {TextOf(response.Headers)} {TextOf(response.Content.Headers)}";
 
     /// <summary>The values that differ between any two requests are left out, and so is what belongs to the connection.</summary>
     private static string TextOf(HttpHeaders headers) =>

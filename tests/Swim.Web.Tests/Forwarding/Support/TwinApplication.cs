@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
@@ -171,6 +172,10 @@ public sealed class TwinApplication : IAsyncLifetime
             .MapPost("/small", (HttpRequest request) => HashAsync(request))
             .WithMetadata(new RequestSizeLimitAttribute(100));
         group.MapPost("/lifted", (HttpRequest request) => LiftAsync(request));
+        group.MapPost("/bound", (Stream body) => DrainAsync(body));
+        group.MapPost("/early", () => Results.Text("no", statusCode: 403));
+        group.MapPost("/blocking", CountBlocking);
+        group.Map("/sent", SendFileAsync);
         group.MapPost("/started", StartThenReadAsync);
         group.MapGet("/trailers", WriteTrailersAsync);
         group.MapGet("/events", WaitForEventsAsync);
@@ -205,6 +210,35 @@ public sealed class TwinApplication : IAsyncLifetime
         request.HttpContext.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize =
             null;
         return HashAsync(request);
+    }
+
+    private static async Task<IResult> DrainAsync(Stream body)
+    {
+        try
+        {
+            await body.CopyToAsync(Stream.Null);
+            return Results.Ok();
+        }
+        catch (Microsoft.AspNetCore.Http.BadHttpRequestException refusal)
+        {
+            return Results.Text("too long", statusCode: refusal.StatusCode);
+        }
+    }
+
+    private static void CountBlocking(HttpContext context)
+    {
+        context.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
+        using var reader = new StreamReader(context.Request.Body, Encoding.Latin1);
+        using var writer = new StreamWriter(context.Response.Body);
+        writer.Write(reader.ReadToEnd().Length);
+    }
+
+    private static Task SendFileAsync(HttpContext context)
+    {
+        context.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = "Here it is";
+        context.Response.Headers.SetCookie = new(["a=1", "b=2"]);
+        context.Response.ContentLength = 1000;
+        return context.Response.SendFileAsync(typeof(TwinApplication).Assembly.Location, 0, 1000);
     }
 
     private static async Task StartThenReadAsync(HttpContext context)
