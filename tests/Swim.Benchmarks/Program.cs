@@ -90,9 +90,7 @@ switch (args.FirstOrDefault())
     case "caches":
         return await CachesMode.RunAsync(args[1..]);
     case ForwardingMode.Name when Number("--rounds", 7) is >= 1 and <= 100 and var rounds:
-        return args.Contains(CommandLoop.Option)
-            ? await WebServer.RunAsync()
-            : await ForwardingMode.RunAsync(rounds, isJson);
+        return await ForwardingMode.RunAsync(args, rounds, isJson);
     case "full":
         BenchmarkRunner.Run<FullMode>(null, args[1..]);
         return 0;

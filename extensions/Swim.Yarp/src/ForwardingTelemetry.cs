@@ -61,6 +61,9 @@ internal sealed partial class ForwardingTelemetry
     ];
     private static readonly string[] Reasons = ["no_owner", "no_ticket", "not_owner", "unreachable"];
 
+    // A request that names its instance is forwarded before routing.
+    private static readonly Endpoint Unrouted = new(null, null, "the state of a client");
+
     private readonly ILogger _logger;
     private readonly Instruments _instruments;
     private readonly MemberTags[] _outcomes;
@@ -91,21 +94,23 @@ internal sealed partial class ForwardingTelemetry
     public void Retrying(HttpContext context, Obstacle obstacle)
     {
         _instruments.Retries.Add(1, _reasons[(int)obstacle.Reason].All);
-        var endpoint = context.GetEndpoint();
+        var endpoint = EndpointOf(context);
         LogRetrying(endpoint, obstacle.Text);
     }
 
     public void GaveUp(HttpContext context, Obstacle obstacle, TimeSpan waited)
     {
         Ended(Outcome.Unavailable);
-        LogGaveUp(context.GetEndpoint(), waited.TotalSeconds, obstacle.Text);
+        LogGaveUp(EndpointOf(context), waited.TotalSeconds, obstacle.Text);
     }
 
     public void Failed(HttpContext context, string owner, string reason)
     {
         Ended(Outcome.Failed);
-        LogFailed(context.GetEndpoint(), owner, reason);
+        LogFailed(EndpointOf(context), owner, reason);
     }
+
+    private static Endpoint EndpointOf(HttpContext context) => context.GetEndpoint() ?? Unrouted;
 
     [LoggerMessage(
         5,
@@ -122,7 +127,7 @@ internal sealed partial class ForwardingTelemetry
     public partial void LogNoKeys();
 
     [LoggerMessage(1, LogLevel.Debug, "A request for {Endpoint} waits for another attempt, because {Reason}")]
-    private partial void LogRetrying(Endpoint? endpoint, string reason);
+    private partial void LogRetrying(Endpoint endpoint, string reason);
 
     [LoggerMessage(2, LogLevel.Debug, "A forwarded request from {Sender} is refused: {Refusal}")]
     private partial void LogRefused(IPAddress? sender, Refusal refusal);
@@ -132,14 +137,14 @@ internal sealed partial class ForwardingTelemetry
         LogLevel.Warning,
         "A request for {Endpoint} has not run, and gets the status 503 after {Seconds:0.0} s, because {Reason}"
     )]
-    private partial void LogGaveUp(Endpoint? endpoint, double seconds, string reason);
+    private partial void LogGaveUp(Endpoint endpoint, double seconds, string reason);
 
     [LoggerMessage(
         4,
         LogLevel.Warning,
         "A request for {Endpoint} has failed at its owner {Owner}, and is not repeated: {Reason}"
     )]
-    private partial void LogFailed(Endpoint? endpoint, string owner, string reason);
+    private partial void LogFailed(Endpoint endpoint, string owner, string reason);
 
     private sealed class Instruments(Meter meter)
     {

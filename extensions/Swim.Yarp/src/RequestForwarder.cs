@@ -285,7 +285,10 @@ internal sealed class RequestForwarder(
                 && cause is OperationCanceledException or AggregateException
             );
 
-        if (error == ForwarderError.None || isByClient || IsEndedByStop(request))
+        // A hub whose instance stops may reset its connections, and their clients then connect anew.
+        var isEndOfHub = request.IsOfHub && context.Response.HasStarted;
+
+        if (error == ForwarderError.None || isByClient || isEndOfHub || IsEndedByStop(request))
         {
             telemetry.Ended(Outcome.Forwarded);
             return Task.CompletedTask;

@@ -19,8 +19,13 @@ internal sealed class ForwardingMode() : ProcessGroup<bool>(Name, "the web serve
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
-    public static async Task<int> RunAsync(int rounds, bool isJson)
+    public static async Task<int> RunAsync(string[] arguments, int rounds, bool isJson)
     {
+        if (arguments.Contains(CommandLoop.Option))
+        {
+            return await WebServer.RunAsync();
+        }
+
         await using var mode = new ForwardingMode();
         var ways = await mode.StartAsync();
         var report = new Report(isJson);

@@ -71,6 +71,21 @@ public sealed class AffinityTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_hub_connection_that_its_instance_resets_causes_no_warning_at_the_first_instance()
+    {
+        await using var client = await ConnectAsync(HttpTransportType.WebSockets);
+
+        await client.SendAsync("Reset", Deadline.Token);
+
+        var entry = _instances[1];
+        await Deadline.UntilAsync(
+            () => entry.Requests("forwarded") + entry.Requests("failed") > 0,
+            () => "the request ends"
+        );
+        Assert.Empty(await entry.LoggedAsync(4));
+    }
+
+    [Fact]
     public async Task A_polling_client_connects_and_stays_although_its_first_poll_reaches_a_stopping_instance()
     {
         _instances[1].App.Lifetime.StopApplication();
@@ -255,6 +270,8 @@ public sealed class AffinityTests : IAsyncLifetime
 
     private sealed class WhereHub(ISwimCluster cluster) : Hub
     {
+        public void Reset() => Context.GetHttpContext()!.Abort();
+
         public string Where() =>
             $"{cluster.GetMetadata(cluster.Identity).Name} {Context.ConnectionId} {Context.GetHttpContext()!.Request.Query["own"]}";
     }
