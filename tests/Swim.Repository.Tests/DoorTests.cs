@@ -19,6 +19,7 @@ public sealed class DoorTests
         "MemberTraits",
         "Moment",
         "OfferRefusal",
+        "Seniority",
         "Standing",
         "Standings",
         // They are what the database witness has concluded, and the way to ask it.

@@ -8,7 +8,7 @@ namespace Swim.Host;
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
 internal sealed class RelayedPage(Func<string?, Task<JsonElement>> fetch)
 {
-    // Different texts cannot share a result, so they take turns. The time is real, as that of a recent result is.
+    // Different texts cannot share a result, so they take turns. The pause uses the system clock, like RecentResult.
     private static readonly TimeSpan SearchPause = TimeSpan.FromMilliseconds(100);
 
     private readonly RecentResult<JsonElement> _plain = new(() => fetch(null));

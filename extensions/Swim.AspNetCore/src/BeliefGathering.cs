@@ -94,24 +94,15 @@ internal sealed class BeliefGathering(ISwimCluster cluster, TimeProvider clock)
     }
 
     /// <summary>The member in focus, and others evenly among the addresses, so that the same are asked the next time.</summary>
-    private static List<NodeIdentity> Choose(SwimSnapshot<NodeIdentity> snapshot, IPEndPoint? focus)
-    {
-        var active = snapshot
-            .Members.Select(record => record.Identity)
-            .OrderBy(member => member.AddressBits)
-            .ThenBy(member => member.Port)
-            .ToList();
-        var count = Math.Min(MaxAsked, active.Count);
-
-        return
+    private static List<NodeIdentity> Choose(SwimSnapshot<NodeIdentity> snapshot, IPEndPoint? focus) =>
         [
-            .. active
+            .. snapshot
+                .Members.Select(record => record.Identity)
                 .Where(member => member.EndPoint.Equals(focus))
-                .Concat(Enumerable.Range(0, count).Select(index => active[index * active.Count / count]))
+                .Concat(MemberSample.Of(snapshot, MaxAsked))
                 .Distinct()
                 .Take(MaxAsked),
         ];
-    }
 }
 
 /// <summary>What several members believe.</summary>

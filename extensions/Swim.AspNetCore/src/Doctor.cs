@@ -33,7 +33,9 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
     private async Task<DoctorView> GatherAsync()
     {
         var before = cluster.Snapshot;
-        var asked = Choose(before);
+
+        // Each member tries those that follow it, so an even sample covers the most links.
+        List<NodeIdentity> asked = [before.Identity, .. MemberSample.Of(before, MaxAsked - 1)];
         var reports = new Dictionary<NodeIdentity, CheckupReport>();
 
         try
@@ -60,20 +62,5 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
         reports[before.Identity] = own with { Findings = Checkup.FindingsOf(cluster.Hints) };
         Volatile.Write(ref _endedAt, clock.GetTimestamp());
         return new DoctorVerdict(cluster.Snapshot, asked, reports, cluster.IsJoining).View();
-    }
-
-    /// <summary>This member, and others evenly among the addresses, because each tries those that follow it.</summary>
-    private static List<NodeIdentity> Choose(SwimSnapshot<NodeIdentity> snapshot)
-    {
-        var others = snapshot
-            .Members.Select(record => record.Identity)
-            .OrderBy(member => (member.AddressBits, member.Port))
-            .ToList();
-        var count = Math.Min(MaxAsked - 1, others.Count);
-        return
-        [
-            snapshot.Identity,
-            .. Enumerable.Range(0, count).Select(index => others[index * others.Count / count]),
-        ];
     }
 }

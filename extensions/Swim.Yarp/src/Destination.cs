@@ -13,8 +13,8 @@ internal abstract record Destination
 
     /// <summary>The instance that has the state of a client, or this one once that is gone.</summary>
     /// <param name="Instance">The instance.</param>
-    /// <param name="IsEndless">Whether the request lasts until one of its ends closes it, like a poll of a hub's client.</param>
-    public sealed record Home(NodeIdentity Instance, bool IsEndless) : Destination;
+    /// <param name="IsOfHub">Whether the request is the poll, the event stream or the WebSocket of a hub's client.</param>
+    public sealed record Home(NodeIdentity Instance, bool IsOfHub) : Destination;
 }
 
 /// <summary>What one request has spent of its <see cref="OwnerForwardingOptions.RetryTimeout"/>.</summary>

@@ -147,7 +147,7 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
 /// <param name="Context">The request.</param>
 /// <param name="Arrived">How it arrived.</param>
 /// <param name="Body">Its body; null if it has none.</param>
-/// <param name="IsOfHub">Whether it is a poll or an event stream of a hub's client.</param>
+/// <param name="IsOfHub">Whether it is the poll, the event stream or the WebSocket of a hub's client.</param>
 internal sealed record HopRequest(
     HttpContext Context,
     ArrivedRequest Arrived,

@@ -56,7 +56,7 @@ internal sealed class InstanceAffinity(
         return await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false) is { } instance
             ? new Destination.Home(
                 instance,
-                IsEndless: ofConnection is not null && HttpMethods.IsGet(request.Method)
+                IsOfHub: ofConnection is not null && HttpMethods.IsGet(request.Method)
             )
             : null;
     }
@@ -105,8 +105,8 @@ internal sealed class InstanceAffinity(
     }
 
     /// <summary>
-    /// Makes the browser come back here when it reconnects to its circuit. The cookie has no path, so the browser keeps it for that of the
-    /// hub, as it sees it through any proxy. An application in the frame of another site needs SameSite=None, which only HTTPS allows.
+    /// Makes the browser come back here when it reconnects to its circuit. The cookie has no path, so the browser uses the path of the
+    /// hub in its own URL, which a proxy may have changed on the way here. An application in the frame of another site needs SameSite=None, which only HTTPS allows.
     /// </summary>
     public void ClaimCircuit(HttpContext context)
     {

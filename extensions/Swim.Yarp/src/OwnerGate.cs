@@ -5,7 +5,10 @@ using Swim.Partitioning;
 
 namespace Swim.Yarp;
 
-/// <summary>Stands before each endpoint with a key, and decides whether the request runs here, goes to the owner or is refused.</summary>
+/// <summary>
+/// Stands before each endpoint with a key, and decides whether the request runs here, goes to the owner or is refused. A forwarded request is
+/// never forwarded again, so it cannot loop: it is refused, and its first instance tries again.
+/// </summary>
 internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, ForwardingTelemetry telemetry)
 {
     // The key in HttpContext.Items of the first endpoint for which a request came here.

@@ -50,14 +50,14 @@ internal sealed class RequestForwarder(
             context,
             arrived,
             body,
-            destination is Destination.Home { IsEndless: true }
+            destination is Destination.Home { IsOfHub: true }
         );
         var wasCorrected = false;
         waits.Begin(patience);
+        ResetResponse(context);
 
         while (true)
         {
-            ResetResponse(context);
             var map = destination is Destination.Owner ? Ownership.Current : null;
             var obstacle = Resolve(destination, map) is { } target
                 ? await TryAsync(request, target).ConfigureAwait(false)

@@ -207,7 +207,7 @@ internal sealed partial class Messenger
             && Now - own.CreatedAt < (known.Peer.SlowHandshakes > 0 ? HandshakeTimeout(own) : HeartbeatPeriod)
             && (
                 own.UsesDatagrams == connection.UsesDatagrams
-                    ? IsOlder(_own!.Identity, other)
+                    ? _own!.Identity.IsOlderThan(other)
                     : connection.UsesDatagrams
             );
 
@@ -249,11 +249,6 @@ internal sealed partial class Messenger
             Log.TooManyChannels(logger, refused, options.MaxConnections);
         }
     }
-
-    private static bool IsOlder(NodeIdentity one, NodeIdentity other) =>
-        (one.Generation, one.AddressBits, one.Port).CompareTo(
-            (other.Generation, other.AddressBits, other.Port)
-        ) < 0;
 
     private void Open(ChannelConnection connection)
     {

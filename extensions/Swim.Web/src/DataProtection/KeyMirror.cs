@@ -59,11 +59,6 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
         _firstCopy.TrySetResult();
     }
 
-    private static bool IsOlder(NodeIdentity one, NodeIdentity other) =>
-        (one.Generation, one.AddressBits, one.Port).CompareTo(
-            (other.Generation, other.AddressBits, other.Port)
-        ) < 0;
-
     private void FollowRing() =>
         Effects.When(
             replica.Changed,
@@ -83,7 +78,7 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
 
         _metAt ??= Topic.IsReady ? Now.Ticks + MeetingTime.Ticks : null;
         var hasMet = Now.Ticks >= _metAt;
-        var writes = hasMet && !Topic.Receivers.Any(peer => IsOlder(peer, View.Snapshot!.Identity));
+        var writes = hasMet && !Topic.Receivers.Any(peer => peer.IsOlderThan(View.Snapshot!.Identity));
 
         if (hasMet && (!writes || _writtenVersion is not null))
         {

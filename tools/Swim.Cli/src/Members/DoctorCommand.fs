@@ -17,6 +17,16 @@ module DoctorCommand =
     let private countOf (count: int) (noun: string) : string =
         if count = 1 then $"1 {noun}" else $"{count} {noun}s"
 
+    let private withProblems (problems: ProblemView[]) (view: DoctorView) : DoctorView =
+        DoctorView(
+            Array.isEmpty problems,
+            view.Members,
+            view.Reports,
+            view.LinksTried,
+            view.IsOnLoopback,
+            problems
+        )
+
     /// No member knows of an instance that has never joined, so only the caller can miss it, or know that a member that is down was replaced.
     let private expecting (expected: int option) (view: DoctorView) : DoctorView =
         match expected with
@@ -26,22 +36,12 @@ module DoctorCommand =
             let text =
                 $"The cluster has {found}, and {count} are expected. The log of a missing instance says why it has stopped or not joined."
 
-            let problems = [| yield! view.Problems; ProblemView("too-few-members", [||], text, [||]) |]
-            DoctorView(false, view.Members, view.Reports, view.LinksTried, view.IsOnLoopback, problems)
+            withProblems [| yield! view.Problems; ProblemView("too-few-members", [||], text, [||]) |] view
         | Some _ ->
-            let problems =
-                view.Problems
-                |> Seq.filter (fun problem -> problem.Id <> DoctorVerdict.MemberDown)
-                |> Seq.toArray
+            let others =
+                view.Problems |> Seq.filter (fun problem -> problem.Id <> DoctorVerdict.MemberDown)
 
-            DoctorView(
-                Array.isEmpty problems,
-                view.Members,
-                view.Reports,
-                view.LinksTried,
-                view.IsOnLoopback,
-                problems
-            )
+            withProblems (Seq.toArray others) view
         | None -> view
 
     let private describe (problem: ProblemView) : string =
