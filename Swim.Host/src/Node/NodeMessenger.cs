@@ -18,7 +18,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         Scheduler = setup.Scheduler;
         HostStart = hostStart;
         Logger = new NamingLog(Scheduler.Queue(setup.Logger));
-        Telemetry = new MessageTelemetry(meter);
+        Telemetry = new MessageTelemetry(meter, Scheduler.Clock);
         Driver = new MessengerDriver(Options, Clock, Scheduler, Telemetry, Logger);
     }
 

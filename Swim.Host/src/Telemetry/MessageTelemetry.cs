@@ -19,7 +19,7 @@ internal enum ChannelRefusal
 /// The metrics and spans of messages, named by OpenTelemetry's conventions for messaging. Any thread may report here. Without a listener
 /// it only counts the messages of each name.
 /// </summary>
-internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
+internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) : IDisposable
 {
     private const string NameAttribute = "messaging.destination.name";
     private const string ErrorAttribute = "error.type";
@@ -39,7 +39,7 @@ internal sealed class MessageTelemetry(MemberMeter member) : IDisposable
     /// <summary>Whether <see cref="Sent"/> and <see cref="Processed"/> need a duration.</summary>
     public bool MeasuresTime => Instruments.OperationDuration.Enabled || Instruments.ProcessDuration.Enabled;
 
-    public TopicCounts Counts { get; } = new();
+    public TopicCounts Counts { get; } = new(clock);
 
     private MessageInstruments Instruments => _meter.Messages;
 

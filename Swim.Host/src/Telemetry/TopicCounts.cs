@@ -14,7 +14,7 @@ internal sealed record TopicCount(
 );
 
 /// <summary>Counts messages by name for the dashboard, which cannot rely on a listener of metrics. Any thread may use it.</summary>
-internal sealed class TopicCounts
+internal sealed class TopicCounts(TimeProvider clock)
 {
     // A member may send under any number of names. Those beyond this limit are not counted.
     private const int MaxNames = 512;
@@ -42,8 +42,8 @@ internal sealed class TopicCounts
     {
         lock (_reading)
         {
-            var now = TimeProvider.System.GetTimestamp();
-            var window = _lastAt is { } at ? TimeProvider.System.GetElapsedTime(at, now) : TimeSpan.MaxValue;
+            var now = clock.GetTimestamp();
+            var window = _lastAt is { } at ? clock.GetElapsedTime(at, now) : TimeSpan.MaxValue;
 
             if (window >= ShortestWindow)
             {
