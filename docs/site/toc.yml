@@ -51,6 +51,8 @@ items:
             href: docs/key-ring.md
       - name: SignalR
         href: docs/signalr.md
+      - name: Who is online
+        href: docs/presence.md
       - name: Calling a service by name
         href: docs/discovery.md
       - name: Readiness
@@ -206,6 +208,8 @@ items:
         href: spec/ownership.md
       - name: SignalR backplane
         href: spec/signalr.md
+      - name: Presence
+        href: spec/presence.md
       - name: Recording format
         href: spec/recording-format.md
       - name: Conformance kit

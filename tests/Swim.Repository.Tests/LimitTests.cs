@@ -7,6 +7,10 @@ public sealed class LimitTests
 {
     [Theory]
     [InlineData("the copy of another instance's SignalR", "RouteTable", "MaxRoutes")]
+    [InlineData("the presence groups", "PresenceLimits", "MaxGroups")]
+    [InlineData("a user id or a group name", "PresenceLimits", "MaxNameBytes")]
+    [InlineData("the data of a connection", "PresenceLimits", "MaxDataBytes")]
+    [InlineData("changes of presence", "PresenceWatchers", "MaxUnread")]
     [InlineData("cache keys whose last expiry", "KeyExpiry", "MaxKeys")]
     [InlineData("cache keys whose last expiry", "KeyExpiry", "MaxCharacters")]
     [InlineData("cache removals that a running load", "RemovalClock", "GenerationSize")]

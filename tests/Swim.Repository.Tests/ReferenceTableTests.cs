@@ -20,6 +20,7 @@ public sealed class ReferenceTableTests
         ("docs/job-telemetry.md", "id", "`Swim.Partitioning`"),
         ("docs/readiness.md", "id", "`Swim.ServiceDiscovery`"),
         ("docs/key-ring.md", "id", "`Swim.Web`"),
+        ("docs/presence.md", "id", "`Swim.Web`"),
         ("docs/signalr-telemetry.md", "id", "`Swim.Web`"),
         ("docs/forwarding-reference.md", "id", "`Swim.Yarp`"),
         ("docs/logs.md", "package", ""),
@@ -42,6 +43,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/delivery.md", "option", typeof(MessagingOptions))]
     [InlineData("docs/database-seeds.md", "option", typeof(DatabaseSeedOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
+    [InlineData("docs/presence.md", "option", typeof(Web.SwimPresenceOptions))]
     [InlineData("docs/signalr.md", "option", typeof(Web.SwimSignalROptions))]
     [InlineData("docs/workers.md", "option", typeof(SwimKeyedWorkerOptions))]
     public void A_table_names_every_member_of_its_type(string page, string column, Type type) =>
@@ -124,6 +126,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/delivery.md", "option", typeof(MessagingOptions))]
     [InlineData("docs/database-seeds.md", "option", typeof(DatabaseSeedOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
+    [InlineData("docs/presence.md", "option", typeof(Web.SwimPresenceOptions))]
     [InlineData("docs/signalr.md", "option", typeof(Web.SwimSignalROptions))]
     [InlineData("docs/workers.md", "option", typeof(SwimKeyedWorkerOptions))]
     public void A_table_has_the_defaults_of_its_options(string page, string column, Type type) =>

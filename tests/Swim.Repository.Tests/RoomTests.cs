@@ -174,7 +174,12 @@ public sealed class RoomTests
         ["Swim.Partitioning"] = Partitioning,
         ["Swim.ServiceDiscovery"] = new() { ["."] = [] },
         ["Swim.Simulation"] = Simulation,
-        ["Swim.Web"] = new() { ["DataProtection"] = [], ["SignalR"] = [] },
+        ["Swim.Web"] = new()
+        {
+            ["DataProtection"] = [],
+            ["Presence"] = [],
+            ["SignalR"] = [],
+        },
         ["Swim.Yarp"] = new() { ["."] = [] },
     };
 

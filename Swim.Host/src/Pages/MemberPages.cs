@@ -23,6 +23,7 @@ internal sealed class MemberPages
         "jobs",
         "workers",
         "caches",
+        "presence",
         "witness",
         "services",
         "ownership",

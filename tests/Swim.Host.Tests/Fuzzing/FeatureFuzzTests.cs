@@ -30,6 +30,9 @@ public sealed class FeatureFuzzTests
     public void A_hub_reaches_its_clients_after_any_frames() => RandomRuns.Play(1, 3, FuzzHubs);
 
     [Fact]
+    public void Presence_shows_the_real_users_after_any_frames() => RandomRuns.Play(1, 3, FuzzPresence);
+
+    [Fact]
     public void A_channel_carries_messages_after_any_segments() => RandomRuns.Play(1, 3, FuzzSegments);
 
     private static void FuzzLeases(int randomSeed)
@@ -186,6 +189,43 @@ public sealed class FeatureFuzzTests
             cluster.Run(3);
             return client;
         }
+    }
+
+    private static void FuzzPresence(int randomSeed)
+    {
+        var cluster = new VirtualCluster(randomSeed);
+        var first = VirtualPresence.Start(cluster);
+        var faulty = new FaultyMember(cluster, first.Machine);
+        Array.ForEach(
+            ValidInputs.PresenceFrames,
+            frame => faulty.AddCall(first.Api.Driver.Topic.Name, frame)
+        );
+        List<VirtualPresence> healthy = [];
+
+        for (var round = 0; round < Rounds; round++)
+        {
+            // An instance that starts asks the others for their leavers.
+            if (round % 15 == 0)
+            {
+                healthy.Add(VirtualPresence.Start(cluster));
+                healthy[^1].Api.Track($"real{healthy.Count}");
+            }
+
+            first.Api.Track($"user{round}", "busy").Join("room");
+            first.Api.Track($"leaver{round}").Dispose();
+            _ = healthy[0].Api.Read(parts => parts.Closer.CloseEverywhereAsync("ann"));
+            cluster.Run(0.5);
+            faulty.Repeat(20);
+        }
+
+        Assert.True(faulty.DamagedReplies > 0);
+        Assert.True(healthy[0].Machine.Logged(281) > 0);
+        first.Process.Stop();
+        cluster.Run(15);
+        Assert.All(
+            healthy,
+            one => Assert.Equal(("real1 real2 real3", 0), (one.Users(), one.Parts.Table.Groups))
+        );
     }
 
     private static void FuzzSegments(int randomSeed)

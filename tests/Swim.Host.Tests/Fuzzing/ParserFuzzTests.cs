@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using Swim.Caching;
 using Swim.ServiceDiscovery;
+using Swim.Web.Presence;
 using Swim.Web.SignalR;
 using Table = System.Collections.Generic.Dictionary<
     string,
@@ -76,6 +77,10 @@ public sealed class ParserFuzzTests
         ["absent instances"] = (
             [CacheMessages.WriteAbsent([(ValidInputs.Member, TimeSpan.FromSeconds(3))])],
             bytes => CacheMessages.ReadAbsent(bytes)
+        ),
+        ["presence frame"] = (
+            ValidInputs.PresenceFrames,
+            bytes => PresenceCodec.Read(bytes) is { } read ? PresenceCodec.Write(read) : null
         ),
         ["hub frame"] = (
             ValidInputs.HubFrames,

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.SignalR;
 using Swim.Caching;
+using Swim.Web.Presence;
 using Swim.Web.SignalR;
 
 namespace Swim.Host.Tests.Fuzzing;
@@ -101,6 +102,20 @@ internal static class ValidInputs
             return outbox.Take()!;
         }
     }
+
+    public static byte[][] PresenceFrames =>
+        Array.ConvertAll<PresenceFrame, byte[]>(
+            [
+                new SlotBatch(7, [new(3, 2, "room", "ann", "busy", 9), SlotContent.Free(4)]),
+                new SlotRequest(128),
+                new SlotPage(7, 0, [new(0, 1, "", "bob", null, 0)]),
+                new LeaverRequest(new(5, 6)),
+                new LeaverPage(new(5, 6), [new("room", "eve", "away", TimeSpan.FromSeconds(3))]),
+                new CloseRequest("ann"),
+                new CloseReply(2),
+            ],
+            PresenceCodec.Write
+        );
 
     public static byte[][] HubFrames
     {

@@ -30,6 +30,7 @@ internal sealed class FullService : TestWebHost
             .AddClusterCache(cache => cache.MaxStaleTime = TimeSpan.FromHours(1))
             .AddClusterJob<Work>(job => job.SettleTime = TimeSpan.FromMilliseconds(1))
             .AddClusterLeader("lead", job => job.SettleTime = TimeSpan.FromMilliseconds(1))
+            .AddClusterPresence()
             .AnnounceService("shop")
             .AddOwnerForwarding();
         configure?.Invoke(swim);

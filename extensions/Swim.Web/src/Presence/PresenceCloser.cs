@@ -1,0 +1,69 @@
+using Swim.Host;
+
+namespace Swim.Web.Presence;
+
+/// <summary>R28.9: closes the connections of a user.</summary>
+internal sealed class PresenceCloser(
+    IExtensionEffects effects,
+    OwnEntries own,
+    PresencePeers peers,
+    PresenceTelemetry telemetry
+)
+{
+    public int CloseHere(string user)
+    {
+        var closers = own.ClosersOf(user);
+        Array.ForEach(closers, close => effects.Begin(() => Run(close), telemetry.Closed));
+        return closers.Length;
+
+        static Task Run(Action close)
+        {
+            close();
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>It calls every instance, because one may have a connection whose batch is still under way.</summary>
+    public Task<int> CloseEverywhereAsync(string user)
+    {
+        var result = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var request = PresenceCodec.Write(new CloseRequest(user));
+        var called = peers.Identities.Union(effects.Topic.Receivers).Where(peer => !HasEnded(peer)).ToList();
+        var unanswered = called.Count;
+        long closed = CloseHere(user);
+        IOException? failure = null;
+        called.ForEach(peer => effects.Call(peer, request, timeout: null, end => Take(peer, end)));
+        EndIfAnswered();
+        return result.Task;
+
+        void Take(NodeIdentity peer, CallEnd end)
+        {
+            if (PresenceCodec.Read(end.Reply ?? default) is CloseReply reply)
+            {
+                closed += reply.Connections;
+            }
+            else if (!HasEnded(peer))
+            {
+                failure ??= new(
+                    $"{effects.View.NameOf(peer)} did not confirm that it has closed the user's connections. {end.Failure?.Message}",
+                    end.Failure
+                );
+            }
+
+            unanswered--;
+            EndIfAnswered();
+        }
+
+        void EndIfAnswered()
+        {
+            if (unanswered == 0)
+            {
+                _ = failure is null
+                    ? result.TrySetResult((int)Math.Min(closed, int.MaxValue))
+                    : result.TrySetException(failure);
+            }
+        }
+    }
+
+    private bool HasEnded(NodeIdentity peer) => effects.Member.StateOf(peer).HasEnded;
+}

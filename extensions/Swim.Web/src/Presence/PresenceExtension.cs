@@ -1,0 +1,186 @@
+using Swim.Host;
+
+namespace Swim.Web.Presence;
+
+/// <summary>The logic of presence, as <c>spec/presence.md</c> has it. It puts the parts together, and passes each turn to those that it concerns.</summary>
+internal sealed class PresenceExtension : Extension
+{
+    private const long Period = TimeSpan.TicksPerSecond;
+
+    // A tick comes in each period, so a longer time between two is a pause of the process.
+    private const long MaxStep = Period * 3 / 2;
+
+    private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan BreakTime = TimeSpan.FromMilliseconds(1);
+
+    private readonly PresenceTelemetry _telemetry;
+    private long _tickedAt;
+    private long _timeAtTick;
+    private long _reviewAt;
+    private bool _isFinishing;
+
+    public PresenceExtension(
+        IExtensionEffects effects,
+        SwimPresenceOptions options,
+        PresenceTelemetry telemetry
+    )
+        : base(effects)
+    {
+        _telemetry = telemetry;
+        Table = new PresenceTable(options, () => Time, Watchers.Tell);
+        Own = new OwnEntries(Table, options.MaxEntries, () => Now.TimeOfDay);
+        Peers = new PresencePeers(effects, Table, () => Time, telemetry);
+        Start = new PresenceStart(effects, Table, Peers);
+        Closer = new PresenceCloser(effects, Own, Peers, telemetry);
+        telemetry.Observe(Table, Own);
+    }
+
+    public PresenceWatchers Watchers { get; } = new();
+    public PresenceTable Table { get; }
+    public OwnEntries Own { get; }
+    public PresencePeers Peers { get; }
+    public PresenceStart Start { get; }
+    public PresenceCloser Closer { get; }
+
+    /// <summary>R28.7: the ticks for which this process has run. A pause does not count, because the news of that time still waits to be read.</summary>
+    private long Time => _timeAtTick + Math.Min(Now.Ticks - _tickedAt, MaxStep);
+
+    /// <summary>Asks for the next tick. It must follow each change of <see cref="Own"/>.</summary>
+    public void Plan()
+    {
+        WakeAfter(TimeSpan.FromTicks(Math.Max(0, _reviewAt - Time)));
+
+        if (Own.HasChanges && !View.IsJoining)
+        {
+            WakeAfter(BatchTime);
+        }
+
+        if (Peers.IsEnding)
+        {
+            WakeAfter(BreakTime);
+        }
+
+        if (!_isFinishing && Table.NextEnd is { } end)
+        {
+            WakeAfter(TimeSpan.FromTicks(Math.Max(BreakTime.Ticks, end - Time)));
+        }
+    }
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
+    {
+        Peers.Review();
+        Start.Advance();
+        Plan();
+    }
+
+    public override void Received(SwimMessage message)
+    {
+        if (message.Sender.HasSameAddress(View.Snapshot!.Identity))
+        {
+            return;
+        }
+
+        // A gap needs no handling, because the version of the next batch shows whether one was lost.
+        if (message.Kind is SwimMessageKind.Vanished or SwimMessageKind.Farewell)
+        {
+            Peers.End(message.Sender);
+        }
+        else if (!message.IsMark)
+        {
+            Handle(message);
+        }
+
+        Start.Advance();
+        Plan();
+    }
+
+    public override void Tick()
+    {
+        _timeAtTick = Time;
+        _tickedAt = Now.Ticks;
+        var isPeriodOver = Time >= _reviewAt;
+
+        if (isPeriodOver)
+        {
+            _reviewAt = Time + Period;
+        }
+
+        if (View.Phase != MemberPhase.NotStarted && isPeriodOver)
+        {
+            Peers.Review();
+            Start.Advance();
+        }
+
+        if (!View.IsJoining)
+        {
+            PublishBatches(evenIfEmpty: isPeriodOver);
+        }
+
+        Peers.EndSomeEntries();
+
+        if (!_isFinishing)
+        {
+            Table.Expire();
+        }
+
+        Plan();
+    }
+
+    /// <summary>R28.7: an instance that stops loses touch with the others, and must not tell its application that their users have left.</summary>
+    public override void Finish(Ending ending) => _isFinishing = true;
+
+    public override void Stop()
+    {
+        Start.End();
+        Watchers.End();
+        _telemetry.Stop();
+    }
+
+    private void PublishBatches(bool evenIfEmpty)
+    {
+        for (
+            var items = 0;
+            items < PresenceLimits.TickItems && (Own.HasChanges || (evenIfEmpty && items == 0));
+            items += PresenceLimits.FrameItems
+        )
+        {
+            Effects.Publish(PresenceCodec.Write(Own.NextBatch()));
+        }
+
+        if (Own.HasChanges)
+        {
+            WakeAfter(BreakTime);
+        }
+    }
+
+    private void Handle(SwimMessage message)
+    {
+        var frame = PresenceCodec.Read(message.Payload);
+
+        switch (frame)
+        {
+            case SlotBatch or SlotPage:
+                Peers.Receive(message.Sender, frame);
+                break;
+            case SlotRequest request:
+                Effects.Send(message.Sender, PresenceCodec.Write(Own.PageAt(request.From)));
+                Peers.Receive(message.Sender, frame);
+                break;
+            case LeaverRequest request:
+                message.Reply(PresenceCodec.Write(Table.LeaversAfter(request.After)));
+                break;
+            case CloseRequest request:
+                message.Reply(PresenceCodec.Write(new CloseReply(Closer.CloseHere(request.User))));
+                break;
+            default:
+                _telemetry.Unreadable(message.Sender);
+                break;
+        }
+
+        // This does nothing unless it is a call without a reply.
+        if (frame is not (LeaverRequest or CloseRequest))
+        {
+            message.Fail("It is no request of presence that this release knows.");
+        }
+    }
+}

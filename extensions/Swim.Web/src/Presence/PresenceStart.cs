@@ -1,0 +1,73 @@
+using Swim.Host;
+
+namespace Swim.Web.Presence;
+
+/// <summary>R28.6: a new instance copies the others' entries and then their leavers, and only then answers the application.</summary>
+/// <param name="effects">The effects of the extension.</param>
+/// <param name="table">Has the entries of all instances.</param>
+/// <param name="peers">Has the copies.</param>
+internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable table, PresencePeers peers)
+{
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+
+    // An instance that has just crashed never sends its entries, and the leavers must still have time.
+    private static readonly TimeSpan MaxWaitForCopies = TimeSpan.FromSeconds(3);
+
+    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long? _beganAt;
+    private int? _unanswered;
+
+    /// <summary>Any thread may await it.</summary>
+    public Task Ready => _ready.Task;
+
+    public void Advance()
+    {
+        if (Ready.IsCompleted)
+        {
+            return;
+        }
+
+        _beganAt ??= effects.Now.Ticks;
+        var waited = TimeSpan.FromTicks(effects.Now.Ticks - _beganAt.Value);
+        var hasCopies =
+            effects.View.Phase == MemberPhase.Joined && effects.Topic.IsReady && peers.Incomplete == 0;
+
+        if (_unanswered is null && (hasCopies || (waited >= MaxWaitForCopies && !effects.View.IsJoining)))
+        {
+            _unanswered = peers.Identities.Count;
+
+            foreach (var peer in peers.Identities)
+            {
+                AskForLeavers(peer, default);
+            }
+        }
+
+        if ((_unanswered == 0 && hasCopies) || waited >= MaxWait)
+        {
+            End();
+        }
+    }
+
+    public void End() => _ready.TrySetResult();
+
+    private void AskForLeavers(NodeIdentity peer, LeaverPlace after) =>
+        effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxWait, end => Take(peer, end));
+
+    /// <summary>A late page is ignored, because it could bring back a user whose leave the application has seen.</summary>
+    private void Take(NodeIdentity peer, CallEnd end)
+    {
+        if (!Ready.IsCompleted && PresenceCodec.Read(end.Reply ?? default) is LeaverPage page)
+        {
+            Array.ForEach(page.Leavers, table.Inherit);
+
+            if (page.Leavers.Length == PresenceLimits.FrameItems)
+            {
+                AskForLeavers(peer, page.Last);
+                return;
+            }
+        }
+
+        _unanswered--;
+        Advance();
+    }
+}

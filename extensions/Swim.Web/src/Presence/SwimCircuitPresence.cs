@@ -1,0 +1,99 @@
+using Microsoft.AspNetCore.Components.Server.Circuits;
+using Swim.Web.Presence;
+
+namespace Swim.Web;
+
+/// <summary>
+/// The presence of a circuit of Blazor Server, which a component injects to set its data and its groups. The circuit keeps both when its
+/// browser reconnects.
+/// </summary>
+/// <remarks>It has no effect during prerendering, outside of a circuit, or for an anonymous user.</remarks>
+public sealed class SwimCircuitPresence : ISwimPresenceConnection
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, string?> _groups = new(StringComparer.Ordinal);
+    private ISwimPresenceConnection? _connection;
+    private string? _data;
+
+    internal SwimCircuitPresence() { }
+
+    /// <inheritdoc/>
+    public void SetData(string? data)
+    {
+        PresenceLimits.RequireData(data);
+        using var scope = _lock.EnterScope();
+        _connection?.SetData(data);
+        _data = data;
+    }
+
+    /// <inheritdoc/>
+    public void Join(string group, string? data = null)
+    {
+        PresenceLimits.RequireName(group);
+        PresenceLimits.RequireData(data);
+        using var scope = _lock.EnterScope();
+
+        if (!_groups.ContainsKey(group))
+        {
+            PresenceLimits.RequireRoomForGroup(_groups.Count);
+        }
+
+        _connection?.Join(group, data);
+        _groups[group] = data;
+    }
+
+    /// <inheritdoc/>
+    public void Leave(string group)
+    {
+        PresenceLimits.RequireName(group);
+        using var scope = _lock.EnterScope();
+        _connection?.Leave(group);
+        _groups.Remove(group);
+    }
+
+    /// <summary>The previous connection gives up the groups, because it may stay open until its timeout, and would miss a later leave.</summary>
+    private void MoveTo(ISwimPresenceConnection? connection)
+    {
+        using var scope = _lock.EnterScope();
+        _connection?.SetData(null);
+
+        foreach (var group in _groups.Keys)
+        {
+            _connection?.Leave(group);
+        }
+
+        _connection = connection;
+        connection?.SetData(_data);
+
+        foreach (var (group, data) in _groups)
+        {
+            connection?.Join(group, data);
+        }
+    }
+
+    /// <summary>Follows the connections of a circuit.</summary>
+    internal sealed class Handler(SwimCircuitPresence circuitPresence, ClusterPresence presence)
+        : CircuitHandler
+    {
+        public override Task OnConnectionUpAsync(Circuit circuit, CancellationToken cancellationToken)
+        {
+            try
+            {
+                circuitPresence.MoveTo(PresenceHubFilter.CurrentOfBlazor);
+            }
+            catch (InvalidOperationException exception)
+            {
+                // An exception would end the circuit.
+                presence.Telemetry.NotTracked(exception.Message);
+            }
+
+            return Task.CompletedTask;
+        }
+
+        public override Task OnCircuitClosedAsync(Circuit circuit, CancellationToken cancellationToken)
+        {
+            circuitPresence.MoveTo(null);
+            return Task.CompletedTask;
+        }
+    }
+}
