@@ -4,6 +4,7 @@ using BenchmarkDotNet.Running;
 using Swim.Benchmarks.Caches;
 using Swim.Benchmarks.Forwarding;
 using Swim.Benchmarks.Messages;
+using Swim.Benchmarks.Presence;
 using Swim.Benchmarks.SignalR;
 using Swim.Host;
 
@@ -48,6 +49,14 @@ internal sealed class Modes(string[] args)
                     IsJson,
                     null
                 )
+            ),
+            PresenceMode.Name
+                when Number("--connections", 100_000) is >= 3 and <= 700_000 and var connections
+                    && Number("--sockets", 1500) is >= 0 and var sockets => PresenceMode.RunAsync(
+                args,
+                connections,
+                sockets,
+                IsJson
             ),
             "signalr" => SignalRMode.RunAsync(args[1..]),
             _ => null,

@@ -18,6 +18,8 @@ const string Usage = """
     jobs [--jobs N] [--seconds N] [--json]            three members with idle jobs, a row for each 20 s; it counts all
                                                       traffic on the loopback interface
     forwarding [--rounds N] [--json]                  requests and WebSockets through another instance, beside YARP alone
+    presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
+                                                      and a kill; it counts all traffic on the loopback interface
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
