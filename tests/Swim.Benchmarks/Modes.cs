@@ -4,7 +4,9 @@ using BenchmarkDotNet.Running;
 using Swim.Benchmarks.Caches;
 using Swim.Benchmarks.Forwarding;
 using Swim.Benchmarks.Messages;
+using Swim.Benchmarks.Peers;
 using Swim.Benchmarks.Presence;
+using Swim.Benchmarks.Schedulers;
 using Swim.Benchmarks.SignalR;
 using Swim.Host;
 
@@ -38,7 +40,8 @@ internal sealed class Modes(string[] args)
             Instructions.Mode => Run(() =>
                 Instructions.StepThrough(int.Parse(args[1], CultureInfo.InvariantCulture))
             ),
-            "jobs" => Jobs(),
+            "jobs" when args.Contains("--jobs") => Jobs(),
+            SchedulersMode.Name => SchedulersMode.RunAsync(args[1..]),
             "load" when Number("--members", 1_000_000) is >= 1 and <= 10_000_000 and var members => Run(() =>
                 LoadMode.Run(members, IsJson)
             ),
@@ -58,6 +61,7 @@ internal sealed class Modes(string[] args)
                 sockets,
                 IsJson
             ),
+            "peers" => PeersMode.RunAsync(IsJson),
             "signalr" => SignalRMode.RunAsync(args[1..]),
             _ => null,
         };

@@ -1,6 +1,7 @@
 using Swim.Benchmarks;
 using Swim.Benchmarks.Caches;
 using Swim.Benchmarks.Messages;
+using Swim.Benchmarks.Schedulers;
 using Swim.Benchmarks.SignalR;
 
 const string Usage = """
@@ -15,11 +16,12 @@ const string Usage = """
                                                       runtime that is told to keep little garbage
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
                                                       processor time and memory of `swim agent` in a cluster; Linux only
-    jobs [--jobs N] [--seconds N] [--json]            three members with idle jobs, a row for each 20 s; it counts all
+    jobs --jobs N [--seconds N] [--json]              three members with idle jobs, a row for each 20 s; it counts all
                                                       traffic on the loopback interface
     forwarding [--rounds N] [--json]                  requests and WebSockets through another instance, beside YARP alone
     presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
                                                       and a kill; it counts all traffic on the loopback interface
+    peers [--json]                                    membership beside Akka.Cluster and Orleans; it needs Redis; six minutes
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
@@ -29,6 +31,6 @@ if (Modes.Start(args) is { } run)
 }
 
 await Console.Error.WriteLineAsync(
-    $"Type one of these; works are {string.Join(", ", Catalog.Works.Keys)}:\n{Usage}\n{MessagesOptions.Usage}\n{CachesOptions.Usage}\n{SignalRMode.Usage}"
+    $"Type one of these; works are {string.Join(", ", Catalog.Works.Keys)}:\n{Usage}\n{SchedulersOptions.Usage}\n{MessagesOptions.Usage}\n{CachesOptions.Usage}\n{SignalRMode.Usage}"
 );
 return 2;

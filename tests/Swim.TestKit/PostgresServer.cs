@@ -21,9 +21,11 @@ public sealed class PostgresServer : IAsyncDisposable
         $"swim-postgres-{Guid.NewGuid():N}"
     );
     private readonly bool _hasSocketFile;
+    private readonly bool _countsStatements;
     private int _port;
 
-    private PostgresServer(bool hasSocketFile) => _hasSocketFile = hasSocketFile;
+    private PostgresServer(bool hasSocketFile, bool countsStatements) =>
+        (_hasSocketFile, _countsStatements) = (hasSocketFile, countsStatements);
 
     public static bool IsInstalled => Programs is not null;
 
@@ -36,9 +38,13 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>Completes when the server accepts connections.</summary>
     /// <param name="hasSocketFile">Also listens on a Unix socket, which needs a short temporary folder without a blank.</param>
-    public static async Task<PostgresServer> StartAsync(bool hasSocketFile = false)
+    /// <param name="countsStatements">Loads the library of the extension <c>pg_stat_statements</c>.</param>
+    public static async Task<PostgresServer> StartAsync(
+        bool hasSocketFile = false,
+        bool countsStatements = false
+    )
     {
-        var server = new PostgresServer(hasSocketFile);
+        var server = new PostgresServer(hasSocketFile, countsStatements);
         var failure = await server.RunAsync(
             "initdb",
             "--auth=trust",
@@ -85,7 +91,8 @@ public sealed class PostgresServer : IAsyncDisposable
         var log = Path.Combine(_data, "server.log");
         var sockets = _hasSocketFile ? _data : "";
         var settings =
-            $"-p {_port} -c listen_addresses=127.0.0.1 -c unix_socket_directories={sockets} -c fsync=off";
+            $"-p {_port} -c listen_addresses=127.0.0.1 -c unix_socket_directories={sockets} -c fsync=off"
+            + (_countsStatements ? " -c shared_preload_libraries=pg_stat_statements" : "");
         var failure = await RunAsync("pg_ctl", "start", "--wait", "--log", log, "--options", settings);
         return failure is not null && File.Exists(log) ? await File.ReadAllTextAsync(log) : failure;
     }
