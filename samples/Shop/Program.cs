@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Shop;
 
 var builder = WebApplication.CreateBuilder(args);
@@ -26,11 +27,17 @@ swim.AddClusterJob<DealJob>(job => job.Schedule = "5s");
 // The proxy finds the instances by this name.
 swim.AnnounceService("shop");
 
+builder.Services.AddHealthChecks().AddSwim();
+
 var app = builder.Build();
 app.UseStaticFiles();
 app.MapRazorPages();
 app.MapHub<ChatHub>("/chat").RequireAuthorization();
 app.MapSwim("/swim");
+
+// Kubernetes sends requests to an instance that has joined, and restarts one that does not answer at all.
+app.MapHealthChecks("/ready", new() { ResultStatusCodes = { [HealthStatus.Degraded] = 503 } });
+app.MapHealthChecks("/alive", new() { Predicate = _ => false });
 
 // Windows has no SIGTERM, so ShopCluster stops an instance by closing its standard input.
 if (app.Configuration.GetValue<bool>("StopAtEndOfInput"))

@@ -35,6 +35,30 @@ public sealed class DeploymentTests
         );
     }
 
+    /// <summary>Only <c>.ci/kubernetes</c> runs that manifest, so this test notices a renamed field or setting sooner.</summary>
+    [Fact]
+    public void The_web_application_has_known_settings_and_its_headless_service_as_the_seed()
+    {
+        var manifests = KubernetesYaml.LoadAllFromString(
+            RepositoryFiles.Read("deploy/web-app.yaml"),
+            strict: true
+        );
+        var pod = Assert.Single(manifests.OfType<V1Deployment>()).Spec.Template;
+        var headless = Assert.Single(
+            manifests.OfType<V1Service>(),
+            service => service.Spec.ClusterIP == "None"
+        );
+        var settings = pod.Spec.Containers.Single().Env.Where(variable => variable.Name != "POD_IP").ToList();
+
+        Assert.True(headless.Spec.PublishNotReadyAddresses);
+        Assert.Equal(pod.Metadata.Labels, headless.Spec.Selector);
+        Assert.Contains(settings, setting => setting.Value == $"{headless.Metadata.Name}:7946");
+        Assert.All(
+            settings,
+            setting => Assert.NotNull(typeof(SwimOptions).GetProperty(setting.Name.Split("__")[1]))
+        );
+    }
+
     [Fact]
     public void The_pods_start_from_a_local_image_in_a_restricted_namespace()
     {
