@@ -53,6 +53,8 @@ items:
         href: docs/signalr.md
       - name: Who is online
         href: docs/presence.md
+      - name: Rate limits
+        href: docs/rate-limits.md
       - name: Calling a service by name
         href: docs/discovery.md
       - name: Readiness
@@ -210,6 +212,8 @@ items:
         href: spec/signalr.md
       - name: Presence
         href: spec/presence.md
+      - name: Rate limits
+        href: spec/rate-limits.md
       - name: Recording format
         href: spec/recording-format.md
       - name: Conformance kit

@@ -29,9 +29,14 @@ swim.AnnounceService("shop");
 
 builder.Services.AddHealthChecks().AddSwim();
 
+// All instances together allow five logins a minute from one address.
+swim.AddClusterRateLimits();
+builder.Services.AddRateLimiter(limits => limits.AddPolicy<string, LoginLimit>(nameof(LoginLimit)));
+
 var app = builder.Build();
 app.UseStaticFiles();
-app.MapRazorPages();
+app.UseRateLimiter();
+app.MapRazorPages().RequireRateLimiting(nameof(LoginLimit));
 app.MapHub<ChatHub>("/chat").RequireAuthorization();
 app.MapSwim("/swim");
 

@@ -43,6 +43,9 @@ public sealed class ShopTests(Chromium browser) : IClassFixture<Chromium>
         await AssertChatCrossesInstancesAsync(ann, bob, last, "I will take them.");
         Assert.Empty(browser.Faults);
 
+        // The two logins may be in the same minute.
+        Assert.InRange(await bob.CountAllowedLoginsAsync(attempts: 12), 3, 8);
+
         await browser.ClosePagesAsync();
         await cluster.TypeAsync("quit");
         await cluster.EndsAsync();

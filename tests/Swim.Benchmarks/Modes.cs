@@ -3,6 +3,7 @@ using System.Net;
 using BenchmarkDotNet.Running;
 using Swim.Benchmarks.Caches;
 using Swim.Benchmarks.Forwarding;
+using Swim.Benchmarks.Limits;
 using Swim.Benchmarks.Messages;
 using Swim.Benchmarks.Peers;
 using Swim.Benchmarks.Presence;
@@ -42,6 +43,7 @@ internal sealed class Modes(string[] args)
             ),
             "jobs" when args.Contains("--jobs") => Jobs(),
             SchedulersMode.Name => SchedulersMode.RunAsync(args[1..]),
+            LimitsMode.Name => Limits(),
             "load" when Number("--members", 1_000_000) is >= 1 and <= 10_000_000 and var members => Run(() =>
                 LoadMode.Run(members, IsJson)
             ),
@@ -128,6 +130,12 @@ internal sealed class Modes(string[] args)
         Number("--jobs", 1000) is >= 1 and <= 15_000 and var jobs
         && Number("--seconds", 60) is >= 30 and var seconds
             ? JobsMode.RunAsync(jobs, TimeSpan.FromSeconds(seconds), IsJson)
+            : null;
+
+    private Task<int>? Limits() =>
+        Number("--rounds", 5) is >= 1 and <= 100 and var rounds
+        && Number("--limit", 50_000) is >= 1 and var limit
+            ? LimitsMode.RunAsync(args, rounds, limit, IsJson)
             : null;
 
     private string? Text(string option) =>

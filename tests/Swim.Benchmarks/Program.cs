@@ -22,6 +22,8 @@ const string Usage = """
     presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
                                                       and a kill; it counts all traffic on the loopback interface
     peers [--json]                                    membership beside Akka.Cluster and Orleans; it needs Redis; six minutes
+    limits [--rounds N] [--limit N] [--json]          rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit
+                                                      is that of the one hot key
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 

@@ -29,6 +29,8 @@ public sealed class LimitTests
     [InlineData("cache removals before the host", "RemovalSender", "MaxHeld")]
     [InlineData("recent cache removals", "RemovalJournal", "MaxBytes")]
     [InlineData("SignalR messages before", "HubSender", "MaxHeldBackBytes")]
+    [InlineData("names of rate limits", "RateLimitExtension", "MaxLimits")]
+    [InlineData("limits that an instance counts", "OwnedCounts", "MaxTables")]
     [InlineData("one member's report", "ServedPage", "MaxReportBytes")]
     public void The_page_of_limits_has_the_value_of_the_code(string row, string type, string constant)
     {

@@ -22,6 +22,7 @@ public sealed class ReferenceTableTests
         ("docs/key-ring.md", "id", "`Swim.Web`"),
         ("docs/presence.md", "id", "`Swim.Web`"),
         ("docs/signalr-telemetry.md", "id", "`Swim.Web`"),
+        ("docs/rate-limits.md", "id", "`Swim.Web`"),
         ("docs/forwarding-reference.md", "id", "`Swim.Yarp`"),
         ("docs/logs.md", "package", ""),
     ];
@@ -44,6 +45,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/database-seeds.md", "option", typeof(DatabaseSeedOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     [InlineData("docs/presence.md", "option", typeof(Web.SwimPresenceOptions))]
+    [InlineData("docs/rate-limits.md", "option", typeof(Web.SwimRateLimitOptions))]
     [InlineData("docs/signalr.md", "option", typeof(Web.SwimSignalROptions))]
     [InlineData("docs/workers.md", "option", typeof(SwimKeyedWorkerOptions))]
     public void A_table_names_every_member_of_its_type(string page, string column, Type type) =>
@@ -127,6 +129,7 @@ public sealed class ReferenceTableTests
     [InlineData("docs/database-seeds.md", "option", typeof(DatabaseSeedOptions))]
     [InlineData("docs/caching.md", "option", typeof(Caching.ClusterCacheOptions))]
     [InlineData("docs/presence.md", "option", typeof(Web.SwimPresenceOptions))]
+    [InlineData("docs/rate-limits.md", "option", typeof(Web.SwimRateLimitOptions))]
     [InlineData("docs/signalr.md", "option", typeof(Web.SwimSignalROptions))]
     [InlineData("docs/workers.md", "option", typeof(SwimKeyedWorkerOptions))]
     public void A_table_has_the_defaults_of_its_options(string page, string column, Type type) =>
@@ -183,6 +186,7 @@ public sealed class ReferenceTableTests
     private static string Typed(object value) =>
         value switch
         {
+            TimeSpan { TotalSeconds: > 0 and < 1 } time => $"{Shown(time.TotalMilliseconds)}ms",
             TimeSpan { Seconds: 0 } time => $"{Shown(time.TotalMinutes)}m",
             TimeSpan time => $"{Shown(time.TotalSeconds)}s",
             TimeZoneInfo zone => zone.Id,

@@ -178,6 +178,7 @@ public sealed class RoomTests
         {
             ["DataProtection"] = [],
             ["Presence"] = [],
+            ["RateLimiting"] = [],
             ["SignalR"] = [],
         },
         ["Swim.Yarp"] = new() { ["."] = [] },

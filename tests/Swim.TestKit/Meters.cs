@@ -69,7 +69,7 @@ public sealed class Meters : IDisposable
     private static string KindOf(Instrument instrument) =>
         instrument switch
         {
-            Counter<long> => "counter",
+            Counter<long> or ObservableCounter<long> => "counter",
             Histogram<double> => "histogram",
             ObservableGauge<int> => "gauge",
             ObservableUpDownCounter<int> => "up-down counter",

@@ -24,6 +24,7 @@ internal sealed class MemberPages
         "workers",
         "caches",
         "presence",
+        "limits",
         "witness",
         "services",
         "ownership",

@@ -51,6 +51,7 @@ internal sealed class ArrivalFilter(
         context.Connection.RemoteIpAddress = hop.Client?.Address;
         context.Connection.RemotePort = hop.Client?.Port ?? 0;
         context.Features.Set(hop);
+        CountedHeader.Read(context, hop, signer);
         _affinity?.Accept(context);
         return next(context);
     }

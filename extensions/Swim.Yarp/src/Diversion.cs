@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Swim.Host;
 
 namespace Swim.Yarp;
 
@@ -29,6 +30,7 @@ internal sealed class Diversion
     {
         var diversion = new Diversion(context);
         context.Features.Set(diversion);
+        context.Features.Set(new CountedLimits());
         diversion._gate.Install();
         diversion.Request.Body?.Install();
         return diversion;

@@ -70,6 +70,7 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
 
         _hop = Hop.Sign(ticket, proxyRequest.Method.Method, request.Arrived);
         proxyRequest.Headers.TryAddWithoutValidation(Hop.HeaderName, $"{_hop}");
+        CountedHeader.Write(proxyRequest, httpContext, _hop, ticket.Signer);
         proxyRequest.Headers.Remove(HeaderNames.Expect);
 
         if (request is { IsWebSocket: false, Body.IsStreamed: true })

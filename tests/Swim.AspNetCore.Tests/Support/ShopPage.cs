@@ -46,6 +46,15 @@ internal sealed record ShopPage(IPage Page, string Name)
         return response.Status;
     }
 
+    /// <summary>Posts to the login form, and returns how often the rate limit has let that pass.</summary>
+    public async Task<int> CountAllowedLoginsAsync(int attempts)
+    {
+        var posts = Enumerable
+            .Range(0, attempts)
+            .Select(_ => Page.APIRequest.PostAsync($"{Page.Url}?handler=LogIn"));
+        return (await Task.WhenAll(posts)).Count(response => response.Status != 429);
+    }
+
     /// <summary>Waits until the chat is connected to one of these instances, and returns that one.</summary>
     public Task<string> WaitForConnectionAsync(string[] instances) =>
         WaitForInstanceAsync("#connection", instances);

@@ -36,5 +36,5 @@ internal sealed class Report(bool isJson)
     }
 
     private static string Cell(JsonProperty field, string text) =>
-        (text == "" ? "-" : text).PadLeft(Math.Max(field.Name.Length, 7) + 2);
+        " " + (text == "" ? "-" : text).PadLeft(Math.Max(field.Name.Length, 9) + 1);
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Swim.Caching;
 using Swim.ServiceDiscovery;
 using Swim.Web.Presence;
+using Swim.Web.RateLimiting;
 using Swim.Web.SignalR;
 using Table = System.Collections.Generic.Dictionary<
     string,
@@ -82,6 +83,8 @@ public sealed class ParserFuzzTests
             ValidInputs.PresenceFrames,
             bytes => PresenceCodec.Read(bytes) is { } read ? PresenceCodec.Write(read) : null
         ),
+        ["request for permits"] = (ValidLimits.Messages, bytes => LimitCodec.Read(bytes)),
+        ["answers about permits"] = ([ValidLimits.Answers], bytes => LimitCodec.ReadAnswers(bytes)),
         ["hub frame"] = (
             ValidInputs.HubFrames,
             bytes => HubFrameCodec.Read(bytes) is { } read ? HubFrameCodec.Write(read) : null

@@ -1,0 +1,216 @@
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>
+/// R27.3: moves counts between instances, so that a key has one count while instances join and leave.
+/// <para>
+/// Each instance tells the others its role, and repeats that until they confirm it. An instance that learns of a new role first gives up the
+/// counts that are no longer its own, and confirms the role behind them on the same channel. So a new owner that has all confirmations also has
+/// all its counts, and only then does it begin to count.
+/// </para>
+/// </summary>
+/// <param name="effects">The driver.</param>
+/// <param name="roster">The instances.</param>
+/// <param name="counts">The counts of this one.</param>
+/// <param name="moved">Is called when keys have another owner.</param>
+internal sealed class CountHandover(
+    IExtensionEffects effects,
+    OwnerRoster roster,
+    OwnedCounts counts,
+    Action moved
+)
+{
+    /// <summary>How long an instance waits for a confirmation or for counts.</summary>
+    public const long Patience = 2 * TimeSpan.TicksPerSecond;
+
+    private const long RepeatTime = 250 * TimeSpan.TicksPerMillisecond;
+
+    private readonly HashSet<LimitPeer> _untold = [];
+    private long? _joinedAt;
+    private bool _isEnding;
+    private bool _areRolesNew;
+    private bool _hasForeignCounts;
+
+    /// <summary>Whether another instance may still ask this one, although it is no owner.</summary>
+    public bool IsStillAsked =>
+        Self.Role == LimitRole.Guest && roster.Peers.Values.Any(peer => peer.Seen == LimitRole.Owner);
+
+    /// <summary>Whether <see cref="Advance"/> has nothing to wait for.</summary>
+    public bool IsSettled =>
+        !_hasForeignCounts
+        && roster.Peers.Values.All(peer => peer.Seen == Self.Role && peer.AwaitedUntil == 0);
+
+    private LimitPeer Self => roster.Self;
+
+    private long Now => effects.Now.Ticks;
+
+    /// <summary>Follows the members that have rate limiters.</summary>
+    public void ReadMembers()
+    {
+        if (effects.View.Snapshot is not { } snapshot)
+        {
+            return;
+        }
+
+        // To the others a renewed identity is a new instance, so it introduces itself again.
+        if (snapshot.Identity != Self.Identity)
+        {
+            counts.Release(Self.Id);
+            roster.Self = new(snapshot.Identity) { Role = LimitRole.Guest };
+            roster.Peers.Clear();
+            _joinedAt = null;
+            _areRolesNew = true;
+        }
+
+        var present = effects.Topic.Receivers.Where(IsActive).ToHashSet();
+
+        foreach (var gone in roster.Peers.Keys.Except(present).ToList())
+        {
+            _areRolesNew |= roster.Peers.Remove(gone);
+        }
+
+        foreach (var added in present.Except(roster.Peers.Keys).ToList())
+        {
+            _areRolesNew |= roster.Peers.TryAdd(added, new(added));
+        }
+
+        bool IsActive(NodeIdentity member) =>
+            effects.Member.StateOf(member) is { Standing: Standing.Active, HasEnded: false };
+    }
+
+    /// <summary>Counts permits that another instance has reported or handed over.</summary>
+    public void Add(IEnumerable<PermitUse> usages)
+    {
+        foreach (var usage in usages)
+        {
+            counts.Add(usage, Now);
+            _hasForeignCounts |= roster.OwnerOf(usage.Key) != Self;
+        }
+    }
+
+    public void Receive(NodeIdentity sender, Handover handover)
+    {
+        Add(handover.Counts);
+
+        if (!roster.Peers.ContainsKey(sender))
+        {
+            ReadMembers();
+        }
+
+        // A sender that gossip has not brought yet repeats its role.
+        if (roster.Peers.TryGetValue(sender, out var peer))
+        {
+            if (handover is { IsLast: true, IsUnconfirmed: true })
+            {
+                _untold.Add(peer);
+            }
+
+            _areRolesNew |= peer.Role != handover.Own;
+            peer.Role = handover.Own;
+
+            if (!handover.IsLast)
+            {
+                peer.AwaitedUntil = Now + Patience;
+            }
+            else
+            {
+                peer.Seen = handover.Seen;
+                peer.AwaitedUntil = peer.Seen == Self.Role ? 0 : peer.AwaitedUntil;
+            }
+        }
+
+        Advance();
+    }
+
+    public void End()
+    {
+        _isEnding = true;
+        Advance();
+    }
+
+    /// <summary>Takes the role that is due, gives up the counts of other owners, and tells the instances that lack something.</summary>
+    public void Advance()
+    {
+        ChooseRole();
+        var hasMoved = _areRolesNew && roster.Assign();
+        _areRolesNew = false;
+        Dictionary<LimitPeer, List<PermitUse>> given = [];
+
+        if (hasMoved || _hasForeignCounts)
+        {
+            given = counts.GiveUp(
+                key => roster.OwnerOf(key) is var owner && owner != Self ? owner : null,
+                Now
+            );
+            _hasForeignCounts = false;
+        }
+
+        foreach (var peer in roster.Peers.Values)
+        {
+            var isUnconfirmed = peer.Seen != Self.Role && !(Now < peer.ToldAt + RepeatTime);
+
+            if (given.TryGetValue(peer, out var usages) || isUnconfirmed || _untold.Contains(peer))
+            {
+                Tell(peer, usages ?? []);
+            }
+
+            if (peer.AwaitedUntil <= Now)
+            {
+                peer.AwaitedUntil = 0;
+            }
+        }
+
+        _untold.Clear();
+        roster.IsCounting =
+            Self.Role == LimitRole.Owner && roster.Peers.Values.All(peer => peer.AwaitedUntil == 0);
+
+        if (hasMoved)
+        {
+            moved();
+        }
+    }
+
+    private void ChooseRole()
+    {
+        _joinedAt = effects.View.Phase == MemberPhase.Joined && !_isEnding ? _joinedAt ?? Now : null;
+
+        // An instance that does not know a new owner yet could not ask it, so all must have confirmed the guest first.
+        var isKnown =
+            Self.Role == LimitRole.Owner || roster.Peers.Values.All(peer => peer.Seen == LimitRole.Guest);
+        var role =
+            _joinedAt is { } since && (isKnown || Now >= since + Patience)
+                ? LimitRole.Owner
+                : LimitRole.Guest;
+
+        if (role == Self.Role)
+        {
+            return;
+        }
+
+        Self.Role = role;
+        _areRolesNew = true;
+
+        foreach (var peer in roster.Peers.Values)
+        {
+            _untold.Add(peer);
+            peer.AwaitedUntil = role == LimitRole.Owner && peer.Seen == LimitRole.Guest ? Now + Patience : 0;
+        }
+    }
+
+    private void Tell(LimitPeer peer, List<PermitUse> usages)
+    {
+        peer.ToldAt = Now;
+        var parts = usages.Chunk(LimitCodec.MaxItems).DefaultIfEmpty([]).ToList();
+
+        for (var i = 0; i < parts.Count; i++)
+        {
+            var part = new Handover(Self.Role, peer.Role, parts[i])
+            {
+                IsLast = i == parts.Count - 1,
+                IsUnconfirmed = peer.Seen != Self.Role,
+            };
+            effects.Send(peer.Identity, LimitCodec.Write(part));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+namespace Swim.Web.RateLimiting;
+
+/// <summary>What a <see cref="KeyTable{T}"/> keeps for a key.</summary>
+internal interface IKeyEntry
+{
+    LimitKey Key { get; }
+
+    /// <summary>What is lost with this entry. At zero it is removed, below one it may be evicted, and from one on it stays.</summary>
+    double WorthAt(long now);
+}
+
+/// <summary>
+/// R27.6: the keys of one limit. A hand moves round the entries. It removes those that have expired, and a full table evicts the one of least
+/// worth among the next few, so no step reads the whole table.
+/// </summary>
+internal sealed class KeyTable<T>(int capacity)
+    where T : class, IKeyEntry
+{
+    private const int Sample = 16;
+
+    private readonly Dictionary<UInt128, T> _byDigest = [];
+    private readonly List<T> _entries = [];
+    private int _hand;
+
+    public int Count => _entries.Count;
+
+    public IReadOnlyList<T> Entries => _entries;
+
+    public T? Find(LimitKey key) => _byDigest.GetValueOrDefault(key.Digest);
+
+    /// <summary>Adds the entry of a new key, whether there is room or not.</summary>
+    public void Add(T entry)
+    {
+        _byDigest.Add(entry.Key.Digest, entry);
+        _entries.Add(entry);
+    }
+
+    /// <summary>Makes room for one more entry, and returns the worth of what it has evicted for that. That is null if there is no room.</summary>
+    public double? MakeRoom(long now)
+    {
+        if (Count < capacity)
+        {
+            return 0;
+        }
+
+        var (least, place) = (1.0, -1);
+
+        for (var i = 0; i < Sample && least > 0; i++)
+        {
+            var next = Advance();
+
+            if (_entries[next].WorthAt(now) is var worth && worth < least)
+            {
+                (least, place) = (worth, next);
+            }
+        }
+
+        if (place < 0)
+        {
+            return null;
+        }
+
+        RemoveAt(place);
+        return least;
+    }
+
+    /// <summary>Looks at the next entries, and removes those that have expired.</summary>
+    public void Sweep(int entries, long now)
+    {
+        for (var left = Math.Min(entries, Count); left > 0; left--)
+        {
+            var next = Advance();
+
+            if (_entries[next].WorthAt(now) == 0)
+            {
+                RemoveAt(next);
+            }
+        }
+
+        if (Count == 0)
+        {
+            _byDigest.TrimExcess();
+            _entries.TrimExcess();
+        }
+    }
+
+    public void RemoveAll(Predicate<T> isRemoved)
+    {
+        for (var place = Count - 1; place >= 0; place--)
+        {
+            if (isRemoved(_entries[place]))
+            {
+                RemoveAt(place);
+            }
+        }
+    }
+
+    // It moves towards the first entry, so that the last one, which fills a gap, has been looked at already.
+    private int Advance() => _hand = (_hand > 0 && _hand <= Count ? _hand : Count) - 1;
+
+    private void RemoveAt(int place)
+    {
+        _byDigest.Remove(_entries[place].Key.Digest);
+        _entries[place] = _entries[^1];
+        _entries.RemoveAt(Count - 1);
+    }
+}

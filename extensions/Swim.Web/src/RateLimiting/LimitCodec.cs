@@ -1,0 +1,248 @@
+using System.Numerics;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>The bytes of the rate limiters' messages, as spec/rate-limits.md has them. Reading returns null for anything malformed.</summary>
+internal static class LimitCodec
+{
+    /// <summary>The most reports, takes or counts in one message.</summary>
+    public const int MaxItems = 1_024;
+
+    private const byte BatchKind = 1;
+    private const byte HandoverKind = 2;
+
+    private const int KeyAndRuleSize = 8 + 16 + 1 + 4 + 8 + 4 + 4;
+    private const int UsageSize = KeyAndRuleSize + 4 + 8 + 8;
+    private const int TakeSize = KeyAndRuleSize + 4 + 4 + 1;
+    private const int AnswerSize = 1 + 4 + 4 + 8;
+
+    private delegate T? ItemReader<T>(ref Fields fields)
+        where T : struct;
+
+    public static byte[] Write(PermitBatch batch)
+    {
+        var bytes = new byte[1 + 2 + (batch.Reports.Count * UsageSize) + 2 + (batch.Takes.Count * TakeSize)];
+        var fields = new Output(bytes);
+        fields.Put(BatchKind);
+        Put(ref fields, batch.Reports);
+        fields.Put((ushort)batch.Takes.Count);
+
+        foreach (var take in batch.Takes)
+        {
+            Put(ref fields, take.Key, take.Rule);
+            fields.Put(take.Permits);
+            fields.Put(take.Lot);
+            fields.Put(Convert.ToByte(take.WillRepeat));
+        }
+
+        return bytes;
+    }
+
+    public static byte[] Write(Handover handover)
+    {
+        var bytes = new byte[5 + 2 + (handover.Counts.Count * UsageSize)];
+        var fields = new Output(bytes);
+        fields.Put(HandoverKind);
+        fields.Put((byte)handover.Own);
+        fields.Put((byte)handover.Seen);
+        fields.Put(Convert.ToByte(handover.IsLast));
+        fields.Put(Convert.ToByte(handover.IsUnconfirmed));
+        Put(ref fields, handover.Counts);
+        return bytes;
+    }
+
+    public static byte[] Write(Answer[] answers)
+    {
+        var bytes = new byte[2 + (answers.Length * AnswerSize)];
+        var fields = new Output(bytes);
+        fields.Put((ushort)answers.Length);
+
+        foreach (var answer in answers)
+        {
+            fields.Put((byte)answer.Verdict);
+            fields.Put(answer.Lot);
+            fields.Put(answer.Remaining);
+            fields.Put(answer.Wait);
+        }
+
+        return bytes;
+    }
+
+    public static LimitMessage? Read(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Fields(bytes);
+        LimitMessage? message = fields.Next<byte>() switch
+        {
+            BatchKind => ReadBatch(ref fields),
+            HandoverKind => ReadHandover(ref fields),
+            _ => null,
+        };
+        return fields.IsWhole ? message : null;
+    }
+
+    public static Answer[]? ReadAnswers(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Fields(bytes);
+        var answers = ReadItems<Answer>(ref fields, AnswerSize, ReadAnswer);
+        return fields.IsWhole ? answers : null;
+    }
+
+    private static void Put(ref Output fields, IReadOnlyList<PermitUse> usages)
+    {
+        fields.Put((ushort)usages.Count);
+
+        foreach (var usage in usages)
+        {
+            Put(ref fields, usage.Key, usage.Rule);
+            fields.Put(usage.Permits);
+            fields.Put(usage.Age);
+            fields.Put(usage.Holder);
+        }
+    }
+
+    private static void Put(ref Output fields, LimitKey key, LimitRule rule)
+    {
+        fields.Put(key.Table);
+        fields.Put(key.Digest);
+        fields.Put((byte)rule.Kind);
+        fields.Put(rule.Limit);
+        fields.Put(rule.Period);
+        fields.Put(rule.Segments);
+        fields.Put(rule.Refill);
+    }
+
+    private static PermitBatch? ReadBatch(ref Fields fields) =>
+        ReadItems<PermitUse>(ref fields, UsageSize, ReadUsage) is { } reports
+        && ReadItems<Take>(ref fields, TakeSize, ReadTake) is { } takes
+            ? new PermitBatch(reports, takes)
+            : null;
+
+    private static Handover? ReadHandover(ref Fields fields)
+    {
+        var own = (LimitRole)fields.Next<byte>();
+        var seen = (LimitRole)fields.Next<byte>();
+        var isLast = fields.Next<byte>() != 0;
+        var isUnconfirmed = fields.Next<byte>() != 0;
+
+        return
+            own is LimitRole.Guest or LimitRole.Owner
+            && seen <= LimitRole.Owner
+            && ReadItems<PermitUse>(ref fields, UsageSize, ReadUsage) is { } counts
+            ? new Handover(own, seen, counts) { IsLast = isLast, IsUnconfirmed = isUnconfirmed }
+            : null;
+    }
+
+    private static T[]? ReadItems<T>(ref Fields fields, int size, ItemReader<T> read)
+        where T : struct
+    {
+        var count = fields.Next<ushort>();
+
+        if (count > MaxItems || count * size > fields.Length)
+        {
+            return null;
+        }
+
+        var items = new T[count];
+
+        for (var i = 0; i < count; i++)
+        {
+            if (read(ref fields) is not { } item)
+            {
+                return null;
+            }
+
+            items[i] = item;
+        }
+
+        return items;
+    }
+
+    private static PermitUse? ReadUsage(ref Fields fields)
+    {
+        var usage = new PermitUse(
+            ReadKey(ref fields),
+            ReadRule(ref fields),
+            fields.Next<int>(),
+            fields.Next<long>(),
+            fields.Next<ulong>()
+        );
+        return usage is { Rule.IsValid: true, Permits: >= 0, Age: >= 0 and <= LimitRule.MaxWindow }
+            ? usage
+            : null;
+    }
+
+    private static Take? ReadTake(ref Fields fields)
+    {
+        var take = new Take(
+            ReadKey(ref fields),
+            ReadRule(ref fields),
+            fields.Next<int>(),
+            fields.Next<int>(),
+            fields.Next<byte>() != 0
+        );
+        return take is { Rule.IsValid: true, Permits: >= 0, Lot: >= 0 } && take.Permits <= take.Rule.Limit
+            ? take
+            : null;
+    }
+
+    private static Answer? ReadAnswer(ref Fields fields)
+    {
+        var answer = new Answer(
+            (Verdict)fields.Next<byte>(),
+            fields.Next<int>(),
+            fields.Next<int>(),
+            fields.Next<long>()
+        );
+        return
+            answer is { Lot: >= 0, Remaining: >= 0, Wait: >= 0 and <= LimitRule.MaxWindow }
+            && answer.Verdict is >= Verdict.Granted and <= Verdict.NotOwner
+            ? answer
+            : null;
+    }
+
+    private static LimitKey ReadKey(ref Fields fields) => new(fields.Next<ulong>(), fields.Next<UInt128>());
+
+    private static LimitRule ReadRule(ref Fields fields) =>
+        new(
+            (LimitKind)fields.Next<byte>(),
+            fields.Next<int>(),
+            fields.Next<long>(),
+            fields.Next<int>(),
+            fields.Next<int>()
+        );
+
+    private ref struct Output(Span<byte> bytes)
+    {
+        private Span<byte> _rest = bytes;
+
+        public void Put<T>(T value)
+            where T : IBinaryInteger<T> => _rest = _rest[value.WriteBigEndian(_rest)..];
+    }
+
+    /// <summary>Reads numbers one after another. Beyond the end they are zero, and the message is not whole.</summary>
+    private ref struct Fields(ReadOnlySpan<byte> bytes)
+    {
+        private ReadOnlySpan<byte> _rest = bytes;
+        private bool _isCut;
+
+        public readonly int Length => _rest.Length;
+
+        public readonly bool IsWhole => !_isCut && _rest.IsEmpty;
+
+        public T Next<T>()
+            where T : IBinaryInteger<T>
+        {
+            var size = T.Zero.GetByteCount();
+
+            if (_rest.Length < size)
+            {
+                _isCut = true;
+                return T.Zero;
+            }
+
+            var value = T.ReadBigEndian(_rest[..size], isUnsigned: T.IsPositive(T.AllBitsSet));
+            _rest = _rest[size..];
+            return value;
+        }
+    }
+}

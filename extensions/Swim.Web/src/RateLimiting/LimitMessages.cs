@@ -1,0 +1,64 @@
+namespace Swim.Web.RateLimiting;
+
+/// <summary>A request for permits to the owner of their key.</summary>
+/// <param name="Key">The count.</param>
+/// <param name="Rule">Its rule.</param>
+/// <param name="Permits">They are granted together or not at all. Zero only asks whether a permit is free.</param>
+/// <param name="Lot">The permits that the instance would like to have beyond these, for its next requests.</param>
+/// <param name="WillRepeat">Whether a refused request waits in a queue, so that the owner should keep its place.</param>
+internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, int Lot, bool WillRepeat);
+
+/// <summary>Permits that are in use already, and that the owner of their key must count.</summary>
+/// <param name="Key">The count.</param>
+/// <param name="Rule">Its rule.</param>
+/// <param name="Permits">In a window or a bucket they add to the count. For concurrency they are all that the holder has.</param>
+/// <param name="Age">The ticks since they were taken, or since their holder has reported them.</param>
+/// <param name="Holder">The id of the instance that must release them; zero unless the rule limits concurrency.</param>
+internal readonly record struct PermitUse(LimitKey Key, LimitRule Rule, int Permits, long Age, ulong Holder);
+
+/// <summary>What an instance says to a <see cref="Take"/>.</summary>
+internal enum Verdict : byte
+{
+    Granted = 1,
+    Refused = 2,
+
+    /// <summary>It does not count that key, or not yet.</summary>
+    NotOwner = 3,
+}
+
+/// <param name="Verdict">Whether the permits were granted.</param>
+/// <param name="Lot">The permits that were granted beyond them.</param>
+/// <param name="Remaining">The permits that are still free.</param>
+/// <param name="Wait">For a grant, the ticks in which the lot may be used. For a refusal, those until a repetition can succeed.</param>
+internal readonly record struct Answer(Verdict Verdict, int Lot, int Remaining, long Wait);
+
+/// <summary>R27.3: whether an instance counts keys.</summary>
+internal enum LimitRole : byte
+{
+    /// <summary>It has not said yet.</summary>
+    Unknown = 0,
+
+    /// <summary>It only asks for permits, because it is joining or leaving.</summary>
+    Guest = 1,
+    Owner = 2,
+}
+
+/// <summary>A message between the rate limiters of two instances.</summary>
+internal abstract record LimitMessage;
+
+/// <summary>A call to an owner, which counts the reports first. Its reply has an answer for each take.</summary>
+internal sealed record PermitBatch(IReadOnlyList<PermitUse> Reports, IReadOnlyList<Take> Takes)
+    : LimitMessage;
+
+/// <summary>One part of what an instance tells another when a role has changed.</summary>
+/// <param name="Own">The role of the sender.</param>
+/// <param name="Seen">The role of the receiver, as far as the sender knows.</param>
+/// <param name="Counts">Counts that the sender has given up.</param>
+internal sealed record Handover(LimitRole Own, LimitRole Seen, IReadOnlyList<PermitUse> Counts) : LimitMessage
+{
+    /// <summary>Whether the sender has no further counts for the receiver.</summary>
+    public bool IsLast { get; init; }
+
+    /// <summary>Whether the sender waits for the receiver to confirm its role.</summary>
+    public bool IsUnconfirmed { get; init; }
+}

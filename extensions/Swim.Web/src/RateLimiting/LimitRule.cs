@@ -1,0 +1,75 @@
+namespace Swim.Web.RateLimiting;
+
+/// <summary>How the permits of a key come back.</summary>
+internal enum LimitKind : byte
+{
+    /// <summary>They come back when their segment leaves the window. A fixed window has one segment.</summary>
+    Window = 1,
+
+    /// <summary>Some come back in each period.</summary>
+    Bucket = 2,
+
+    /// <summary>They come back when their holder releases them.</summary>
+    Concurrency = 3,
+}
+
+/// <summary>The options of a limiter that its count needs. They travel with each request, so an owner needs no options of its own.</summary>
+/// <param name="Kind">How permits come back.</param>
+/// <param name="Limit">The most permits that may be in use.</param>
+/// <param name="Period">The ticks of a segment, or those between two refills of a bucket.</param>
+/// <param name="Segments">The number of periods in a window.</param>
+/// <param name="Refill">The permits that return to a bucket in each period.</param>
+internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period, int Segments, int Refill)
+{
+    public const int MaxSegments = 3_600;
+
+    /// <summary>No process lives longer, so a longer window acts like this one. The bound keeps sums of ticks from overflowing.</summary>
+    public const long MaxWindow = 3_650 * TimeSpan.TicksPerDay;
+
+    // The lots of all instances together are at most a 25th of what a period allows, which bounds the permits that expire unused.
+    private const int LotDivisor = 25;
+
+    public bool IsValid =>
+        Kind is >= LimitKind.Window and <= LimitKind.Concurrency
+        && Limit > 0
+        && Refill > 0
+        && Segments is > 0 and <= MaxSegments
+        && Period > 0
+        && Period <= MaxWindow / Segments;
+
+    public long Window => Period * Segments;
+
+    public static LimitRule OfWindow(int limit, TimeSpan window, int segments) =>
+        new(LimitKind.Window, limit, Math.Max(1, Math.Min(window.Ticks, MaxWindow) / segments), segments, 1);
+
+    public static LimitRule OfBucket(int limit, TimeSpan period, int refill) =>
+        new(LimitKind.Bucket, limit, Math.Min(period.Ticks, MaxWindow), 1, refill);
+
+    public static LimitRule OfConcurrency(int limit) => new(LimitKind.Concurrency, limit, 1, 1, 1);
+
+    /// <summary>R27.2: the most permits that one instance may take before it has requests for them.</summary>
+    public int MaxLot(int instances) =>
+        Kind switch
+        {
+            LimitKind.Window => Limit / Segments / LotDivisor / instances,
+            LimitKind.Bucket => Math.Min(Limit, Refill) / LotDivisor / instances,
+            _ => 0,
+        };
+
+    /// <summary>R27.4: what one instance allows by itself. It has room for at least one request of this size.</summary>
+    public LimitRule Share(int instances, int permits)
+    {
+        var share = this with { Limit = Math.Max(permits, PartOf(Limit)), Refill = PartOf(Refill) };
+
+        if (Kind != LimitKind.Bucket)
+        {
+            return share;
+        }
+
+        // The refill was rounded up, so the period grows by as much, and all shares together keep the rate.
+        var period = (Int128)Period * share.Refill * instances / Refill;
+        return share with { Period = (long)Int128.Min(period, MaxWindow) };
+
+        int PartOf(int whole) => ((whole - 1) / instances) + 1;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.Http;
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>What the decision of a limiter does to the HTTP request that it was made for.</summary>
+internal static class LimitedRequests
+{
+    /// <summary>Notes a grant for the case that the request is forwarded, and gives the response to a refusal its <c>Retry-After</c>.</summary>
+    public static void Note(HttpContext context, RateLimitLease lease, ulong key)
+    {
+        if (lease.IsAcquired)
+        {
+            context.Features.Get<CountedLimits>()?.Here.Add(key);
+        }
+        else if (!context.Response.HasStarted && lease.TryGetMetadata(MetadataName.RetryAfter, out var wait))
+        {
+            // The header is added last, because the application's OnRejected may set its own.
+            context.Response.OnStarting(() => AddRetryAfter(context.Response, wait));
+        }
+    }
+
+    private static Task AddRetryAfter(HttpResponse response, TimeSpan wait)
+    {
+        if (response.StatusCode >= StatusCodes.Status400BadRequest && response.Headers.RetryAfter.Count == 0)
+        {
+            response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        }
+
+        return Task.CompletedTask;
+    }
+}
+
+/// <summary>
+/// R27.8: stands in for the global limiter of the middleware. The middleware attempts the global limiter and then the endpoint's, and if the
+/// second needs a round trip, it acquires both again. The global one would count that request twice, so this lets no attempt through.
+/// </summary>
+internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext> global)
+    : PartitionedRateLimiter<HttpContext>
+{
+    public override RateLimiterStatistics? GetStatistics(HttpContext resource) =>
+        global.GetStatistics(resource);
+
+    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) =>
+        PermitLeases.Undecided;
+
+    protected override ValueTask<RateLimitLease> AcquireAsyncCore(
+        HttpContext resource,
+        int permitCount,
+        CancellationToken cancellationToken
+    ) => global.AcquireAsync(resource, permitCount, cancellationToken);
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            global.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    protected override async ValueTask DisposeAsyncCore()
+    {
+        await global.DisposeAsync().ConfigureAwait(false);
+        await base.DisposeAsyncCore().ConfigureAwait(false);
+    }
+}

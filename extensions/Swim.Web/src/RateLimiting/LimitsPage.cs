@@ -1,0 +1,147 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>One limit at one instance, since that started.</summary>
+internal sealed record LimitReport(
+    string Name,
+    string Rule,
+    long Granted,
+    long Refused,
+    long Shared,
+    int Keys,
+    long Forgotten
+)
+{
+    /// <summary>Whether counts were forgotten in the last minute.</summary>
+    public bool IsFull { get; init; }
+}
+
+/// <param name="Limits">The limits that have had requests at an instance.</param>
+/// <param name="SilentOwners">The number of instances that do not answer it.</param>
+internal sealed record LimitsReport(LimitReport[] Limits, int SilentOwners);
+
+[JsonSerializable(typeof(LimitsReport))]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+internal sealed partial class LimitJson : JsonSerializerContext;
+
+/// <summary>The dashboard page of rate limits. It shows no keys, because the instances have only their hashes.</summary>
+internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
+{
+    public const string PageName = "limits";
+
+    private static readonly PageColumn Limit = new("name", "Limit");
+
+    private static readonly PageColumn[] Counts =
+    [
+        new("granted", "Granted", PageColumnKind.Number),
+        new("refused", "Refused", PageColumnKind.Number),
+        new("shared", "Decided by share", PageColumnKind.Number),
+        new("keys", "Keys", PageColumnKind.Number),
+        new("forgotten", "Forgotten keys", PageColumnKind.Number),
+    ];
+
+    public string Name => PageName;
+
+    public static string TextOf(LimitRule rule) =>
+        rule switch
+        {
+            { Kind: LimitKind.Window, Segments: 1 } => $"{rule.Limit} in {Duration(rule.Window)}",
+            { Kind: LimitKind.Window } => $"{rule.Limit} in {Duration(rule.Window)}, sliding",
+            { Kind: LimitKind.Bucket } =>
+                $"{rule.Refill} in {Duration(rule.Period)}, up to {rule.Limit} at once",
+            { Kind: LimitKind.Concurrency } => $"{rule.Limit} at a time",
+            _ => "",
+        };
+
+    public JsonNode? Report() => JsonSerializer.SerializeToNode(report(), LimitJson.Default.LimitsReport);
+
+    public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)
+    {
+        var reports = (
+            from one in request.Reports.OrderBy(one => one.Member, PageOrder.OfMembers)
+            let own = one.Read(LimitJson.Default.LimitsReport)
+            where own?.Limits.Contains(null) == false
+            select (one.Member, Report: own)
+        ).ToList();
+        var limits = reports
+            .SelectMany(one => one.Report.Limits.Select(limit => (one.Member, Limit: limit)))
+            .OrderBy(one => one.Limit.Name, StringComparer.Ordinal)
+            .ToList();
+        var byName = limits.Select(one => one.Limit).GroupBy(limit => limit.Name).ToList();
+        PageTable[] tables =
+        [
+            new(
+                "limits",
+                "Rate limits",
+                [Limit, new("rule", "Latest rule"), .. Counts],
+                byName.ConvertAll(TotalRow)
+            )
+            {
+                EmptyText = "No rate limit has had a request yet.",
+            },
+            new(
+                "members",
+                "Rate limits by member",
+                [Limit, new("member", "Member", PageColumnKind.Member), .. Counts],
+                limits.ConvertAll(one => MemberRow(one.Member, one.Limit))
+            ),
+        ];
+        var silent = reports
+            .Where(one => one.Report.SilentOwners > 0)
+            .Select(one =>
+                $"{one.Member} gets no answers from another instance, so it allows only its share of some keys."
+            );
+        var full = byName
+            .Where(limit => limit.Any(one => one.IsFull))
+            .Select(limit =>
+                $"The rate limit {limit.Key} has more keys than MaxKeys, so some counts are forgotten."
+            );
+
+        return new(
+            new PageContent("Rate limits", tables)
+            {
+                Troubles = [.. silent.Concat(full).Select(text => new PageTrouble(PageTone.Warning, text))],
+            }
+        );
+    }
+
+    private static string Duration(long ticks) =>
+        FormattableString.Invariant($"{TimeSpan.FromTicks(ticks).TotalSeconds:0.###} s");
+
+    private static JsonObject TotalRow(IGrouping<string, LimitReport> limit)
+    {
+        var row = Row([.. limit]);
+        row["rule"] = string.Join(
+            "; ",
+            limit.Select(one => one.Rule).Where(rule => rule.Length > 0).Distinct()
+        );
+        return row;
+    }
+
+    private static JsonObject MemberRow(PageMember member, LimitReport limit)
+    {
+        var row = Row([limit]);
+        row["member"] = member.ToJson();
+        return row;
+    }
+
+    // The sums are doubles, because those of other members' numbers must not overflow.
+    private static JsonObject Row(LimitReport[] parts) =>
+        new()
+        {
+            ["name"] = parts[0].Name,
+            ["granted"] = parts.Sum(part => (double)part.Granted),
+            ["refused"] = parts.Sum(part => (double)part.Refused),
+            ["shared"] = parts.Sum(part => (double)part.Shared),
+            ["keys"] = parts.Sum(part => (double)part.Keys),
+            ["forgotten"] = parts.Sum(part => (double)part.Forgotten),
+        };
+}

@@ -1,0 +1,165 @@
+namespace Swim.Web.RateLimiting;
+
+/// <summary>A limit that the application has named at this instance.</summary>
+internal sealed class LocalLimit(string name, int maxKeys)
+{
+    private long _granted;
+    private long _refused;
+
+    public string Name => name;
+
+    public ulong Table { get; } = LimitKey.TableOf(name);
+
+    public KeyTable<LocalKey> Keys { get; } = new(maxKeys);
+
+    /// <summary>The rule of the latest request, for the dashboard.</summary>
+    public LimitRule Rule { get; set; }
+
+    public long Granted => Volatile.Read(ref _granted);
+
+    public long Refused => Volatile.Read(ref _refused);
+
+    /// <summary>Any thread may call this.</summary>
+    public void Count(bool isGranted) => Interlocked.Increment(ref isGranted ? ref _granted : ref _refused);
+}
+
+/// <summary>What this instance knows of a key for which it has had requests. The count itself is at the key's owner.</summary>
+internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) : IKeyEntry
+{
+    // The owner keeps the count, so nothing here is worth as much as a request in progress.
+    private const double MostWorth = 0.9;
+
+    // A key whose requests are closer together than this gets lots.
+    private const long HotTime = 100 * TimeSpan.TicksPerMillisecond;
+
+    private long _lot;
+    private long _lotEndsAt;
+    private int _nextLot;
+    private long? _askedAt;
+    private (int Permits, long Until) _refusal;
+    private (int Permits, long Until) _remaining;
+
+    public LocalLimit Limit => limit;
+
+    public LimitKey Key => key;
+
+    public LimitRule Rule { get; private set; } = rule;
+
+    /// <summary>The permits of a concurrency limiter that the application has not released.</summary>
+    public int Held { get; set; }
+
+    /// <summary>The number of questions to the owner that have no answer yet.</summary>
+    public int OpenQuestions { get; set; }
+
+    /// <summary>The open question that also asks for a lot, because one at a time is enough.</summary>
+    public PermitQuestion? LotQuestion { get; set; }
+
+    /// <summary>The open question of an attempt that could not wait for its answer.</summary>
+    public PermitQuestion? Prefetch { get; set; }
+
+    /// <summary>What this instance has granted by itself; null if nothing.</summary>
+    public PermitCount? Share { get; private set; }
+
+    /// <summary>The permits of that share of which no owner knows, and when the last was granted.</summary>
+    public (int Permits, long At) Unreported { get; set; }
+
+    /// <summary>The requests that wait for permits to come back; null if none ever has.</summary>
+    public PermitQueue? Queue { get; set; }
+
+    public double WorthAt(long now)
+    {
+        if (Held > 0 || OpenQuestions > 0 || Queue?.IsEmpty == false)
+        {
+            return 1;
+        }
+
+        var isNearLimit = now < _refusal.Until || LotAt(now) > 0;
+        var worth = Math.Max(isNearLimit ? 1 : 0, Share?.WorthAt(now) ?? 0);
+        return Math.Max(MostWorth * Math.Min(worth, 1), now < _remaining.Until ? double.Epsilon : 0);
+    }
+
+    /// <summary>Another limit makes the last refusal void.</summary>
+    public void Follow(LimitRule latest)
+    {
+        if (latest != Rule)
+        {
+            Rule = latest;
+            _refusal = default;
+        }
+    }
+
+    public long LotAt(long now) => now < _lotEndsAt ? _lot : 0;
+
+    public bool TryTakeFromLot(int permits, long now)
+    {
+        var isEnough = LotAt(now) >= Math.Max(permits, 1);
+        _lot -= isEnough ? permits : 0;
+        return isEnough;
+    }
+
+    public void AddToLot(long permits, long endsAt, long now)
+    {
+        if (permits > 0)
+        {
+            _lot = LotAt(now) + permits;
+            _lotEndsAt = endsAt;
+        }
+    }
+
+    /// <summary>R27.2: the lot doubles while the key is hot, and halves with each question that comes late.</summary>
+    public int NextLot(int most, long now)
+    {
+        _nextLot = Math.Min(most, now < _askedAt + HotTime ? Math.Max(1, 2 * _nextLot) : _nextLot / 2);
+        _askedAt = now;
+        return _nextLot;
+    }
+
+    /// <summary>Remembers an answer. No permit of a window or a bucket comes back early, so a refusal holds for as long as the owner has said.</summary>
+    public void Note(Answer answer, int permits, long now)
+    {
+        _remaining = (answer.Remaining, now + answer.Wait);
+
+        if (answer.Verdict == Verdict.Refused && Rule.Kind != LimitKind.Concurrency)
+        {
+            _refusal = (Math.Max(permits, 1), now + answer.Wait);
+        }
+    }
+
+    /// <summary>R27.4: decides without the owner.</summary>
+    public Answer DecideByShare(int permits, int instances, long now)
+    {
+        var share = Rule.Share(instances, permits);
+
+        if (Rule.Kind == LimitKind.Concurrency)
+        {
+            var fits = (long)Held + Math.Max(permits, 1) <= share.Limit;
+            return new Answer(fits ? Verdict.Granted : Verdict.Refused, 0, 0, PermitCount.PollTime);
+        }
+
+        Share ??= PermitCount.Create(Key, share);
+        Share.Rule = share;
+        var answer = Share.Decide(new Take(Key, share, permits, Lot: 0, WillRepeat: false), asker: 0, now);
+
+        if (answer.Verdict == Verdict.Granted)
+        {
+            Unreported = ((int)Math.Min(Rule.Limit, (long)Unreported.Permits + permits), now);
+        }
+
+        return answer;
+    }
+
+    /// <summary>The ticks for which the owner would still refuse these permits; zero if that is not known.</summary>
+    public long RefusedFor(int permits, long now)
+    {
+        // A larger request would be refused too, but only in a fixed window is it known for how long.
+        var size = Math.Max(permits, 1);
+        var isKnown = Rule is { Kind: LimitKind.Window, Segments: 1 }
+            ? size >= _refusal.Permits
+            : size == _refusal.Permits;
+        return isKnown ? Math.Max(0, _refusal.Until - now) : 0;
+    }
+
+    /// <summary>The free permits according to the last answer, or the limit if that is out of date.</summary>
+    public long AvailableAt(long now) =>
+        now < _remaining.Until ? _remaining.Permits + LotAt(now) : Rule.Limit;
+}

@@ -1,0 +1,117 @@
+namespace Swim.Web.RateLimiting;
+
+/// <summary>The counts that this instance keeps for the cluster, in one table for each limit, so that a flood of keys harms only its own limit.</summary>
+/// <param name="maxKeys">The size of each table.</param>
+/// <param name="forgot">Is called with the table when a count is lost, because that table is full.</param>
+internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
+{
+    /// <summary>Several applications may be in one cluster, each with its own limits.</summary>
+    public const int MaxTables = 1_024;
+
+    private readonly Dictionary<ulong, KeyTable<PermitCount>> _tables = [];
+
+    public bool IsEmpty => _tables.Count == 0;
+
+    public int KeysIn(ulong table) => _tables.GetValueOrDefault(table)?.Count ?? 0;
+
+    public Answer Decide(Take take, ulong asker, long now) =>
+        CountOf(take.Key, take.Rule, now).Decide(take, asker, now);
+
+    public void Add(PermitUse usage, long now)
+    {
+        var count = CountOf(usage.Key, usage.Rule, now);
+        count.UsedAt(now);
+        count.Add(usage, now);
+    }
+
+    /// <summary>Removes the counts that belong to another instance, and returns them by their owners.</summary>
+    public Dictionary<LimitPeer, List<PermitUse>> GiveUp(Func<LimitKey, LimitPeer?> otherOwnerOf, long now)
+    {
+        Dictionary<LimitPeer, List<PermitUse>> given = [];
+
+        foreach (var table in _tables.Values)
+        {
+            table.RemoveAll(Give);
+        }
+
+        return given;
+
+        bool Give(PermitCount count)
+        {
+            if (otherOwnerOf(count.Key) is not { } owner)
+            {
+                return false;
+            }
+
+            if (!given.TryGetValue(owner, out var usages))
+            {
+                given[owner] = usages = [];
+            }
+
+            count.UsedAt(now);
+            usages.AddRange(count.Export(now));
+            return true;
+        }
+    }
+
+    /// <summary>R27.5: frees the permits of concurrency limiters that an instance holds.</summary>
+    public void Release(ulong holder)
+    {
+        foreach (var count in _tables.Values.SelectMany(table => table.Entries).OfType<ConcurrencyCount>())
+        {
+            count.Release(holder);
+        }
+    }
+
+    public void Sweep(int entries, long now)
+    {
+        foreach (var (name, table) in _tables)
+        {
+            table.Sweep(entries, now);
+
+            if (table.Count == 0)
+            {
+                _tables.Remove(name);
+            }
+        }
+    }
+
+    /// <summary>A count for which there is no room is returned without being kept, so its request is granted.</summary>
+    private PermitCount CountOf(LimitKey key, LimitRule rule, long now)
+    {
+        if (!_tables.TryGetValue(key.Table, out var table) && _tables.Count < MaxTables)
+        {
+            _tables[key.Table] = table = new(maxKeys);
+        }
+
+        if (table?.Find(key) is { } known)
+        {
+            // The hash of a key covers the kind and the period, so only a damaged message can differ in these.
+            if (
+                (known.Rule.Kind, known.Rule.Period, known.Rule.Segments)
+                != (rule.Kind, rule.Period, rule.Segments)
+            )
+            {
+                return PermitCount.Create(key, rule);
+            }
+
+            known.Rule = rule;
+            return known;
+        }
+
+        var count = PermitCount.Create(key, rule);
+        var evicted = table?.MakeRoom(now);
+
+        if (evicted is not null)
+        {
+            table!.Add(count);
+        }
+
+        if (evicted is null or > double.Epsilon)
+        {
+            forgot(key.Table);
+        }
+
+        return count;
+    }
+}

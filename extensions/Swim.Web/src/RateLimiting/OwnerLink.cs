@@ -1,0 +1,129 @@
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>What an <see cref="OwnerLink"/> needs from the instance that asks.</summary>
+internal interface ILinkUser
+{
+    /// <summary>Returns what the owner must know of a key now; null if nothing.</summary>
+    PermitUse? TakeReport(LocalKey key);
+
+    /// <summary>Is called even if the question has been closed meanwhile.</summary>
+    void Answered(PermitQuestion question, Answer answer, long sentAt);
+
+    /// <summary>The question will get no answer on this link.</summary>
+    void Lost(PermitQuestion question);
+}
+
+/// <summary>
+/// The calls to one owner. One is under way at a time, and whatever comes meanwhile travels together in the next. So the number of calls falls
+/// as the load rises, and a report of held permits never overtakes a grant.
+/// </summary>
+internal sealed class OwnerLink(
+    IExtensionEffects effects,
+    NodeIdentity owner,
+    long ownerTimeout,
+    ILinkUser user
+)
+{
+    // A call outlasts the requests in it, because its late reply shows that the owner is back, and what that has counted.
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Queue<PermitQuestion> _questions = [];
+    private readonly Queue<LocalKey> _reports = [];
+    private long? _sentAt;
+
+    public bool HasFailed { get; private set; }
+
+    public bool IsIdle => _sentAt is null;
+
+    /// <summary>R27.4: whether requests should not wait for this owner.</summary>
+    public bool IsSilent => HasFailed || effects.Now.Ticks >= _sentAt + ownerTimeout;
+
+    public void Ask(PermitQuestion question)
+    {
+        _questions.Enqueue(question);
+        SendNext();
+    }
+
+    public void Report(LocalKey key)
+    {
+        _reports.Enqueue(key);
+        SendNext();
+    }
+
+    /// <summary>Finds out with an empty call whether an owner answers again.</summary>
+    public void Probe()
+    {
+        if (HasFailed && IsIdle)
+        {
+            Send([], []);
+        }
+    }
+
+    private void SendNext()
+    {
+        if (!IsIdle)
+        {
+            return;
+        }
+
+        List<PermitUse> reports = [];
+        List<PermitQuestion> questions = [];
+
+        while (reports.Count < LimitCodec.MaxItems && _reports.TryDequeue(out var key))
+        {
+            if (user.TakeReport(key) is { } report)
+            {
+                reports.Add(report);
+            }
+        }
+
+        while (questions.Count < LimitCodec.MaxItems && _questions.TryDequeue(out var question))
+        {
+            if (question.IsOpen)
+            {
+                questions.Add(question);
+            }
+        }
+
+        if (reports.Count + questions.Count > 0)
+        {
+            Send(reports, questions);
+        }
+    }
+
+    private void Send(List<PermitUse> reports, List<PermitQuestion> questions)
+    {
+        var batch = new PermitBatch(reports, questions.ConvertAll(question => question.Take));
+        _sentAt = effects.Now.Ticks;
+        effects.Call(owner, LimitCodec.Write(batch), CallTimeout, end => End(end, questions));
+    }
+
+    private void End(CallEnd end, List<PermitQuestion> questions)
+    {
+        var sentAt = _sentAt!.Value;
+        var answers = end.Reply is { } reply ? LimitCodec.ReadAnswers(reply.Span) : null;
+        HasFailed = answers?.Length != questions.Count;
+
+        if (HasFailed)
+        {
+            questions.AddRange(_questions);
+            _questions.Clear();
+            _sentAt = null;
+            questions.ForEach(user.Lost);
+            return;
+        }
+
+        // The link stays busy until all answers are handled, because the next report must include their permits.
+        _sentAt = effects.Now.Ticks;
+
+        for (var i = 0; i < questions.Count; i++)
+        {
+            user.Answered(questions[i], answers![i], sentAt);
+        }
+
+        _sentAt = null;
+        SendNext();
+    }
+}

@@ -1,0 +1,247 @@
+namespace Swim.Web.RateLimiting;
+
+/// <summary>R27.1: the permits of one key that are in use. Times are ticks of this instance's clock.</summary>
+internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
+{
+    /// <summary>How soon a request asks again if no rule says when permits come back.</summary>
+    public const long PollTime = 20 * TimeSpan.TicksPerMillisecond;
+
+    private WaitingLine? _line;
+
+    public LimitKey Key => key;
+
+    /// <summary>The rule of the latest request, because a deployment may change the limit.</summary>
+    public LimitRule Rule { get; set; } = rule;
+
+    public static PermitCount Create(LimitKey key, LimitRule rule) =>
+        rule.Kind switch
+        {
+            LimitKind.Window => new WindowCount(key, rule),
+            LimitKind.Bucket => new BucketCount(key, rule),
+            _ => new ConcurrencyCount(key, rule),
+        };
+
+    /// <summary>Drops what has expired, and returns the rest. The other methods rely on a call of this at the same time.</summary>
+    public abstract long UsedAt(long now);
+
+    /// <summary>Counts permits whether they fit or not.</summary>
+    public abstract void Add(PermitUse usage, long now);
+
+    /// <summary>Returns what another count must add to be the same.</summary>
+    public abstract IEnumerable<PermitUse> Export(long now);
+
+    public virtual double WorthAt(long now)
+    {
+        var used = (double)UsedAt(now) / Rule.Limit;
+        return _line?.IsEmptyAt(now) == false ? Math.Max(used, double.Epsilon) : used;
+    }
+
+    public Answer Decide(Take take, ulong asker, long now)
+    {
+        var free = Rule.Limit - UsedAt(now);
+        var needed = Math.Max(take.Permits, 1);
+        var open = free - (_line?.PermitsAheadOf(asker, now) ?? 0);
+
+        if (open < needed)
+        {
+            var wait = free < needed ? TimeUntilReturn(needed - free, now) : PollTime;
+
+            if (take.WillRepeat)
+            {
+                (_line ??= new()).Join(asker, needed, now + wait);
+            }
+
+            return new Answer(Verdict.Refused, 0, (int)Math.Max(free, 0), wait);
+        }
+
+        _line?.Leave(asker);
+        var lot = (int)Math.Min(take.Lot, open - take.Permits);
+        var granted = take.Permits + lot;
+
+        if (granted > 0)
+        {
+            Grant(granted, asker, now);
+        }
+
+        return new Answer(Verdict.Granted, lot, (int)(free - granted), RestOfPeriod(now));
+    }
+
+    protected virtual void Grant(int permits, ulong asker, long now) =>
+        Add(new PermitUse(Key, Rule, permits, 0, 0), now);
+
+    /// <summary>The ticks until so many permits have come back.</summary>
+    protected abstract long TimeUntilReturn(long permits, long now);
+
+    /// <summary>The ticks for which a permit that is granted now may be kept before it is used.</summary>
+    protected abstract long RestOfPeriod(long now);
+}
+
+/// <summary>A fixed or a sliding window. Its segments begin with the first permit after it was empty.</summary>
+internal sealed class WindowCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
+{
+    // These are the segments in which permits were taken, the oldest first.
+    private readonly List<(long Start, int Permits)> _segments = new(1);
+    private long _used;
+
+    public override long UsedAt(long now)
+    {
+        var expired = 0;
+
+        for (; expired < _segments.Count && _segments[expired].Start + Rule.Window <= now; expired++)
+        {
+            _used -= _segments[expired].Permits;
+        }
+
+        _segments.RemoveRange(0, expired);
+        return _used;
+    }
+
+    /// <summary>Permits from before the newest segment are counted in that one, so they never come back early.</summary>
+    public override void Add(PermitUse usage, long now)
+    {
+        if (usage.Age >= Rule.Window || usage.Permits == 0)
+        {
+            return;
+        }
+
+        var start = StartOfSegment(now - usage.Age);
+
+        if (_segments.Count == 0 || (start > _segments[^1].Start && _segments.Count < Rule.Segments))
+        {
+            _segments.Add((start, 0));
+        }
+
+        var newest = _segments[^1];
+        var added = Math.Min(usage.Permits, int.MaxValue - newest.Permits);
+        _segments[^1] = (newest.Start, newest.Permits + added);
+        _used += added;
+    }
+
+    public override IEnumerable<PermitUse> Export(long now) =>
+        _segments.Select(segment => new PermitUse(Key, Rule, segment.Permits, now - segment.Start, 0));
+
+    protected override long TimeUntilReturn(long permits, long now)
+    {
+        foreach (var segment in _segments)
+        {
+            permits -= segment.Permits;
+
+            if (permits <= 0)
+            {
+                return segment.Start + Rule.Window - now;
+            }
+        }
+
+        return Rule.Window;
+    }
+
+    protected override long RestOfPeriod(long now) => StartOfSegment(now) + Rule.Period - now;
+
+    private long StartOfSegment(long time) =>
+        _segments is [.., var newest] ? time - ((time - newest.Start) % Rule.Period) : time;
+}
+
+/// <summary>A token bucket, kept as the tokens that it lacks. Its periods begin with the first permit after it was full.</summary>
+internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
+{
+    private long _used;
+    private long _refilledAt;
+
+    public override long UsedAt(long now)
+    {
+        var periods = (now - _refilledAt) / Rule.Period;
+        _refilledAt += periods * Rule.Period;
+        return _used = Refilled(_used, periods);
+    }
+
+    public override void Add(PermitUse usage, long now)
+    {
+        if (_used == 0)
+        {
+            _refilledAt = now - (usage.Age % Rule.Period);
+        }
+
+        _used = Math.Min(Rule.Limit, _used + Refilled(usage.Permits, usage.Age / Rule.Period));
+    }
+
+    public override IEnumerable<PermitUse> Export(long now) =>
+        _used == 0 ? [] : [new PermitUse(Key, Rule, (int)_used, now - _refilledAt, 0)];
+
+    protected override long TimeUntilReturn(long permits, long now)
+    {
+        var periods = ((permits - 1) / Rule.Refill) + 1;
+        return (Math.Min(periods, LimitRule.MaxWindow / Rule.Period) * Rule.Period) - (now - _refilledAt);
+    }
+
+    protected override long RestOfPeriod(long now) => _refilledAt + Rule.Period - now;
+
+    private long Refilled(long used, long periods) =>
+        Math.Max(0, used - (Math.Min(periods, used) * Rule.Refill));
+}
+
+/// <summary>R27.5: the permits that each instance holds, as it has last reported them.</summary>
+internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
+{
+    /// <summary>How long permits are counted without a report of their holder.</summary>
+    public const long Lifetime = 10 * TimeSpan.TicksPerSecond;
+
+    public const long LotTime = TimeSpan.TicksPerSecond;
+
+    // A holder of no permits is kept too, so that an older number from the previous owner does not replace its report.
+    private readonly List<(ulong Holder, int Permits, long ReportedAt)> _holders = new(1);
+
+    public override long UsedAt(long now)
+    {
+        var used = 0L;
+
+        for (var place = _holders.Count - 1; place >= 0; place--)
+        {
+            if (_holders[place].ReportedAt + Lifetime <= now)
+            {
+                _holders.RemoveAt(place);
+            }
+            else
+            {
+                used += _holders[place].Permits;
+            }
+        }
+
+        return used;
+    }
+
+    public override double WorthAt(long now) =>
+        Math.Max(base.WorthAt(now), _holders.Count > 0 ? double.Epsilon : 0);
+
+    public override void Add(PermitUse usage, long now)
+    {
+        var report = (usage.Holder, usage.Permits, ReportedAt: now - usage.Age);
+
+        if (PlaceOf(usage.Holder) is not (>= 0 and var place))
+        {
+            _holders.Add(report);
+        }
+        else if (_holders[place].ReportedAt <= report.ReportedAt)
+        {
+            _holders[place] = report;
+        }
+    }
+
+    public override IEnumerable<PermitUse> Export(long now) =>
+        _holders
+            .Where(one => one.Permits > 0)
+            .Select(one => new PermitUse(Key, Rule, one.Permits, now - one.ReportedAt, one.Holder));
+
+    public void Release(ulong holder) => _holders.RemoveAll(one => one.Holder == holder);
+
+    protected override void Grant(int permits, ulong asker, long now)
+    {
+        var held = PlaceOf(asker) is >= 0 and var place ? _holders[place].Permits : 0;
+        Add(new PermitUse(Key, Rule, held + permits, 0, asker), now);
+    }
+
+    protected override long TimeUntilReturn(long permits, long now) => PollTime;
+
+    protected override long RestOfPeriod(long now) => LotTime;
+
+    private int PlaceOf(ulong holder) => _holders.FindIndex(one => one.Holder == holder);
+}

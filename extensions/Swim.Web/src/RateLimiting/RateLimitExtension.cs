@@ -1,0 +1,225 @@
+using Microsoft.Extensions.Logging;
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>
+/// The rate limiters of one instance, by spec/rate-limits.md. It asks for permits through its <see cref="PermitDesk"/>, and answers the other
+/// instances from the counts that it owns.
+/// </summary>
+internal sealed class RateLimitExtension : Extension
+{
+    public const string TopicName = "swim:limits";
+
+    /// <summary>The most names of limits at one instance.</summary>
+    public const int MaxLimits = 256;
+
+    // The entries of each table that are checked for expiry in each round of the upkeep.
+    private const int SweptEntries = 2_048;
+    private const long UpkeepTime = 250 * TimeSpan.TicksPerMillisecond;
+
+    private readonly Dictionary<string, LocalLimit> _limits = new(StringComparer.Ordinal);
+    private readonly OwnerRoster _roster = new();
+    private readonly OwnedCounts _counts;
+    private readonly CountHandover _handover;
+    private readonly LimitTelemetry _telemetry;
+    private readonly int _maxKeys;
+    private long? _upkeepAt;
+
+    private RateLimitExtension(IExtensionEffects effects, SwimRateLimitOptions options, ILogger logger)
+        : base(effects)
+    {
+        _maxKeys = options.MaxKeys;
+        _telemetry = new LimitTelemetry(effects, logger);
+        _counts = new OwnedCounts(_maxKeys, table => _telemetry.Forgot(table, _maxKeys));
+        Desk = new PermitDesk(effects, _roster, _counts, options, _telemetry);
+        _handover = new CountHandover(
+            effects,
+            _roster,
+            _counts,
+            () => Desk.Reports.Flush(haveKeysMoved: true)
+        );
+    }
+
+    public PermitDesk Desk { get; }
+
+    /// <summary>Whether this instance counts its keys, and all others know that.</summary>
+    public bool IsSettled => _roster.IsCounting && _handover.IsSettled;
+
+    /// <summary>The number of instances with rate limits that this one knows, including itself.</summary>
+    public int Instances => _roster.Instances;
+
+    public override bool HasUnfinishedWork => _handover.IsStillAsked;
+
+    public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.Patience);
+
+    public static ExtensionDriver<RateLimitExtension> Attach(
+        IMemberContext member,
+        SwimRateLimitOptions options,
+        ILogger logger
+    ) => member.Attach(effects => new RateLimitExtension(effects, options, logger), new TopicUse(TopicName));
+
+    /// <exception cref="InvalidOperationException">The name is new, and there are too many.</exception>
+    public LocalLimit LimitOf(string name)
+    {
+        if (!_limits.TryGetValue(name, out var limit))
+        {
+            if (_limits.Count == MaxLimits)
+            {
+                throw new InvalidOperationException(
+                    $"An instance can have {MaxLimits} names of rate limits. Use a constant name, and put what varies, such as the user, into the partition key."
+                );
+            }
+
+            _limits[name] = limit = new LocalLimit(name, _maxKeys);
+            _telemetry.Add(limit);
+        }
+
+        return limit;
+    }
+
+    /// <summary>The request has its result on return, or gets it in a later turn.</summary>
+    public PermitRequest Acquire(
+        LocalLimit limit,
+        LimitKey key,
+        LimitRule rule,
+        int permits,
+        QueueRule? queue
+    )
+    {
+        if (limit.Keys.Find(key) is not { } local)
+        {
+            // If there is no room, all keys have requests in progress, whose number the server bounds.
+            limit.Keys.MakeRoom(Now.Ticks);
+            limit.Keys.Add(local = new LocalKey(limit, key, rule));
+        }
+
+        limit.Rule = rule;
+        local.Follow(rule);
+        var request = new PermitRequest(local, permits, queue);
+        Desk.Acquire(request);
+        PlanUpkeep();
+        return request;
+    }
+
+    public LimitsReport Report() =>
+        new(
+            [.. _limits.Values.Select(limit => _telemetry.ReportOf(limit, _counts.KeysIn(limit.Table)))],
+            _roster.Peers.Values.Count(peer => peer.Link?.IsSilent == true)
+        );
+
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members)
+    {
+        // One that has left still finishes its requests, and releases their permits itself.
+        foreach (var member in members)
+        {
+            if (
+                Member.StateOf(member)
+                is { HasEnded: true }
+                    or { Standing: Standing.Silent or Standing.Removed }
+            )
+            {
+                _counts.Release(LimitPeer.IdOf(member));
+            }
+        }
+
+        _handover.ReadMembers();
+        _handover.Advance();
+        PlanUpkeep();
+    }
+
+    public override void Received(SwimMessage message)
+    {
+        if (message.IsMark)
+        {
+            Changed([message.Sender]);
+            return;
+        }
+
+        switch (message.Kind, LimitCodec.Read(message.Payload.Span))
+        {
+            case (SwimMessageKind.Call, PermitBatch batch):
+                message.Reply(LimitCodec.Write(Decide(batch, LimitPeer.IdOf(message.Sender))));
+                break;
+            case (SwimMessageKind.Message, Handover handover):
+                _handover.Receive(message.Sender, handover);
+                break;
+            case (SwimMessageKind.Call, _):
+                message.Fail("This is no request for permits that this release can read.");
+                break;
+        }
+
+        PlanUpkeep();
+    }
+
+    public override void Tick()
+    {
+        Desk.Tick();
+
+        if (Now.Ticks >= _upkeepAt)
+        {
+            _upkeepAt = null;
+            Upkeep();
+        }
+
+        if (_upkeepAt is not null || !IsIdle)
+        {
+            PlanUpkeep();
+        }
+    }
+
+    public override void Finish(Ending ending)
+    {
+        _handover.End();
+        PlanUpkeep();
+    }
+
+    public override void Stop()
+    {
+        _roster.IsCounting = false;
+        Desk.Stop();
+        _telemetry.Stop();
+    }
+
+    private bool IsIdle =>
+        _counts.IsEmpty
+        && IsSettled
+        && Desk.Reports.IsIdle
+        && _limits.Values.All(limit => limit.Keys.Count == 0)
+        && _roster.Peers.Values.All(peer => peer.Link?.HasFailed != true);
+
+    private Answer[] Decide(PermitBatch batch, ulong asker)
+    {
+        _handover.Add(batch.Reports.Select(report => report with { Holder = asker }));
+        var answers = new Answer[batch.Takes.Count];
+
+        for (var i = 0; i < answers.Length; i++)
+        {
+            var take = batch.Takes[i];
+            answers[i] = _roster.Counts(take.Key)
+                ? _counts.Decide(take, asker, Now.Ticks)
+                : new Answer(Verdict.NotOwner, 0, 0, 0);
+        }
+
+        return answers;
+    }
+
+    private void PlanUpkeep() => Effects.WakeAt(_upkeepAt ??= Now.Ticks + UpkeepTime);
+
+    private void Upkeep()
+    {
+        _handover.Advance();
+        Desk.Reports.Flush(haveKeysMoved: false);
+        _counts.Sweep(SweptEntries, Now.Ticks);
+
+        foreach (var limit in _limits.Values)
+        {
+            limit.Keys.Sweep(SweptEntries, Now.Ticks);
+        }
+
+        foreach (var peer in _roster.Peers.Values)
+        {
+            peer.Link?.Probe();
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>R27.4 and R27.5: tells the owners of the permits that this instance has granted by itself, and of those that it holds.</summary>
+/// <param name="effects">The driver.</param>
+/// <param name="roster">The instances.</param>
+/// <param name="counts">The counts of this one.</param>
+/// <param name="linkTo">Returns the link to another owner.</param>
+/// <param name="maxKeys">The most keys whose reports wait for a silent owner.</param>
+internal sealed class UsageReports(
+    IExtensionEffects effects,
+    OwnerRoster roster,
+    OwnedCounts counts,
+    Func<LimitPeer, OwnerLink> linkTo,
+    int maxKeys
+)
+{
+    private const long RenewalTime = 2 * TimeSpan.TicksPerSecond;
+
+    // These are the keys for which an owner may count permits of a concurrency limiter at this instance.
+    private readonly HashSet<LocalKey> _holding = [];
+    private HashSet<LocalKey> _unsent = [];
+    private long _renewedAt;
+
+    public bool IsIdle => _holding.Count + _unsent.Count == 0;
+
+    private long Now => effects.Now.Ticks;
+
+    /// <summary>Notes that the owner has granted permits of a concurrency limiter, which must be renewed.</summary>
+    public void Hold(LocalKey key) => _holding.Add(key);
+
+    public void Report(LocalKey key)
+    {
+        if (key.Held > 0)
+        {
+            Hold(key);
+        }
+
+        var owner = roster.OwnerOf(key.Key);
+
+        if (owner == roster.Self)
+        {
+            if (Take(key) is { } usage)
+            {
+                counts.Add(usage, Now);
+            }
+        }
+        else if (owner is not null && linkTo(owner) is { IsSilent: false } link)
+        {
+            link.Report(key);
+        }
+        else if (_unsent.Count < maxKeys)
+        {
+            _unsent.Add(key);
+        }
+    }
+
+    /// <summary>Returns what the owner must know of a key, which counts as reported from now on.</summary>
+    public PermitUse? Take(LocalKey key)
+    {
+        if (key.Rule.Kind == LimitKind.Concurrency)
+        {
+            // A key that has left its table may have a successor there, whose permits are the ones that count.
+            var current = key.Limit.Keys.Find(key.Key) ?? key;
+            var held = (int)Math.Min(int.MaxValue, current.Held + current.LotAt(Now));
+
+            if (held == 0 || current != key)
+            {
+                _holding.Remove(key);
+            }
+
+            return new PermitUse(key.Key, key.Rule, held, 0, roster.Self.Id);
+        }
+
+        var permits = (int)Math.Min(key.Unreported.Permits, key.Share?.UsedAt(Now) ?? 0);
+        var age = Now - key.Unreported.At;
+        key.Unreported = default;
+        return permits > 0 ? new PermitUse(key.Key, key.Rule, permits, age, 0) : null;
+    }
+
+    /// <summary>Sends the reports that have waited for an owner. All held permits are reported too if that is due, or if keys have moved.</summary>
+    public void Flush(bool haveKeysMoved)
+    {
+        var keys = _unsent;
+        _unsent = [];
+
+        if (haveKeysMoved || Now >= _renewedAt + RenewalTime)
+        {
+            _renewedAt = Now;
+            keys.UnionWith(_holding);
+        }
+
+        foreach (var key in keys)
+        {
+            Report(key);
+        }
+    }
+}

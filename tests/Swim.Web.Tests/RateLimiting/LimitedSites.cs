@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.RateLimiting;
+using Swim.Web.RateLimiting;
+
+namespace Swim.Web.Tests.RateLimiting;
+
+/// <summary>The instances of an application with rate limits, on real servers.</summary>
+internal sealed class LimitedSites : IAsyncDisposable
+{
+    private int _next;
+
+    public Action<RateLimiterOptions> Limits { get; init; } = _ => { };
+
+    public Action<WebApplication> Map { get; init; } = _ => { };
+
+    public List<TestWebHost> All { get; } = [];
+
+    public HttpClient Client { get; } = new(new SocketsHttpHandler { UseProxy = false });
+
+    /// <summary>A busy machine must not make an instance decide by its share.</summary>
+    public static void Configure(ISwimBuilder swim) =>
+        swim.AddClusterRateLimits(options => options.OwnerTimeout = TimeSpan.FromSeconds(2));
+
+    public static Task SettleAsync(params IReadOnlyList<TestHost> hosts) =>
+        Deadline.UntilAsync(
+            () =>
+                hosts.All(host =>
+                {
+                    using var turn = NamedLimits.In(host.Services).Driver.Enter();
+                    return turn.Extension.IsSettled && turn.Extension.Instances == hosts.Count;
+                }),
+            () => "all instances count their keys"
+        );
+
+    public async Task StartAsync(int count = 3)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var site = new TestWebHost();
+            Configure(site.AddMember(All.LastOrDefault()?.Cluster));
+            site.Builder.Services.AddRateLimiter(limits => limits.RejectionStatusCode = 429)
+                .AddRateLimiter(Limits);
+            site.App.UseRateLimiter();
+            Map(site.App);
+            All.Add(await site.StartedAsync());
+        }
+
+        await SettleAsync(All);
+    }
+
+    /// <summary>Sends a request to the next instance in turn.</summary>
+    public Task<HttpResponseMessage> GetAsync(string path) =>
+        Client.GetAsync(All[_next++ % All.Count].Url + path, Deadline.Token);
+
+    public async Task<int> GrantedAsync(string path, int requests)
+    {
+        var granted = 0;
+
+        for (var i = 0; i < requests; i++)
+        {
+            using var response = await GetAsync(path);
+            Assert.Contains((int)response.StatusCode, (int[])[200, 429]);
+            granted += response.IsSuccessStatusCode ? 1 : 0;
+        }
+
+        return granted;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Client.Dispose();
+        await Task.WhenAll(All.Select(site => site.DisposeAsync().AsTask()));
+    }
+}
