@@ -36,19 +36,14 @@ items:
       - name: Jobs
         href: docs/jobs.md
         items:
-          - name: Options and schedules
+          - name: Options, runs and leaders
             href: docs/job-options.md
-          - name: Runs, failures and leaders
-            href: docs/job-runs.md
           - name: A lock of your own
             href: docs/job-locks.md
       - name: A worker for each key
         href: docs/workers.md
       - name: Logins
         href: docs/logins.md
-        items:
-          - name: How the key ring is shared
-            href: docs/key-ring.md
       - name: SignalR
         href: docs/signalr.md
       - name: Who is online
@@ -59,8 +54,6 @@ items:
         href: docs/discovery.md
       - name: Readiness
         href: docs/readiness.md
-      - name: YARP
-        href: docs/yarp.md
   - name: Share data
     items:
       - name: Which way to choose
@@ -70,8 +63,6 @@ items:
         items:
           - name: How messages are delivered
             href: docs/delivery.md
-          - name: Building a feature on messages
-            href: docs/building-on-messages.md
       - name: Names, tags and shared state
         href: docs/sharing.md
       - name: Events and queries
@@ -80,9 +71,6 @@ items:
         href: docs/ownership.md
       - name: Forwarding requests
         href: docs/forwarding.md
-        items:
-          - name: Options and telemetry
-            href: docs/forwarding-reference.md
       - name: No sticky sessions
         href: docs/affinity.md
         items:
@@ -128,14 +116,6 @@ items:
         href: docs/telemetry.md
       - name: Logs
         href: docs/logs.md
-      - name: Monitoring caches
-        href: docs/cache-telemetry.md
-      - name: Monitoring jobs
-        href: docs/job-telemetry.md
-      - name: Monitoring messages
-        href: docs/message-telemetry.md
-      - name: Monitoring SignalR
-        href: docs/signalr-telemetry.md
   - name: Fix it
     items:
       - name: Troubleshooting

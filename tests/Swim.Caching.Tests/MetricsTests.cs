@@ -1,6 +1,6 @@
 namespace Swim.Caching.Tests;
 
-/// <summary>What a cache does shows in its metrics, as <c>docs/cache-telemetry.md</c> says.</summary>
+/// <summary>What a cache does shows in its metrics, as <c>docs/telemetry.md</c> says.</summary>
 public sealed class MetricsTests
 {
     [Fact]
@@ -26,6 +26,6 @@ public sealed class MetricsTests
         Assert.Equal([3, 1, 0], counters.Select(name => first.Sum(name)));
         Assert.Equal([1, 3, 1], counters.Select(name => second.Sum(name)));
         Assert.InRange(second.Sum("swim.cache.removal.delay"), double.Epsilon, Deadline.Longest.TotalSeconds);
-        second.Meters.AssertAsDocumented("docs/cache-telemetry.md");
+        second.Meters.AssertAsDocumented("docs/telemetry.md");
     }
 }

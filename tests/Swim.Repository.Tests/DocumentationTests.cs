@@ -55,7 +55,7 @@ public sealed partial class DocumentationTests
     [InlineData("aspire.md", "AspireService")]
     [InlineData("../extensions/Swim.Aspire.Hosting/README.md", "AspireCluster")]
     [InlineData("discovery.md", "CallByName")]
-    [InlineData("yarp.md", "Gateway")]
+    [InlineData("discovery.md", "Gateway")]
     [InlineData("aspire.md", "AspireCluster")]
     public void The_program_of_a_guide_is_the_sample_that_is_built(string guide, string sample)
     {

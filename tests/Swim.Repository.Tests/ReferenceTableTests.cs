@@ -12,19 +12,20 @@ public sealed class ReferenceTableTests
     private const string Protocol = "spec/protocol.md";
     private const string Recordings = "spec/recording-format.md";
 
-    private static readonly (string Page, string Column, string Package)[] LogTables =
+    // The sections of docs/logs.md, and the package whose entries each has. The last table names the packages itself.
+    private static readonly (string Section, string Package)[] LogTables =
     [
-        ("docs/logs.md", "id", "`Swim.Host`"),
-        ("docs/message-telemetry.md", "id", "`Swim.Host`"),
-        ("docs/cache-telemetry.md", "id", "`Swim.Caching`"),
-        ("docs/job-telemetry.md", "id", "`Swim.Partitioning`"),
-        ("docs/readiness.md", "id", "`Swim.ServiceDiscovery`"),
-        ("docs/key-ring.md", "id", "`Swim.Web`"),
-        ("docs/presence.md", "id", "`Swim.Web`"),
-        ("docs/signalr-telemetry.md", "id", "`Swim.Web`"),
-        ("docs/rate-limits.md", "id", "`Swim.Web`"),
-        ("docs/forwarding-reference.md", "id", "`Swim.Yarp`"),
-        ("docs/logs.md", "package", ""),
+        ("Membership", "`Swim.Host`"),
+        ("Messages", "`Swim.Host`"),
+        ("Caches", "`Swim.Caching`"),
+        ("Jobs and workers", "`Swim.Partitioning`"),
+        ("Logins", "`Swim.Web`"),
+        ("SignalR", "`Swim.Web`"),
+        ("Presence", "`Swim.Web`"),
+        ("Rate limits", "`Swim.Web`"),
+        ("Calls by name", "`Swim.ServiceDiscovery`"),
+        ("Forwarding", "`Swim.Yarp`"),
+        ("The dashboard and Aspire", ""),
     ];
 
     [Theory]
@@ -116,7 +117,7 @@ public sealed class ReferenceTableTests
             from entry in method.GetCustomAttributes<LoggerMessageAttribute>()
             select $"`{project.Assembly.GetName().Name}` {entry.EventId} {Hyphenated(entry.Level.ToString())}",
             from table in LogTables
-            from row in Rows(table.Page, table.Column)
+            from row in RowsIn(RepositoryFiles.Section("docs/logs.md", table.Section), "id")
             from id in row["id"].Split(", ")
             select $"{row.GetValueOrDefault("package", table.Package)} {id} {row["level"]}"
         );
@@ -217,9 +218,12 @@ public sealed class ReferenceTableTests
             .Select(property => property.Name);
 
     /// <summary>The rows of the first table that has this column, each by the names of its columns.</summary>
-    private static IEnumerable<Dictionary<string, string>> Rows(string page, string column)
+    private static IEnumerable<Dictionary<string, string>> Rows(string page, string column) =>
+        RowsIn(RepositoryFiles.Read(page), column);
+
+    private static IEnumerable<Dictionary<string, string>> RowsIn(string markdown, string column)
     {
-        var table = Find(@"(?m)((?:^\|.*\n)+)", RepositoryFiles.Read(page))
+        var table = Find(@"(?m)((?:^\|.*\n)+)", markdown)
             .Select(text => text.TrimEnd().Split('\n').Select(Cells).ToList())
             .First(rows => rows[0].Contains(column));
 

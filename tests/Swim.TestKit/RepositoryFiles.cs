@@ -14,6 +14,12 @@ public static class RepositoryFiles
     /// <summary>The text of a file in the repository.</summary>
     public static string Read(params string[] parts) => File.ReadAllText(PathOf(parts));
 
+    /// <summary>The text of a page below one heading of the second level.</summary>
+    public static string Section(string page, string heading) =>
+        Read(page)
+            .Split("\n## ")
+            .Single(section => section.StartsWith($"{heading}\n", StringComparison.Ordinal));
+
     /// <summary>Every file under a directory, generated and hidden ones left out, relative to the root.</summary>
     public static IEnumerable<string> Files(string directory, params string[] extensions) =>
         Directory

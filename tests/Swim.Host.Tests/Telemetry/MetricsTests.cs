@@ -146,8 +146,8 @@ public sealed partial class MetricsTests : IDisposable
         [.. values.Split(' ').Select(value => _collected.Of(metric, (attribute, value)))];
 
     private static IEnumerable<(string Name, string Unit, string[] Attributes)> Documented() =>
-        File.ReadLines(RepositoryFiles.PathOf("docs/telemetry.md"))
-            .Concat(File.ReadLines(RepositoryFiles.PathOf("docs/message-telemetry.md")))
+        ((string[])["Membership", "Messages"])
+            .SelectMany(section => RepositoryFiles.Section("docs/telemetry.md", section).Split('\n'))
             .Select(line => Row().Match(line))
             .Where(match => match.Success)
             .Select(match =>

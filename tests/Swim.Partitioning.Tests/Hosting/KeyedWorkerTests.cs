@@ -43,7 +43,7 @@ public sealed class KeyedWorkerTests
         Assert.Equal(1, _tenants.ScopesEnded);
         Assert.Equal(1, meters.Sum("swim.worker.failures"));
         await UntilAsync(() => meters.Observe("swim.worker.running") is [40]);
-        meters.AssertAsDocumented("docs/job-telemetry.md");
+        meters.AssertAsDocumented("docs/telemetry.md");
         Assert.Throws<InvalidOperationException>(host.Services.GetRequiredService<SwimKeyedWorkerRun>);
     }
 

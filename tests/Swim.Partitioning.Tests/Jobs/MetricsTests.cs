@@ -1,6 +1,6 @@
 namespace Swim.Partitioning.Tests.Jobs;
 
-/// <summary>What a job does shows in its metrics, as <c>docs/job-telemetry.md</c> says.</summary>
+/// <summary>What a job does shows in its metrics, as <c>docs/telemetry.md</c> says.</summary>
 public sealed class MetricsTests
 {
     [Fact]
@@ -30,7 +30,7 @@ public sealed class MetricsTests
             meters.All.Concat(otherMeters.All),
             one => Assert.Equal("Report", one.Tags["swim.job.name"])
         );
-        meters.AssertAsDocumented("docs/job-telemetry.md");
+        meters.AssertAsDocumented("docs/telemetry.md");
 
         await holder.StopAsync();
         Assert.Empty(meters.Observe("swim.job.holders"));

@@ -87,7 +87,7 @@ public sealed class PresenceApiTests : HubFarm
     {
         var site = await StartSiteAsync();
         var rows = Regex.Matches(
-            RepositoryFiles.Read("docs", "presence.md"),
+            RepositoryFiles.Section("docs/telemetry.md", "Presence"),
             @"^\| `(swim\.[\w.]+)` \| [\w -]+ \| `(.+?)`",
             RegexOptions.Multiline
         );

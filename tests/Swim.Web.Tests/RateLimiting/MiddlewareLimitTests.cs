@@ -98,7 +98,7 @@ public sealed class MiddlewareLimitTests
             "user, 5 in 3600 s, 5, 4, 1",
             $"{row["name"]}, {row["rule"]}, {row["granted"]}, {row["refused"]}, {row["keys"]}"
         );
-        meters[0].AssertAsDocumented("docs/rate-limits.md");
+        meters[0].AssertAsDocumented("docs/telemetry.md");
     }
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class HubTelemetryTests : HubFarm
     public async Task The_page_lists_every_metric_with_its_unit()
     {
         var server = await StartAsync();
-        var page = RepositoryFiles.Read("docs", "signalr-telemetry.md");
+        var page = RepositoryFiles.Section("docs/telemetry.md", "SignalR");
 
         var rows = Regex.Matches(page, @"^\| `(swim\.[\w.]+)` \| counter \| `(.+?)`", RegexOptions.Multiline);
 

@@ -5,7 +5,7 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>The metrics of one cache, in the meter <c>Swim</c>. <c>docs/cache-telemetry.md</c> describes them; a test compares the two.</summary>
+/// <summary>The metrics of one cache, in the meter <c>Swim</c>. <c>docs/telemetry.md</c> describes them; a test compares the two.</summary>
 internal sealed class CacheMetrics(MemberMeter member, string cache)
 {
     private readonly Instruments _instruments = member.GetOrAdd(meter => new Instruments(meter));

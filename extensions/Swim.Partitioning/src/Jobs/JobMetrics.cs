@@ -5,7 +5,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The metrics of one job, in the meter <c>Swim</c>, until it stops. <c>docs/job-telemetry.md</c> describes them.</summary>
+/// <summary>The metrics of one job, in the meter <c>Swim</c>, until it stops. <c>docs/telemetry.md</c> describes them.</summary>
 internal sealed class JobMetrics
 {
     private readonly Instruments _instruments;

@@ -7,7 +7,7 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// The metrics and the log of the SignalR backplane, which <c>docs/signalr-telemetry.md</c> describes. Every loss is counted. A loss that
+/// The metrics and the log of the SignalR backplane, which <c>docs/telemetry.md</c> describes. Every loss is counted. A loss that
 /// can recur with each message is logged once in ten seconds.
 /// </summary>
 internal sealed class HubBackplaneTelemetry

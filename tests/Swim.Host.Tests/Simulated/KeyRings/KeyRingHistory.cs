@@ -2,7 +2,7 @@ using Swim.Web.DataProtection;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>Judges key rings by what docs/key-ring.md promises. It keeps its own record of each ring, and does not ask a replica what that covers.</summary>
+/// <summary>Judges key rings by what docs/logins.md promises. It keeps its own record of each ring, and does not ask a replica what that covers.</summary>
 internal sealed class KeyRingHistory
 {
     private readonly Dictionary<string, string> _applicationOfXml = [];
