@@ -61,6 +61,7 @@ internal sealed record Vitals(
     long ResidentBytes,
     long HeapBytes,
     double CompilingMs,
+    double CollectingMs,
     long Suspicions,
     double[] ProbesMs
 );

@@ -49,7 +49,6 @@ internal static class MessagesMode
             ? await RedisCarrier.StartAsync(setup, receiver)
             : new SwimCarrier(setup, receiver);
 
-    /// <summary>The systems take turns within each row, so that a change in the machine's speed affects them alike.</summary>
     private static async Task<long> CompareAsync(MessagesOptions options)
     {
         if (options.Variants.Contains(Variant.Redis) && !RedisServer.IsInstalled)
@@ -61,7 +60,7 @@ internal static class MessagesMode
         var loads = options
             .Works.SelectMany(work => options.Bytes.Select(bytes => new Load(work, bytes, options.Seconds)))
             .ToList();
-        var rows = options.Members.Length * loads.Count * options.Variants.Length;
+        var rows = options.Members.Length * loads.Count;
         var row = 0;
         var faults = 0L;
 
@@ -77,13 +76,10 @@ internal static class MessagesMode
 
                 foreach (var load in loads)
                 {
-                    foreach (var cluster in clusters)
-                    {
-                        await Console.Error.WriteLineAsync(
-                            $"row {++row} of {rows}: {cluster.Variant}, {load.Work}, {members} members, {load.Bytes} bytes"
-                        );
-                        faults += await MeasureAsync(cluster, load, report);
-                    }
+                    await Console.Error.WriteLineAsync(
+                        $"row {++row} of {rows}: {load.Work}, {members} members, {load.Bytes} bytes"
+                    );
+                    faults += await Comparison.RunAsync(clusters, load, report);
                 }
             }
             finally
@@ -92,37 +88,6 @@ internal static class MessagesMode
             }
         }
 
-        return faults;
-    }
-
-    private static async Task<long> MeasureAsync(MessageCluster cluster, Load load, Report report)
-    {
-        var warmUpFaults = await cluster.WarmUpAsync(load);
-        var flatOut = await cluster.RunAsync(load);
-        var settling = await cluster.RunAsync(load with { Seconds = 0.2, PerSecond = Load.ModestRate });
-        var paced = await cluster.RunAsync(
-            load with
-            {
-                Seconds = 0.3 * load.Seconds,
-                PerSecond = Load.ModestRate,
-            }
-        );
-        var faults = warmUpFaults + flatOut.Faults + settling.Faults + paced.Faults;
-
-        report.Add(
-            new
-            {
-                system = cluster.Variant.System,
-                encrypted = cluster.Variant.IsEncrypted,
-                work = load.Work,
-                members = cluster.Size,
-                bytes = load.Bytes,
-                medianMs = Report.Quantile(paced.DelaysMs, 0.5),
-                p99Ms = Report.Quantile(paced.DelaysMs, 0.99),
-                perSecond = faults == 0 ? Math.Round(flatOut.PerSecond) : (double?)null,
-                faults,
-            }
-        );
         return faults;
     }
 }

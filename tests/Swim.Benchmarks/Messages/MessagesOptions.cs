@@ -18,7 +18,7 @@ internal sealed record MessagesOptions
     public string[] Works { get; init; } = [Load.Publish, Load.Call];
     public int[] Members { get; init; } = [8, 3];
     public int[] Bytes { get; private init; } = [200, 16_384];
-    public int Seconds { get; init; } = 10;
+    public int Seconds { get; init; } = 5;
     public int Minutes { get; private init; } = 5;
     public bool IsEndurance { get; private init; }
     public bool IsJson { get; private init; }
