@@ -24,12 +24,13 @@ public sealed class KeyFloodTests() : LimitedCluster(new() { MaxKeys = 100 })
     public void A_table_that_is_full_of_keys_at_their_limit_grants_new_keys_and_harms_no_other_limit()
     {
         var one = Five with { Limit = 1 };
-        Assert.Equal(1, Granted(1, one, "first"));
+        var first = Enumerable.Range(0, 150).Select(number => $"first {number}").ToList();
+        Assert.All(first, key => Assert.Equal(1, Granted(1, one, key)));
 
         Assert.Equal(6_000, Flood(one, "test"));
 
         Assert.All(All, instance => Assert.Equal(100, instance.Report.Limits[0].Keys));
-        Assert.Equal(0, Granted(3, one, "first"));
+        Assert.All(first, key => Assert.Equal(0, Granted(1, one, key)));
         Assert.Equal(
             5,
             Enumerable.Range(0, 9).Count(i => IsGranted(All[i % 3].Acquire(Five, "key", name: "other")))

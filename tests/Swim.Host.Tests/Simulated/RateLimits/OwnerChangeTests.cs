@@ -52,6 +52,24 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
+    public void A_request_waits_for_the_last_part_of_a_handover()
+    {
+        var key = All[1].OwnedKey(Five, All);
+        var part = new Handover(LimitRole.Owner, LimitRole.Owner, []);
+        All[0].Driver.Send(All[1].Machine.Identity, LimitCodec.Write(part));
+        Cluster.Run(0.02);
+        var request = All[1].Acquire(Five, key);
+
+        PermitUse[] counts = [new(VirtualLimits.KeyOf(Five, key), Five, 5, 0, 0)];
+        All[0]
+            .Driver.Send(
+                All[1].Machine.Identity,
+                LimitCodec.Write(part with { Counts = counts, IsLast = true })
+            );
+        Assert.False(IsGranted(request));
+    }
+
+    [Fact]
     public void While_the_owner_is_paused_each_instance_allows_its_share_and_only_the_first_request_waits()
     {
         var key = All[0].OwnedKey(Thirty, All);
