@@ -92,7 +92,7 @@ internal sealed class PresenceServer(WebApplication app)
             $"{app.Services.GetRequiredService<ISwimCluster>().Identity.EndPoint}",
             presence is null ? 0 : await presence.CountAsync(),
             _leaves,
-            _resets,
+            Math.Max(0, _resets),
             GC.GetTotalMemory(command.Collects)
         );
     }

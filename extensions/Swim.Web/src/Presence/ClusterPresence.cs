@@ -107,8 +107,9 @@ internal sealed class ClusterPresence : ISwimPresence
     /// <summary>The wait has its own bound, because the member starts last, and a hosted service that asks in its start would wait for itself.</summary>
     private async ValueTask<T> ReadAsync<T>(Func<PresenceExtension, T> read, CancellationToken token)
     {
+        var limit = Driver.Member.Started.IsCompleted ? PresenceStart.MaxWait : PresenceStart.MaxStall;
         await Driver
-            .Shared.Start.Ready.WaitAsync(PresenceStart.MaxWait, Driver.Member.Clock, token)
+            .Shared.Start.Ready.WaitAsync(limit, Driver.Member.Clock, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         token.ThrowIfCancellationRequested();
         return Read(read);

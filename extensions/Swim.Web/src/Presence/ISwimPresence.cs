@@ -5,7 +5,7 @@ namespace Swim.Web;
 /// singleton.
 /// </summary>
 /// <remarks>
-/// Each instance answers from its own memory. Only in its first five seconds may a method wait for the other instances. User ids and group
+/// Each instance answers from its own memory. Only after its start does a method wait for the others, for 30 seconds at most. User ids and group
 /// names are compared ordinally, and have 1 to 256 bytes in UTF-8; each method throws an <see cref="ArgumentException"/> for any other.
 /// </remarks>
 public interface ISwimPresence

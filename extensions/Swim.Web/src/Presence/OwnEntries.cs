@@ -110,6 +110,19 @@ internal sealed class OwnEntries(PresenceTable table, int maxEntries, Func<DateT
         return new(_version, from, [.. Enumerable.Range(from, count).Select(ContentOf)]);
     }
 
+    /// <summary>R28.3: the pages that answer one request. With one for each round trip, a large table would take too long.</summary>
+    public IEnumerable<SlotPage> PagesFrom(int from)
+    {
+        for (
+            var at = from;
+            at < from + PresenceLimits.TickItems && (at == from || at <= _slots.Count);
+            at += PresenceLimits.FrameItems
+        )
+        {
+            yield return PageAt(at);
+        }
+    }
+
     private static OwnEntry? OwnIn(Attendee? attendee) =>
         attendee?.Entries.OfType<OwnEntry>().FirstOrDefault();
 

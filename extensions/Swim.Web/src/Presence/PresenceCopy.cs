@@ -15,7 +15,11 @@ internal sealed class PresenceCopy(PresenceTable table)
     /// <summary>When the last frame came, or the copy was made.</summary>
     public long HeardAt { get; set; }
 
+    /// <summary>When it last asked for pages, or got one that it needed.</summary>
     public long AskedAt { get; set; }
+
+    /// <summary>The slot at which the answer to the last request ends.</summary>
+    public int AskedUntil { get; set; }
 
     /// <summary>Returns whether it shows a loss, so that the pages begin again.</summary>
     public bool Apply(SlotBatch batch)

@@ -163,7 +163,11 @@ internal sealed class PresenceExtension : Extension
                 Peers.Receive(message.Sender, frame);
                 break;
             case SlotRequest request:
-                Effects.Send(message.Sender, PresenceCodec.Write(Own.PageAt(request.From)));
+                foreach (var page in Own.PagesFrom(request.From))
+                {
+                    Effects.Send(message.Sender, PresenceCodec.Write(page));
+                }
+
                 Peers.Receive(message.Sender, frame);
                 break;
             case LeaverRequest request:

@@ -25,6 +25,9 @@ internal sealed class PresencePeers(
     /// <summary>The number of instances whose entries may be missing or outdated here.</summary>
     public int Incomplete => _copies.Values.Count(copy => copy.Needs is not null);
 
+    /// <summary>The number of pages that the copies have taken.</summary>
+    public long Pages { get; private set; }
+
     public bool IsEnding => _ending.Count > 0;
 
     /// <summary>R28.7: ends the copies of instances that have ended or are silent, and begins those of new ones.</summary>
@@ -65,7 +68,13 @@ internal sealed class PresencePeers(
         }
         else if (frame is SlotPage page && copy.Apply(page))
         {
-            Ask(sender, copy);
+            Pages++;
+            copy.AskedAt = clock();
+
+            if (copy.Needs >= copy.AskedUntil)
+            {
+                Ask(sender, copy);
+            }
         }
     }
 
@@ -103,6 +112,7 @@ internal sealed class PresencePeers(
         if (copy.Needs is { } from)
         {
             copy.AskedAt = clock();
+            copy.AskedUntil = from + PresenceLimits.TickItems;
             effects.Send(peer, PresenceCodec.Write(new SlotRequest(from)));
         }
     }

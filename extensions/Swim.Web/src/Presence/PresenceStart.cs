@@ -8,13 +8,19 @@ namespace Swim.Web.Presence;
 /// <param name="peers">Has the copies.</param>
 internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable table, PresencePeers peers)
 {
-    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+    /// <summary>The longest wait while no page arrives.</summary>
+    public static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(5);
+
+    /// <summary>The longest wait while pages arrive, which a large table on a busy machine can need.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     // An instance that has just crashed never sends its entries, and the leavers must still have time.
-    private static readonly TimeSpan MaxWaitForCopies = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxStallOfCopies = TimeSpan.FromSeconds(3);
 
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _beganAt;
+    private (long Pages, long At)? _progress;
+    private int _leaverPages;
     private int? _unanswered;
 
     /// <summary>Any thread may await it.</summary>
@@ -27,12 +33,19 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
             return;
         }
 
-        _beganAt ??= effects.Now.Ticks;
-        var waited = TimeSpan.FromTicks(effects.Now.Ticks - _beganAt.Value);
+        var now = effects.Now.Ticks;
+        _beganAt ??= now;
+
+        if (_progress?.Pages != peers.Pages + _leaverPages)
+        {
+            _progress = (peers.Pages + _leaverPages, now);
+        }
+
+        var stalled = TimeSpan.FromTicks(now - _progress!.Value.At);
         var hasCopies =
             effects.View.Phase == MemberPhase.Joined && effects.Topic.IsReady && peers.Incomplete == 0;
 
-        if (_unanswered is null && (hasCopies || (waited >= MaxWaitForCopies && !effects.View.IsJoining)))
+        if (_unanswered is null && (hasCopies || (stalled >= MaxStallOfCopies && !effects.View.IsJoining)))
         {
             _unanswered = peers.Identities.Count;
 
@@ -42,7 +55,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
             }
         }
 
-        if ((_unanswered == 0 && hasCopies) || waited >= MaxWait)
+        if ((_unanswered == 0 && hasCopies) || stalled >= MaxStall || now - _beganAt >= MaxWait.Ticks)
         {
             End();
         }
@@ -51,7 +64,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     public void End() => _ready.TrySetResult();
 
     private void AskForLeavers(NodeIdentity peer, LeaverPlace after) =>
-        effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxWait, end => Take(peer, end));
+        effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxStall, end => Take(peer, end));
 
     /// <summary>A late page is ignored, because it could bring back a user whose leave the application has seen.</summary>
     private void Take(NodeIdentity peer, CallEnd end)
@@ -62,6 +75,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
 
             if (page.Leavers.Length == PresenceLimits.FrameItems)
             {
+                _leaverPages++;
                 AskForLeavers(peer, page.Last);
                 return;
             }

@@ -1,3 +1,4 @@
+using Swim.Simulation;
 using Swim.Web;
 using Swim.Web.Presence;
 
@@ -176,15 +177,34 @@ public sealed class PresenceTests
     }
 
     [Fact]
-    public async Task R28_6_A_question_waits_five_seconds_at_an_instance_whose_seeds_do_not_answer()
+    public void R28_6_A_new_instance_waits_for_a_large_table_while_its_pages_arrive()
     {
-        var lonely = new VirtualPresence(_cluster, _cluster.Add(null, _cluster.Add()));
-        lonely.Api.Track("ann");
-        var counting = lonely.Api.CountAsync(null, Deadline.Token).AsTask();
-        _cluster.Run(4);
-        Assert.False(counting.IsCompleted);
+        var entries = 32 * PresenceLimits.TickItems;
+        VirtualPresence.Form(_cluster, 1)[0].TrackMany(entries);
+        _cluster.Run(1);
+        var newcomer = VirtualPresence.Start(_cluster);
+        var delay = TimeSpan.FromMilliseconds(200);
+        var slow = new Quality(Latency.NewUniform(delay, delay), 0, null, 0, 0, TimeSpan.Zero, 0);
+        _cluster.Happened = () =>
+            _cluster.Network.Quality = newcomer.Count() > 0 ? slow : _cluster.Network.Quality;
 
-        _cluster.Within(2.5, () => lonely.IsReady);
+        var seconds = _cluster.Within(30, () => newcomer.IsReady);
+        Assert.Equal(entries, newcomer.Count());
+        Assert.InRange(seconds, 6.5, 20);
+    }
+
+    [Fact]
+    public async Task R28_6_A_question_waits_five_seconds_at_a_new_instance_if_another_is_silent()
+    {
+        var all = VirtualPresence.Form(_cluster, 2);
+        all[0].Api.Track("ann");
+        all[1].Process.Pause(60);
+        var newcomer = VirtualPresence.Start(_cluster);
+        var counting = newcomer.Api.CountAsync(null, Deadline.Token).AsTask();
+        _cluster.Run(4);
+        Assert.False(newcomer.IsReady || counting.IsCompleted);
+
+        _cluster.Within(4, () => newcomer.IsReady);
         Assert.Equal(1, await counting.Within("the answer"));
     }
 
