@@ -13,11 +13,15 @@ public interface IChatClient
 }
 
 /// <summary>One chat room for all users who are logged in. Nothing in it depends on the number of instances.</summary>
-public sealed class ChatHub(Instance instance) : Hub<IChatClient>
+public sealed class ChatHub(Instance instance, ISwimPresence presence) : Hub<IChatClient>
 {
     public const int MaxLength = 200;
 
     public override Task OnConnectedAsync() => Clients.Caller.Connected(instance.Name);
+
+    /// <summary>Returns the first page of the users who are connected to any instance.</summary>
+    public async Task<string> Who() =>
+        string.Join(", ", (await presence.ListAsync()).Select(user => user.UserId));
 
     public Task Say(string? text)
     {

@@ -18,6 +18,9 @@ var swim = builder.Services.AddSwim();
 // The chat connects to the instance at which it has negotiated, so the proxy needs no sticky sessions.
 swim.AddInstanceAffinity();
 
+// The chat shows who is connected to any instance.
+swim.AddClusterPresence();
+
 // Saving a price waits for all caches, because the redirect that follows goes to another instance.
 swim.AddClusterCache(cache => cache.WaitForAllInstances = true);
 

@@ -21,6 +21,7 @@ public sealed class ShopTests(Chromium browser) : IClassFixture<Chromium>
         Assert.Equal(400, await ann.PostPriceWithoutTokenAsync());
 
         await AssertChatCrossesInstancesAsync(ann, bob, first, "Are the <b>fins</b> any good?");
+        await bob.WaitForPresentAsync("Ann, Bob");
         await Chromium.KeepAsync(bob.Page, "shop");
 
         // Neither page is reloaded meanwhile, so the chat must reconnect by itself.

@@ -29,7 +29,7 @@ public sealed class IndexModel(Catalog catalog, Instance instance) : PageModel
         }
 
         var identity = new ClaimsIdentity(
-            [new Claim(ClaimTypes.Name, name)],
+            [new Claim(ClaimTypes.Name, name), new Claim(ClaimTypes.NameIdentifier, name)],
             CookieAuthenticationDefaults.AuthenticationScheme
         );
         await HttpContext.SignInAsync(new ClaimsPrincipal(identity));

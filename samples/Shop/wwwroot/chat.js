@@ -1,6 +1,7 @@
 import { HubConnection } from "./hub-connection.js";
 
 const MAX_MESSAGES = 100;
+const PRESENCE_PERIOD_MS = 1000;
 
 const element = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const input = /** @type {HTMLInputElement} */ (element("text"));
@@ -15,6 +16,12 @@ const hub = new HubConnection(
   },
   () => showConnection("Reconnecting", false),
 );
+
+// The call fails while the chat reconnects, and the list then stays as it was.
+setInterval(async () => {
+  const present = element("present");
+  present.textContent = String(await hub.invoke("Who").catch(() => present.textContent));
+}, PRESENCE_PERIOD_MS);
 
 element("chat").addEventListener("submit", async (event) => {
   event.preventDefault();

@@ -62,6 +62,9 @@ internal sealed record ShopPage(IPage Page, string Name)
     /// <summary>Waits until the job has run at one of these instances.</summary>
     public Task WaitForDealAsync(string[] instances) => WaitForInstanceAsync("#deal", instances);
 
+    public Task WaitForPresentAsync(string users) =>
+        Page.Locator("#present", new() { HasText = users }).WaitForAsync();
+
     public async Task SayAsync(string text)
     {
         await Page.GetByLabel("Message").FillAsync(text);
