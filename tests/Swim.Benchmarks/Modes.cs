@@ -41,7 +41,7 @@ internal sealed class Modes(string[] args)
             Instructions.Mode => Run(() =>
                 Instructions.StepThrough(int.Parse(args[1], CultureInfo.InvariantCulture))
             ),
-            "jobs" when args.Contains("--jobs") => Jobs(),
+            "jobs" when args.Contains("--jobs") || args.Contains("--seconds") => Jobs(),
             SchedulersMode.Name => SchedulersMode.RunAsync(args[1..]),
             LimitsMode.Name => Limits(),
             "load" when Number("--members", 1_000_000) is >= 1 and <= 10_000_000 and var members => Run(() =>

@@ -97,21 +97,24 @@ internal sealed class Traffic : IAsyncDisposable
                     await deployment.PodsAsync(),
                     pod => pod.IsReady && pod.Name != _spared
                 );
-                await RecordAsync(async request =>
-                    pods.Length == 0 ? request with { Error = "No pod is ready." }
-                    : await _customer.TrySaveAsync(pods[price % pods.Length].Address, price)
-                        ? request with
-                        {
-                            SavedPrice = price,
-                        }
-                    : request with { IsLoggedOut = true }
-                );
+                await RecordAsync(request => SaveAsync(request, pods, price));
             }
             finally
             {
                 _saving.Release();
             }
         }
+    }
+
+    private async Task<Request> SaveAsync(Request request, Pod[] pods, int price)
+    {
+        if (pods.Length == 0)
+        {
+            return request with { Error = "No pod is ready." };
+        }
+
+        var isSaved = await _customer.TrySaveAsync(pods[price % pods.Length].Address, price);
+        return request with { SavedPrice = isSaved ? price : null, IsLoggedOut = !isSaved };
     }
 
     private async Task RecordAsync(Func<Request, Task<Request>> send)
