@@ -44,6 +44,18 @@ public sealed class PresenceHubTests : HubFarm
     }
 
     [Fact]
+    public async Task R28_7_A_stopping_instance_refuses_a_client_that_reconnects()
+    {
+        var site = await Own(new PresenceSite()).StartedAsync();
+        await ConnectAsync(site, "ann");
+
+        site.App.Lifetime.StopApplication();
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => ConnectAsync(site, "ann"));
+        Assert.Contains("503", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task R28_4_A_client_that_moves_to_a_new_instance_causes_no_change()
     {
         var (old, staying) = await StartTwoAsync(PresenceSite.LongDelay);

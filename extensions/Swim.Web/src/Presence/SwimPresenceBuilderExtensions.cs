@@ -1,11 +1,14 @@
 using Microsoft.AspNetCore.Components.Server.Circuits;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Host;
 using Swim.Web;
 using Swim.Web.Presence;
+using Swim.Web.SignalR;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -63,6 +66,7 @@ public static class SwimPresenceBuilderExtensions
         builder.AddExtension((provider, _) => provider.GetRequiredService<ClusterPresence>());
         builder.AddDashboardPage<PresencePage>();
         services.Configure<HubOptions>(options => options.AddFilter(new PresenceHubFilter()));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
         services.AddScoped(_ => new SwimCircuitPresence());
         services.AddScoped<CircuitHandler, SwimCircuitPresence.Handler>();
     }

@@ -11,13 +11,14 @@ namespace Swim.Web.SignalR;
 /// the endpoint and act before the handshake, after which a client already reports that it is connected.
 /// <para>
 /// SignalR closes its connections only once, when the application begins to stop. The web server still listens while the member drains,
-/// so a client could reconnect, and would then keep the server running until the host's shutdown timeout.
+/// so a client could reconnect, and would then keep the server running until the host's shutdown timeout. An application that has
+/// presence without Swim's backplane needs only this refusal.
 /// </para>
 /// </summary>
 internal sealed class HubGate(
-    HubBackplane backplane,
     IHostApplicationLifetime lifetime,
-    IEnumerable<KeptLocalHub> localHubs
+    IEnumerable<KeptLocalHub> localHubs,
+    HubBackplane? backplane = null
 ) : MatcherPolicy, IEndpointSelectorPolicy
 {
     // The host's start may itself wait for a connection to a hub.
@@ -39,7 +40,7 @@ internal sealed class HubGate(
                 continue;
             }
 
-            if (!IsLocal(candidates[i].Endpoint))
+            if (backplane is not null && !IsLocal(candidates[i].Endpoint))
             {
                 await backplane
                     .WaitUntilReadyAsync()
