@@ -176,6 +176,13 @@ internal sealed partial class SwimService(IServiceProvider services, string name
                     .ConfigureAwait(false);
             }
         }
+        catch (OperationCanceledException)
+            when (services.GetService<IHostApplicationLifetime>()?.ApplicationStopping.IsCancellationRequested
+                == true
+            )
+        {
+            // A start that throws would end the process without its stop, and so without a handover.
+        }
         catch (TimeoutException exception)
         {
             throw new SwimStartException(

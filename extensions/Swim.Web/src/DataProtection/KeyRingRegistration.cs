@@ -92,7 +92,7 @@ internal static class KeyRingRegistration
     {
         // Reading the options completes the parts, which must happen before the member starts.
         _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
-        return new KeyRingService(Parts(services));
+        return new KeyRingService(Parts(services), services.GetService<IHostApplicationLifetime>());
     }
 
     private static SharedKeyRing CreateRing(IServiceProvider services)

@@ -3,7 +3,9 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Web.DataProtection;
 
 /// <summary>Has the start of the host wait for the first exchange, and fail if the keys would travel unencrypted. It names the category of the log.</summary>
-internal sealed class KeyRingService(KeyRingParts parts) : IHostedLifecycleService, IDisposable
+internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetime? lifetime)
+    : IHostedLifecycleService,
+        IDisposable
 {
     private static readonly TimeSpan MaxCopyWait = TimeSpan.FromSeconds(10);
 
@@ -14,7 +16,17 @@ internal sealed class KeyRingService(KeyRingParts parts) : IHostedLifecycleServi
     /// <summary>The member has been started before this, because it was registered first.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        await parts.Extension.Started.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await parts.Extension.Started.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+            when (lifetime?.ApplicationStopping.IsCancellationRequested == true)
+        {
+            // A start that throws would end the process without its stop, and so without a handover.
+            return;
+        }
+
         parts.Checks.MemberStarted();
 
         // The next deployment may have only the former repository, so this one should not count as complete before that has all keys.

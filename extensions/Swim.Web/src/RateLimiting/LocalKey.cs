@@ -129,11 +129,18 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     public Answer DecideByShare(int permits, int instances, long now)
     {
         var share = Rule.Share(instances, permits);
+        var size = Math.Max(permits, 1);
 
         if (Rule.Kind == LimitKind.Concurrency)
         {
-            var fits = (long)Held + Math.Max(permits, 1) <= share.Limit;
+            var fits = (long)Held + size <= share.Limit;
             return new Answer(fits ? Verdict.Granted : Verdict.Refused, 0, 0, PermitCount.PollTime);
+        }
+
+        // Until the period ends, the key cannot have more permits than the owner has last had left.
+        if (now < _remaining.Until && _remaining.Permits < size)
+        {
+            return new Answer(Verdict.Refused, 0, 0, _remaining.Until - now);
         }
 
         Share ??= PermitCount.Create(Key, share);
@@ -142,6 +149,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
 
         if (answer.Verdict == Verdict.Granted)
         {
+            _remaining.Permits = Math.Max(0, _remaining.Permits - permits);
             Unreported = ((int)Math.Min(Rule.Limit, (long)Unreported.Permits + permits), now);
         }
 

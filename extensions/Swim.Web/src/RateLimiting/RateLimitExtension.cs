@@ -57,7 +57,14 @@ internal sealed class RateLimitExtension : Extension
         IMemberContext member,
         SwimRateLimitOptions options,
         ILogger logger
-    ) => member.Attach(effects => new RateLimitExtension(effects, options, logger), new TopicUse(TopicName));
+    )
+    {
+        Rehearse();
+        return member.Attach(
+            effects => new RateLimitExtension(effects, options, logger),
+            new TopicUse(TopicName)
+        );
+    }
 
     /// <exception cref="InvalidOperationException">The name is new, and there are too many.</exception>
     public LocalLimit LimitOf(string name)
@@ -187,6 +194,34 @@ internal sealed class RateLimitExtension : Extension
         && Desk.Reports.IsIdle
         && _limits.Values.All(limit => limit.Keys.Count == 0)
         && _roster.Peers.Values.All(peer => peer.Link?.HasFailed != true);
+
+    /// <summary>
+    /// Has the runtime compile the path of a request now. A new owner would otherwise do that while the first requests wait, and on a busy machine
+    /// they would time out.
+    /// </summary>
+    private static void Rehearse()
+    {
+        var counts = new OwnedCounts(maxKeys: 1, forgot: _ => { });
+        var second = TimeSpan.FromSeconds(1);
+
+        foreach (
+            var rule in (LimitRule[])
+                [
+                    LimitRule.OfWindow(1, second, 1),
+                    LimitRule.OfBucket(1, second, 1),
+                    LimitRule.OfConcurrency(1),
+                ]
+        )
+        {
+            var key = LimitKey.Of(table: (ulong)rule.Kind, rule, "");
+            var written = LimitCodec.Write(
+                new PermitBatch([new(key, rule, 0, 0, 0)], [new(key, rule, 1, 0, false)])
+            );
+            var batch = (PermitBatch)LimitCodec.Read(written)!;
+            counts.Add(batch.Reports[0], now: 0);
+            LimitCodec.ReadAnswers(LimitCodec.Write([counts.Decide(batch.Takes[0], asker: 0, now: 0)]));
+        }
+    }
 
     private Answer[] Decide(PermitBatch batch, ulong asker)
     {

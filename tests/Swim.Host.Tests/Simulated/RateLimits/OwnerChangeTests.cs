@@ -88,6 +88,16 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
+    public void A_share_allows_no_more_than_the_owner_had_left()
+    {
+        var key = All[0].OwnedKey(Thirty, All);
+        Assert.Equal(27, Granted(27, Thirty, key, All[1]));
+        All[0].Process.Pause(2);
+
+        Assert.Equal(3, Granted(9, Thirty, key, All[1]));
+    }
+
+    [Fact]
     public void An_answer_that_is_only_late_is_counted_once()
     {
         var key = All[0].OwnedKey(Five, All);
