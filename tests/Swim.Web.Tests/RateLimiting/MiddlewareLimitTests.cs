@@ -72,6 +72,34 @@ public sealed class MiddlewareLimitTests
     }
 
     [Fact]
+    public async Task A_request_counts_once_at_each_limiter_of_a_chained_policy()
+    {
+        await using var sites = new LimitedSites
+        {
+            Limits = limits => limits.AddPolicy("both", Chain),
+            Map = app => app.MapGet("/{user}", () => "").RequireRateLimiting("both"),
+        };
+        await sites.StartAsync();
+
+        for (var user = 0; user < 10; user++)
+        {
+            Assert.Equal(5, await sites.GrantedAsync($"/{user}", 6));
+        }
+
+        static RateLimitPartition<string> Chain(HttpContext context)
+        {
+            var five = ByUser(context);
+            var hundred = context
+                .GetSwimRateLimit("hundred")
+                .GetFixedWindowLimiter(five.PartitionKey, _ => Window(100));
+            return RateLimitPartition.Get(
+                five.PartitionKey,
+                key => RateLimiter.CreateChained(five.Factory(key), hundred.Factory(key))
+            );
+        }
+    }
+
+    [Fact]
     public async Task The_header_of_the_application_stays_and_metrics_and_the_page_count_each_request_once()
     {
         await using var sites = new LimitedSites

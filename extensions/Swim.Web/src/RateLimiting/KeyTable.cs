@@ -1,3 +1,5 @@
+using Swim.Partitioning;
+
 namespace Swim.Web.RateLimiting;
 
 /// <summary>What a <see cref="KeyTable{T}"/> keeps for a key.</summary>
@@ -10,8 +12,8 @@ internal interface IKeyEntry
 }
 
 /// <summary>
-/// R27.6: the keys of one limit. A hand moves round the entries. It removes those that have expired, and a full table evicts the one of least
-/// worth among the next few, so no step reads the whole table.
+/// R27.6: the keys of one limit. A hand moves round the entries. It removes those that have expired. A full table evicts the one of least
+/// worth in a small sample, so no step reads the whole table.
 /// </summary>
 internal sealed class KeyTable<T>(int capacity)
     where T : class, IKeyEntry
@@ -21,6 +23,7 @@ internal sealed class KeyTable<T>(int capacity)
     private readonly Dictionary<UInt128, T> _byDigest = [];
     private readonly List<T> _entries = [];
     private int _hand;
+    private ulong _draws;
 
     public int Count => _entries.Count;
 
@@ -47,7 +50,8 @@ internal sealed class KeyTable<T>(int capacity)
 
         for (var i = 0; i < Sample && least > 0; i++)
         {
-            var next = Advance();
+            // The sample is scattered, because neighbours have come at the same time, and so may all be at their limit.
+            var next = (int)(KeyHash.Of(_draws++).Value % (ulong)Count);
 
             if (_entries[next].WorthAt(now) is var worth && worth < least)
             {

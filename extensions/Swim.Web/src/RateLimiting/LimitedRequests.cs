@@ -34,14 +34,14 @@ internal static class LimitedRequests
 }
 
 /// <summary>
-/// R27.8: stands in for the global limiter of the middleware. The middleware attempts the global limiter and then the endpoint's, and if the
-/// second needs a round trip, it acquires both again. The global one would count that request twice, so this lets no attempt through.
+/// R27.8: stands in for the global limiter of the middleware, which may be null. The middleware first attempts all limiters of a request, and if one
+/// needs a round trip, it acquires them all again. Those before that one would count the request twice, so this lets no attempt through.
 /// </summary>
-internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext> global)
+internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? global)
     : PartitionedRateLimiter<HttpContext>
 {
     public override RateLimiterStatistics? GetStatistics(HttpContext resource) =>
-        global.GetStatistics(resource);
+        global?.GetStatistics(resource);
 
     protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) =>
         PermitLeases.Undecided;
@@ -50,13 +50,13 @@ internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext> glob
         HttpContext resource,
         int permitCount,
         CancellationToken cancellationToken
-    ) => global.AcquireAsync(resource, permitCount, cancellationToken);
+    ) => global?.AcquireAsync(resource, permitCount, cancellationToken) ?? new(PermitLeases.Granted);
 
     protected override void Dispose(bool disposing)
     {
         if (disposing)
         {
-            global.Dispose();
+            global?.Dispose();
         }
 
         base.Dispose(disposing);
@@ -64,7 +64,7 @@ internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext> glob
 
     protected override async ValueTask DisposeAsyncCore()
     {
-        await global.DisposeAsync().ConfigureAwait(false);
+        await (global?.DisposeAsync() ?? default).ConfigureAwait(false);
         await base.DisposeAsyncCore().ConfigureAwait(false);
     }
 }

@@ -31,9 +31,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
         services.AddSingleton(registration.Attach);
         builder.AddExtension((provider, _) => provider.GetRequiredService<NamedLimits>());
         services.PostConfigure<RateLimiterOptions>(middleware =>
-            middleware.GlobalLimiter = middleware.GlobalLimiter is { } global
-                ? new SinglePassLimiter(global)
-                : null
+            middleware.GlobalLimiter = new SinglePassLimiter(middleware.GlobalLimiter)
         );
         return registration;
     }

@@ -52,10 +52,10 @@ internal sealed class OwnerLink(
         SendNext();
     }
 
-    /// <summary>Finds out with an empty call whether an owner answers again.</summary>
+    /// <summary>Finds out with an empty call whether the owner answers.</summary>
     public void Probe()
     {
-        if (HasFailed && IsIdle)
+        if (IsIdle)
         {
             Send([], []);
         }

@@ -134,7 +134,7 @@ internal sealed class PermitDesk : ILinkUser
         }
     }
 
-    private OwnerLink LinkTo(LimitPeer owner) =>
+    public OwnerLink LinkTo(LimitPeer owner) =>
         owner.Link ??= new(_effects, owner.Identity, _ownerTimeout, this);
 
     private void Decide(PermitRequest request)

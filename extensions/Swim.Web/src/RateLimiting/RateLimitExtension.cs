@@ -150,6 +150,7 @@ internal sealed class RateLimitExtension : Extension
                 break;
             case (SwimMessageKind.Message, Handover handover):
                 _handover.Receive(message.Sender, handover);
+                WarmUp(message.Sender);
                 break;
             case (SwimMessageKind.Call, _):
                 message.Fail("This is no request for permits that this release can read.");
@@ -239,6 +240,15 @@ internal sealed class RateLimitExtension : Extension
         return answers;
     }
 
+    /// <summary>The first call of a process is slow at both ends, so no request should be the one that waits for it.</summary>
+    private void WarmUp(NodeIdentity instance)
+    {
+        if (_roster.Peers.GetValueOrDefault(instance) is { Link: null } peer)
+        {
+            Desk.LinkTo(peer).Probe();
+        }
+    }
+
     private void PlanUpkeep() => Effects.WakeAt(_upkeepAt ??= Now.Ticks + UpkeepTime);
 
     private void Upkeep()
@@ -252,9 +262,9 @@ internal sealed class RateLimitExtension : Extension
             limit.Keys.Sweep(SweptEntries, Now.Ticks);
         }
 
-        foreach (var peer in _roster.Peers.Values)
+        foreach (var peer in _roster.Peers.Values.Where(peer => peer.Link?.HasFailed == true))
         {
-            peer.Link?.Probe();
+            peer.Link!.Probe();
         }
     }
 }

@@ -17,7 +17,7 @@ public sealed class KeyFloodTests() : LimitedCluster(new() { MaxKeys = 100 })
         Assert.All(All, one => Assert.InRange(one.Driver.Shared.LimitOf("test").Keys.Count, 0, 200));
         Assert.All(All, one => Assert.Single(one.Process.Log.Entries(402)));
         Assert.All(limited, key => Assert.Equal(0, Granted(3, Five, key)));
-        Assert.Equal(5, Granted(9, Five, "new"));
+        Assert.All(Enumerable.Range(0, 30), number => Assert.Equal(5, Granted(9, Five, $"new {number}")));
     }
 
     [Fact]
