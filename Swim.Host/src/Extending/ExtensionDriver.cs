@@ -51,7 +51,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     private const long MinSleep = TimeSpan.TicksPerSecond;
 
-    private readonly Lock _lock = new();
+    private readonly TurnLock _lock = new();
     private readonly ExtensionInbox _inbox = new();
     private readonly DriverSetup _setup;
     private readonly TurnTimer _timer;
@@ -112,7 +112,11 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     public Turn Enter()
     {
         _lock.Enter();
+        return BeginTurn();
+    }
 
+    private Turn BeginTurn()
+    {
         if (++_depth == 1)
         {
             var now = _timer.Now;
@@ -251,7 +255,8 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     /// <summary>Returns false if nothing was waiting.</summary>
     private bool TakeTurn()
     {
-        using var turn = Enter();
+        _lock.EnterAsWorker();
+        using var turn = BeginTurn();
 
         // The constructor has failed.
         if (_extension is null)

@@ -173,7 +173,17 @@ internal sealed class CountHandover(
 
     private void ChooseRole()
     {
-        _joinedAt = effects.View.Phase == MemberPhase.Joined && !_isEnding ? _joinedAt ?? Now : null;
+        // The topic learns of the members after the view. Before that, this instance would take itself for the only one.
+        var hasJoined =
+            effects.View is { Phase: MemberPhase.Joined } view
+            && (_joinedAt is not null || effects.Topic.IsReady || !view.HasChannels);
+
+        if (hasJoined && _joinedAt is null)
+        {
+            ReadMembers();
+        }
+
+        _joinedAt = hasJoined && !_isEnding ? _joinedAt ?? Now : null;
 
         // An instance that does not know a new owner yet could not ask it, so all must have confirmed the guest first.
         var isKnown =

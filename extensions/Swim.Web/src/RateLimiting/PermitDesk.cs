@@ -165,13 +165,13 @@ internal sealed class PermitDesk : ILinkUser
         }
     }
 
-    /// <summary>An owner that is not known may be about to say that it is one, unless this instance has not joined.</summary>
+    /// <summary>An owner that is not known may be about to say that it is one, unless this instance knows no cluster.</summary>
     private bool IsOwnerSilent(LocalKey key) =>
         _isStopped
         || (
             _roster.OwnerOf(key.Key) is { } owner
                 ? owner.Link?.IsSilent == true
-                : _effects.View.Phase != MemberPhase.Joined
+                : _effects.View.Phase is not (MemberPhase.Syncing or MemberPhase.Joined)
         );
 
     private static Take TakeOf(PermitRequest request, int lot) =>

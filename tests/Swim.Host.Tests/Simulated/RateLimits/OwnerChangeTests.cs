@@ -52,6 +52,26 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
+    public void A_new_instance_grants_no_spent_key_from_the_moment_that_it_knows_another_member()
+    {
+        var keys = Enumerable.Range(0, 20).Select(number => $"{number}").ToList();
+        keys.ForEach(key => Granted(5, Five, key));
+        var added = new VirtualLimits(Cluster.Add(null, All[0].Machine));
+        List<PermitRequest> requests = [];
+
+        for (var end = Cluster.Seconds + 0.3; Cluster.Seconds < end; Cluster.Run(0.0005))
+        {
+            if (!added.Process.Context.View.IsJoining)
+            {
+                requests.Add(added.Acquire(Five, keys[requests.Count % keys.Count]));
+            }
+        }
+
+        Assert.NotEmpty(requests);
+        Assert.Equal(0, requests.Count(IsGranted));
+    }
+
+    [Fact]
     public void A_request_waits_for_the_last_part_of_a_handover()
     {
         var key = All[1].OwnedKey(Five, All);

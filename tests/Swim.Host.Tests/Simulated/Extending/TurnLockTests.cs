@@ -1,0 +1,40 @@
+namespace Swim.Host.Tests.Simulated;
+
+public sealed class TurnLockTests
+{
+    [Fact]
+    public void A_busy_caller_does_not_pass_the_waiting_worker()
+    {
+        var turns = new TurnLock();
+
+        for (var round = 0; round < 20; round++)
+        {
+            var hasWorked = false;
+            var worker = new Thread(Work) { IsBackground = true };
+            turns.Enter();
+            worker.Start();
+            Assert.True(
+                SpinWait.SpinUntil(
+                    () => worker.ThreadState.HasFlag(ThreadState.WaitSleepJoin),
+                    Deadline.Generous
+                )
+            );
+
+            // A turn may contain another.
+            turns.Enter();
+            turns.Exit();
+
+            turns.Exit();
+            turns.Enter();
+            Assert.True(hasWorked);
+            turns.Exit();
+
+            void Work()
+            {
+                turns.EnterAsWorker();
+                hasWorked = true;
+                turns.Exit();
+            }
+        }
+    }
+}
