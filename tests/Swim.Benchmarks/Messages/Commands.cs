@@ -61,7 +61,6 @@ internal sealed record Vitals(
     long ResidentBytes,
     long HeapBytes,
     double CompilingMs,
-    double CollectingMs,
     long Suspicions,
     double[] ProbesMs
 );

@@ -3,17 +3,23 @@ namespace Swim.Benchmarks.Messages;
 /// <summary>
 /// The figures of one system for one load. The systems take turns in short rounds, so that a slow phase of the machine affects them alike. In one
 /// long run for each, such a phase would decide the p99 of whichever system it met.
+/// <para>
+/// The runtime compiles code again after its 30th call, so what runs once a second is still being compiled minutes after the start. On few cores
+/// that delays messages by milliseconds. The rounds in which any process has compiled are therefore reported separately.
+/// </para>
 /// </summary>
 internal sealed class Comparison(MessageCluster cluster, Load load)
 {
     private const int RateRounds = 5;
     private const int DelayRounds = 20;
+    private const int MaxDelayRounds = 120;
+    private const double QuietCompilingMs = 2;
     private const double DelaySeconds = 0.5;
 
     private readonly List<double> _rates = [];
     private readonly List<double> _delays = [];
-    private double _compilingMs;
-    private double _collectingMs;
+    private readonly List<double> _delaysWhileCompiling = [];
+    private int _quietRounds;
     private long _faults;
 
     /// <summary>Adds a row for each system, and returns the number of faults.</summary>
@@ -22,8 +28,7 @@ internal sealed class Comparison(MessageCluster cluster, Load load)
         var all = clusters.ConvertAll(cluster => new Comparison(cluster, load));
         await InTurnsAsync(1, one => one.WarmUpAsync());
         await InTurnsAsync(RateRounds, one => one.MeasureRateAsync());
-        await InTurnsAsync(1, one => one.SendAsync(DelaySeconds, Load.ModestRate));
-        await InTurnsAsync(DelayRounds, one => one.MeasureDelaysAsync());
+        await InTurnsAsync(MaxDelayRounds, one => one.MeasureDelaysAsync(clusters));
         all.ForEach(one => report.Add(one.Row()));
         return all.Sum(one => one._faults);
 
@@ -41,13 +46,21 @@ internal sealed class Comparison(MessageCluster cluster, Load load)
     private async Task MeasureRateAsync() =>
         _rates.Add((await SendAsync(load.Seconds / RateRounds, null)).PerSecond);
 
-    private async Task MeasureDelaysAsync()
+    private async Task MeasureDelaysAsync(List<MessageCluster> all)
     {
-        var before = await cluster.ReadVitalsAsync();
-        _delays.AddRange((await SendAsync(DelaySeconds, Load.ModestRate)).DelaysMs);
-        var after = await cluster.ReadVitalsAsync();
-        _compilingMs += after.Sum(one => one.CompilingMs) - before.Sum(one => one.CompilingMs);
-        _collectingMs += after.Sum(one => one.CollectingMs) - before.Sum(one => one.CollectingMs);
+        if (_quietRounds == DelayRounds)
+        {
+            return;
+        }
+
+        var before = await ReadCompilingTimeAsync();
+        var outcome = await SendAsync(DelaySeconds, Load.ModestRate);
+        var isQuiet = await ReadCompilingTimeAsync() - before < QuietCompilingMs;
+        (isQuiet ? _delays : _delaysWhileCompiling).AddRange(outcome.DelaysMs);
+        _quietRounds += isQuiet ? 1 : 0;
+
+        async Task<double> ReadCompilingTimeAsync() =>
+            (await Task.WhenAll(all.Select(one => one.ReadCompilingTimeAsync()))).Sum();
     }
 
     private async Task<Outcome> SendAsync(double seconds, int? perSecond)
@@ -69,7 +82,7 @@ internal sealed class Comparison(MessageCluster cluster, Load load)
             p99Ms = Report.Quantile([.. _delays], 0.99),
             perSecond = _faults == 0 ? Math.Round(Report.Quantile([.. _rates], 0.5)!.Value) : (double?)null,
             faults = _faults,
-            compilingMs = Math.Round(_compilingMs),
-            collectingMs = Math.Round(_collectingMs),
+            quietRounds = _quietRounds,
+            p99WhileCompilingMs = Report.Quantile([.. _delaysWhileCompiling], 0.99),
         };
 }

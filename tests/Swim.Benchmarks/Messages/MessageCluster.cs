@@ -82,6 +82,6 @@ internal sealed class MessageCluster(Variant variant, int members, string mode =
     public Task<Vitals[]> ReadVitalsAsync() =>
         AskAllAsync<Vitals>(Enumerable.Range(0, members), new Command.ReadVitals());
 
-    private async Task<double> ReadCompilingTimeAsync() =>
+    public async Task<double> ReadCompilingTimeAsync() =>
         (await ReadVitalsAsync()).Sum(vitals => vitals.CompilingMs);
 }

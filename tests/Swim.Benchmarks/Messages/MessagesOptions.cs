@@ -8,7 +8,7 @@ internal sealed record MessagesOptions
     public const string Usage = """
         messages [--system swim|redis] [--encrypted yes|no] [--work publish|call] [--members N] [--bytes N]
                  [--seconds N] [--json]                   direct messages beside Redis, in separate processes: delays, and
-                                                          the rate that is held for N seconds; all rows take eight minutes
+                                                          the rate that is held for N seconds; all rows take 12 minutes
         messages --endurance [--minutes N] [the options that choose a row] [--json]
                                                           the highest rate for five minutes: memory, suspicions and probes
         """;

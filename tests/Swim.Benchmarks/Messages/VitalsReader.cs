@@ -31,11 +31,10 @@ internal sealed class VitalsReader : IDisposable
         var heap = GC.GetGCMemoryInfo().HeapSizeBytes;
         var resident = Environment.WorkingSet;
         var compiling = JitInfo.GetCompilationTime().TotalMilliseconds;
-        var collecting = GC.GetTotalPauseDuration().TotalMilliseconds;
 
         lock (_lock)
         {
-            var vitals = new Vitals(sent, resident, heap, compiling, collecting, _suspicions, [.. _probes]);
+            var vitals = new Vitals(sent, resident, heap, compiling, _suspicions, [.. _probes]);
             _suspicions = 0;
             _probes.Clear();
             return vitals;

@@ -8,7 +8,7 @@ internal static class SignalRMode
     public const string Usage = """
         signalr [--system swim|redis] [--encrypted yes|no] [--work all|group] [--members N] [--bytes N]
                 [--seconds N] [--json]                    the SignalR backplane beside that for Redis, with real clients: delays,
-                                                          and the rate that is held for N seconds; all rows take two minutes
+                                                          and the rate that is held for N seconds; all rows take five minutes
         """;
 
     public static Task<int> RunAsync(string[] arguments)
