@@ -177,7 +177,7 @@ public sealed class RoomTests
         ["Swim.Web"] = new()
         {
             ["DataProtection"] = [],
-            ["Presence"] = [],
+            ["Presence"] = ["SignalR"],
             ["RateLimiting"] = [],
             ["SignalR"] = [],
         },

@@ -15,7 +15,7 @@ public sealed class TurnLockTests
             worker.Start();
             Assert.True(
                 SpinWait.SpinUntil(
-                    () => worker.ThreadState.HasFlag(ThreadState.WaitSleepJoin),
+                    () => worker.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin),
                     Deadline.Generous
                 )
             );
