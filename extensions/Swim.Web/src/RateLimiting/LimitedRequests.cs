@@ -64,7 +64,11 @@ internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? glo
 
     protected override async ValueTask DisposeAsyncCore()
     {
-        await (global?.DisposeAsync() ?? default).ConfigureAwait(false);
+        if (global is not null)
+        {
+            await global.DisposeAsync().ConfigureAwait(false);
+        }
+
         await base.DisposeAsyncCore().ConfigureAwait(false);
     }
 }
