@@ -177,9 +177,9 @@ public sealed class RoomTests
         ["Swim.Web"] = new()
         {
             ["DataProtection"] = [],
-            ["Presence"] = ["SignalR"],
             ["RateLimiting"] = [],
             ["SignalR"] = [],
+            ["Presence"] = ["SignalR"],
         },
         ["Swim.Yarp"] = new() { ["."] = [] },
     };
