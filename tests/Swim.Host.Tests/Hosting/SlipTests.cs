@@ -46,6 +46,7 @@ public sealed class SlipTests : IDisposable
     {
         using var host = Create(settings);
         await host.StartAsync(Deadline.Token);
+        await host.Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
         var warnings = _log.Entries().FindAll(entry => entry.Level == LogLevel.Warning);
         Assert.Equal(warning is null ? 0 : 1, warnings.Count);
         Assert.All(warnings, entry => Assert.Contains(warning!, entry.Message));
