@@ -173,7 +173,7 @@ public sealed partial class SnippetTests
         }
     }
 
-    [GeneratedRegex(@"Swim\.Web|getting-started\.md#1-a-service")]
+    [GeneratedRegex(@"Swim\.Web|getting-started\.md#1-a-service|#following-the-other-guides")]
     private static partial Regex UsesWebPackage();
 
     [GeneratedRegex(@"```csharp\n(?<code>.*?)```(\s*```text\n(?<output>.*?)```)?", RegexOptions.Singleline)]
