@@ -1,18 +1,13 @@
 using System.Diagnostics;
+using Swim.Host;
 
 namespace Swim.Benchmarks.Caches;
 
-/// <summary>What the instances saw of the watched removals of one or more rounds.</summary>
+/// <summary>What the instances saw of the watched removals of a round.</summary>
 /// <param name="DelaysMs">The times from the call of <c>RemoveAsync</c> to the miss at each other instance.</param>
 /// <param name="CallsMs">The times that the calls took.</param>
 /// <param name="Faults">The keys that stayed at an instance, or were gone before their removal.</param>
-internal sealed record Samples(double[] DelaysMs, double[] CallsMs, int Faults)
-{
-    public static readonly Samples None = new([], [], 0);
-
-    public Samples Add(Samples more) =>
-        new([.. DelaysMs, .. more.DelaysMs], [.. CallsMs, .. more.CallsMs], Faults + more.Faults);
-}
+internal sealed record Samples(double[] DelaysMs, double[] CallsMs, int Faults);
 
 /// <summary>The processes of one cache, each of which runs an <see cref="InstanceProgram"/>. Instance 0 removes, and the others watch.</summary>
 internal sealed class CacheCluster(CacheVariant variant, int instances)
@@ -30,9 +25,10 @@ internal sealed class CacheCluster(CacheVariant variant, int instances)
     public async Task StartAsync()
     {
         await Console.Error.WriteLineAsync($"starting and warming up {instances} instances of {variant}");
-        var first = await StartMemberAsync(new CacheSetup(variant, instances, null));
+        var key = SwimKey.Create().Reveal();
+        var first = await StartMemberAsync(new CacheSetup(variant, instances, null, key));
         await Task.WhenAll(
-            All.Skip(1).Select(_ => StartMemberAsync(new CacheSetup(variant, instances, first)))
+            All.Skip(1).Select(_ => StartMemberAsync(new CacheSetup(variant, instances, first, key)))
         );
         await AskAllAsync<bool>(All, new CacheCommand.GetReady());
         await WarmUpAsync();
@@ -65,6 +61,9 @@ internal sealed class CacheCluster(CacheVariant variant, int instances)
 
     public Task<HitCost[]> MeasureHitsAsync() => AskAsync<HitCost[]>(0, new CacheCommand.MeasureHits());
 
+    public async Task<double> ReadCompilingTimeAsync() =>
+        (await AskAllAsync<double>(All, new CacheCommand.ReadCompilingMs())).Sum();
+
     private static double Milliseconds(long from, long to) =>
         Stopwatch.GetElapsedTime(from, to).TotalMilliseconds;
 
@@ -76,7 +75,7 @@ internal sealed class CacheCluster(CacheVariant variant, int instances)
         for (var round = 0; round < MaxWarmUpRounds; round++)
         {
             var samples = await RunAsync(variant.WaitsForAll ? 200 : 1000, seconds: 1);
-            var compiled = (await AskAllAsync<double>(All, new CacheCommand.ReadCompilingMs())).Sum();
+            var compiled = await ReadCompilingTimeAsync();
 
             if (samples.Faults == 0 && compiled - compiledBefore < instances * QuietCompilingMs)
             {

@@ -13,7 +13,7 @@ internal sealed record CacheVariant(string System, bool WaitsForAll)
 }
 
 /// <summary>The first line that an instance's process reads. It answers with its <see cref="ICacheInstance.Address"/>.</summary>
-internal sealed record CacheSetup(CacheVariant Variant, int Instances, string? FirstAddress);
+internal sealed record CacheSetup(CacheVariant Variant, int Instances, string? FirstAddress, string Key);
 
 /// <summary>Each further line that an instance's process reads. All times are those of the monotonic clock, which the processes share.</summary>
 [JsonDerivedType(typeof(GetReady), nameof(GetReady))]

@@ -24,7 +24,7 @@ internal interface ICacheInstance : IAsyncDisposable
     ValueTask RemoveAsync(string key);
 }
 
-/// <summary>A service that calls <c>AddSwim().AddClusterCache()</c>.</summary>
+/// <summary>A service that calls <c>AddSwim().AddClusterCache()</c>, and encrypts its traffic.</summary>
 internal sealed class SwimCacheInstance(IHost host, int instances) : ICacheInstance
 {
     public static readonly HybridCacheEntryOptions LongLived = new()
@@ -48,7 +48,7 @@ internal sealed class SwimCacheInstance(IHost host, int instances) : ICacheInsta
             new HostApplicationBuilderSettings
             {
                 DisableDefaults = true,
-                Args = ["--Swim:Bind=127.0.0.1:0", .. seeds],
+                Args = ["--Swim:Bind=127.0.0.1:0", $"--Swim:Keys={setup.Key}", .. seeds],
             }
         );
         builder

@@ -5,10 +5,10 @@ namespace Swim.Benchmarks.Caches;
 /// <summary>Caches beside FusionCache. <c>spec/caches-performance.md</c> has the method and the figures.</summary>
 internal sealed class CachesMode(CachesOptions options)
 {
-    private const int Turns = 3;
+    private const int MaxRounds = 90;
 
-    // The lowest rate needs longer rounds for enough samples.
-    private static readonly (int PerSecond, int Seconds)[] Loads = [(1_000, 2), (10_000, 2), (10, 5)];
+    // A round lasts a second, so the lowest rate needs more of them for enough samples.
+    private static readonly (int PerSecond, int QuietRounds)[] Loads = [(1_000, 20), (10_000, 20), (10, 60)];
 
     private readonly List<object> _misses = [];
     private readonly List<object> _waits = [];
@@ -86,9 +86,9 @@ internal sealed class CachesMode(CachesOptions options)
         {
             await Task.WhenAll(clusters.Select(cluster => cluster.StartAsync()));
 
-            foreach (var (perSecond, seconds) in Loads)
+            foreach (var (perSecond, quietRounds) in Loads)
             {
-                await MeasureMissesAsync(clusters, instances, perSecond, seconds);
+                await MeasureMissesAsync(clusters, instances, perSecond, quietRounds);
             }
 
             if (
@@ -110,28 +110,58 @@ internal sealed class CachesMode(CachesOptions options)
         List<CacheCluster> clusters,
         int instances,
         int perSecond,
-        int seconds
+        int quietRounds
     )
     {
-        var totals = clusters.ToDictionary(cluster => cluster, _ => Samples.None);
+        var delays = clusters.ToDictionary(
+            cluster => cluster,
+            _ => new DelayRounds(quietRounds, ReadCompilingTimeAsync)
+        );
+        var faults = clusters.ToDictionary(cluster => cluster, _ => 0);
 
-        for (var turn = 1; turn <= Turns; turn++)
+        for (var round = 1; round <= MaxRounds; round++)
         {
-            await Console.Error.WriteLineAsync(
-                $"{instances} instances, {perSecond} removals a second: turn {turn} of {Turns}"
-            );
+            var done = delays.Values.Min(rounds => rounds.QuietRounds);
+
+            if (done < quietRounds && round % 10 == 1)
+            {
+                await Console.Error.WriteLineAsync(
+                    $"{instances} instances, {perSecond} removals a second: {done} of {quietRounds} quiet rounds"
+                );
+            }
 
             foreach (var cluster in clusters)
             {
-                totals[cluster] = totals[cluster].Add(await cluster.RunAsync(perSecond, seconds));
+                await delays[cluster].AddAsync(() => RunRoundAsync(cluster));
             }
         }
 
-        foreach (var (cluster, samples) in totals)
+        _faults += faults.Values.Sum();
+        _misses.AddRange(clusters.Select(Row));
+
+        async Task<double> ReadCompilingTimeAsync() =>
+            (await Task.WhenAll(clusters.Select(cluster => cluster.ReadCompilingTimeAsync()))).Sum();
+
+        async Task<double[]> RunRoundAsync(CacheCluster cluster)
         {
-            _misses.Add(Row("miss", cluster, instances, perSecond, samples.DelaysMs, samples.Faults));
-            _faults += samples.Faults;
+            var samples = await cluster.RunAsync(perSecond, seconds: 1);
+            faults[cluster] += samples.Faults;
+            return samples.DelaysMs;
         }
+
+        object Row(CacheCluster cluster) =>
+            new
+            {
+                work = "miss",
+                system = cluster.Variant.System,
+                instances,
+                perSecond,
+                medianMs = Report.Quantile(delays[cluster].QuietMs, 0.5),
+                p99Ms = Report.Quantile(delays[cluster].QuietMs, 0.99),
+                samples = delays[cluster].QuietMs.Length,
+                faults = faults[cluster],
+                p99WhileCompilingMs = Report.Quantile(delays[cluster].WhileCompilingMs, 0.99),
+            };
     }
 
     private async Task MeasureWaitsAsync(int instances)
@@ -139,8 +169,20 @@ internal sealed class CachesMode(CachesOptions options)
         const int PerSecond = 100;
         await using var cluster = new CacheCluster(CacheVariant.WaitingSwim, instances);
         await cluster.StartAsync();
-        var samples = await cluster.RunAsync(PerSecond, seconds: 4);
-        _waits.Add(Row("wait", cluster, instances, PerSecond, samples.CallsMs, samples.Faults));
+        var samples = await cluster.RunAsync(PerSecond, seconds: 10);
+        _waits.Add(
+            new
+            {
+                work = "wait",
+                system = cluster.Variant.System,
+                instances,
+                perSecond = PerSecond,
+                medianMs = Report.Quantile(samples.CallsMs, 0.5),
+                p99Ms = Report.Quantile(samples.CallsMs, 0.99),
+                samples = samples.CallsMs.Length,
+                faults = samples.Faults,
+            }
+        );
         _faults += samples.Faults;
     }
 
@@ -159,24 +201,4 @@ internal sealed class CachesMode(CachesOptions options)
             })
         );
     }
-
-    private static object Row(
-        string work,
-        CacheCluster cluster,
-        int instances,
-        int perSecond,
-        double[] timesMs,
-        int faults
-    ) =>
-        new
-        {
-            work,
-            system = cluster.Variant.System,
-            instances,
-            perSecond,
-            medianMs = Report.Quantile(timesMs, 0.5),
-            p99Ms = Report.Quantile(timesMs, 0.99),
-            samples = timesMs.Length,
-            faults,
-        };
 }
