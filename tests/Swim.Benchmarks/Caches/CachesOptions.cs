@@ -8,7 +8,7 @@ internal sealed record CachesOptions
     public const string Usage = """
         caches [--system swim|fusion] [--instances N] [--json]
                                                           caches beside FusionCache with Redis, in separate processes: from a
-                                                          removal to a miss, and a local hit; four minutes; not on Windows
+                                                          removal to a miss, and a local hit; 17 minutes; not on Windows
         """;
 
     public CacheVariant[] Variants { get; private init; } = [CacheVariant.Swim, CacheVariant.Fusion];
