@@ -35,7 +35,8 @@ public sealed class TagsOnPageTests(Chromium browser) : PageTests(browser)
             ("job.type", "batch"),
             ("cache.stock", "on"),
             ("memory-cache.prices", "on"),
-            ("service.stock", "http://10.1.0.2:8080")
+            ("service.stock", "http://10.1.0.2:8080"),
+            ("swim:affinity", "a-token")
         );
         var page = await OpenAsync(Cluster);
         await page.SetViewportSizeAsync(width, 800);
@@ -53,7 +54,9 @@ public sealed class TagsOnPageTests(Chromium browser) : PageTests(browser)
             ],
             await page.Row($"{Other.EndPoint}").Locator(".said span").AllInnerTextsAsync()
         );
-        Assert.DoesNotContain("=on", await page.Locator("#members").TextContentAsync());
+        var table = await page.Locator("#members").TextContentAsync();
+        Assert.DoesNotContain("=on", table);
+        Assert.DoesNotContain("a-token", table);
     }
 
     [Fact]

@@ -8,8 +8,8 @@ const valuesListed = 50;
 const keysListed = 30;
 const storage = "swim.columns";
 
-/** Whether a tag is the application's own. Those of the library are shown as words or as a badge. */
-export const isPlain = (key, value) => key !== "draining" && !isFeature(key, value);
+/** Whether a tag is the application's own. Those of the library are shown as words, as a badge, or only in a member's details. */
+export const isPlain = (key, value) => key !== "draining" && !key.startsWith("swim:") && !isFeature(key, value);
 
 export class Tags {
   #values = new Map(); // by key, how many members have each value
