@@ -24,8 +24,8 @@ internal ref struct ContentReader(ReadOnlySpan<byte> content)
     }
 
     public T ReadNumber<T>()
-        where T : IBinaryInteger<T>, IUnsignedNumber<T> =>
-        T.ReadLittleEndian(ReadBytes(T.Zero.GetByteCount()), isUnsigned: true);
+        where T : IBinaryInteger<T> =>
+        T.ReadLittleEndian(ReadBytes(T.Zero.GetByteCount()), isUnsigned: T.IsPositive(T.AllBitsSet));
 
     public string ReadText()
     {

@@ -43,8 +43,8 @@ internal sealed record Obstacle(RetryReason Reason, string Text)
 }
 
 /// <summary>
-/// The metrics and log entries of forwarding, which <c>docs/forwarding.md</c> describes. They name the endpoint of a request, and
-/// never its path or key, because those are the client's text and may be private.
+/// The metrics and log entries of forwarding, which <c>docs/telemetry.md</c> and <c>docs/logs.md</c> list. They name the endpoint of a request,
+/// and never its path or key, because those are the client's text and may be private.
 /// </summary>
 internal sealed partial class ForwardingTelemetry
 {

@@ -113,11 +113,6 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
         return removed.Kept.Earliest < Horizon - (2 * Period.Ticks) ? Period / 50 : Period;
     }
 
-    private bool IsOldest()
-    {
-        var own = Age(member.Identity);
-        return member.Snapshot.Members.All(other => own.CompareTo(Age(other.Identity)) < 0);
-
-        static (ulong, UInt128, int) Age(NodeIdentity one) => (one.Generation, one.AddressBits, one.Port);
-    }
+    private bool IsOldest() =>
+        member.Snapshot.Members.All(other => member.Identity.IsOlderThan(other.Identity));
 }

@@ -21,7 +21,7 @@ internal sealed record SlotBatch(ulong Version, SlotContent[] Slots) : PresenceF
 
 internal sealed record SlotRequest(int From) : PresenceFrame;
 
-/// <summary>Consecutive slots, as they were after the batch with this version.</summary>
+/// <summary>The contents of consecutive slots after the batch with this version.</summary>
 internal sealed record SlotPage(ulong Version, int From, SlotContent[] Slots) : PresenceFrame;
 
 /// <summary>A place in an instance's order of leavers, which only that instance can interpret.</summary>

@@ -2,15 +2,14 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
+using Swim.Web.SignalR;
 
 namespace Swim.Web.Presence;
 
 /// <summary>The metrics and the log of presence, which name no user and no group. Each kind of entry is logged once in ten seconds.</summary>
 internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger logger)
 {
-    private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
-
-    private readonly ConcurrentDictionary<string, long> _loggedAt = new(StringComparer.Ordinal);
+    private readonly LogThrottle _throttle = new(member.Clock);
     private readonly ILogger _logger = member.CreateLogger(logger);
     private readonly MemberTags _tags = member.Meter.Tags();
     private readonly Instruments _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
@@ -30,7 +29,7 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
         Interlocked.Increment(ref _untracked);
         _instruments.Untracked.Add(1, _tags.All);
 
-        if (MayLog(nameof(NotTracked)))
+        if (_throttle.Allows(nameof(NotTracked)))
         {
             LogNotTracked(_logger, reason);
         }
@@ -38,7 +37,7 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
 
     public void Unreadable(NodeIdentity sender)
     {
-        if (MayLog(nameof(Unreadable)))
+        if (_throttle.Allows(nameof(Unreadable)))
         {
             LogUnreadable(_logger, sender);
         }
@@ -46,7 +45,7 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
 
     public void Closed(Exception? failure)
     {
-        if (failure is not null && MayLog(nameof(Closed)))
+        if (failure is not null && _throttle.Allows(nameof(Closed)))
         {
             LogCloseFailed(_logger, failure);
         }
@@ -68,14 +67,6 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
         "A user's connection may still be open, because the callback that closes it has failed"
     )]
     private static partial void LogCloseFailed(ILogger logger, Exception exception);
-
-    private bool MayLog(string kind)
-    {
-        var now = member.Clock.GetTimestamp();
-        return _loggedAt.TryGetValue(kind, out var last)
-            ? member.Clock.GetElapsedTime(last, now) >= LogPeriod && _loggedAt.TryUpdate(kind, now, last)
-            : _loggedAt.TryAdd(kind, now);
-    }
 
     private sealed class Instruments
     {

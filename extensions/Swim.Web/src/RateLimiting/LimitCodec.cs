@@ -1,8 +1,9 @@
 using System.Numerics;
+using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>The bytes of the rate limiters' messages, as spec/rate-limits.md has them. Reading returns null for anything malformed.</summary>
+/// <summary>The bytes of the rate limiters' messages, which spec/rate-limits.md describes. Reading returns null for anything malformed.</summary>
 internal static class LimitCodec
 {
     /// <summary>The most reports, takes or counts in one message.</summary>
@@ -16,7 +17,7 @@ internal static class LimitCodec
     private const int TakeSize = KeyAndRuleSize + 4 + 4 + 1;
     private const int AnswerSize = 1 + 4 + 4 + 8;
 
-    private delegate T? ItemReader<T>(ref Fields fields)
+    private delegate T? ItemReader<T>(ref ContentReader fields)
         where T : struct;
 
     public static byte[] Write(PermitBatch batch)
@@ -70,22 +71,24 @@ internal static class LimitCodec
 
     public static LimitMessage? Read(ReadOnlySpan<byte> bytes)
     {
-        var fields = new Fields(bytes);
-        LimitMessage? message = fields.Next<byte>() switch
+        var fields = new ContentReader(bytes);
+        LimitMessage? message = fields.ReadNumber<byte>() switch
         {
             BatchKind => ReadBatch(ref fields),
             HandoverKind => ReadHandover(ref fields),
             _ => null,
         };
-        return fields.IsWhole ? message : null;
+        return IsWhole(fields) ? message : null;
     }
 
     public static Answer[]? ReadAnswers(ReadOnlySpan<byte> bytes)
     {
-        var fields = new Fields(bytes);
+        var fields = new ContentReader(bytes);
         var answers = ReadItems<Answer>(ref fields, AnswerSize, ReadAnswer);
-        return fields.IsWhole ? answers : null;
+        return IsWhole(fields) ? answers : null;
     }
+
+    private static bool IsWhole(ContentReader fields) => !fields.HasFailed && fields.Rest.IsEmpty;
 
     private static void Put(ref Output fields, IReadOnlyList<PermitUse> usages)
     {
@@ -111,18 +114,18 @@ internal static class LimitCodec
         fields.Put(rule.Refill);
     }
 
-    private static PermitBatch? ReadBatch(ref Fields fields) =>
+    private static PermitBatch? ReadBatch(ref ContentReader fields) =>
         ReadItems<PermitUse>(ref fields, UsageSize, ReadUsage) is { } reports
         && ReadItems<Take>(ref fields, TakeSize, ReadTake) is { } takes
             ? new PermitBatch(reports, takes)
             : null;
 
-    private static Handover? ReadHandover(ref Fields fields)
+    private static Handover? ReadHandover(ref ContentReader fields)
     {
-        var own = (LimitRole)fields.Next<byte>();
-        var seen = (LimitRole)fields.Next<byte>();
-        var isLast = fields.Next<byte>() != 0;
-        var isUnconfirmed = fields.Next<byte>() != 0;
+        var own = (LimitRole)fields.ReadNumber<byte>();
+        var seen = (LimitRole)fields.ReadNumber<byte>();
+        var isLast = fields.ReadNumber<byte>() != 0;
+        var isUnconfirmed = fields.ReadNumber<byte>() != 0;
 
         return
             own is LimitRole.Guest or LimitRole.Owner
@@ -132,12 +135,12 @@ internal static class LimitCodec
             : null;
     }
 
-    private static T[]? ReadItems<T>(ref Fields fields, int size, ItemReader<T> read)
+    private static T[]? ReadItems<T>(ref ContentReader fields, int size, ItemReader<T> read)
         where T : struct
     {
-        var count = fields.Next<ushort>();
+        var count = fields.ReadNumber<ushort>();
 
-        if (count > MaxItems || count * size > fields.Length)
+        if (count > MaxItems || count * size > fields.Rest.Length)
         {
             return null;
         }
@@ -157,41 +160,41 @@ internal static class LimitCodec
         return items;
     }
 
-    private static PermitUse? ReadUsage(ref Fields fields)
+    private static PermitUse? ReadUsage(ref ContentReader fields)
     {
         var usage = new PermitUse(
             ReadKey(ref fields),
             ReadRule(ref fields),
-            fields.Next<int>(),
-            fields.Next<long>(),
-            fields.Next<ulong>()
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<long>(),
+            fields.ReadNumber<ulong>()
         );
         return usage is { Rule.IsValid: true, Permits: >= 0, Age: >= 0 and <= LimitRule.MaxWindow }
             ? usage
             : null;
     }
 
-    private static Take? ReadTake(ref Fields fields)
+    private static Take? ReadTake(ref ContentReader fields)
     {
         var take = new Take(
             ReadKey(ref fields),
             ReadRule(ref fields),
-            fields.Next<int>(),
-            fields.Next<int>(),
-            fields.Next<byte>() != 0
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<byte>() != 0
         );
         return take is { Rule.IsValid: true, Permits: >= 0, Lot: >= 0 } && take.Permits <= take.Rule.Limit
             ? take
             : null;
     }
 
-    private static Answer? ReadAnswer(ref Fields fields)
+    private static Answer? ReadAnswer(ref ContentReader fields)
     {
         var answer = new Answer(
-            (Verdict)fields.Next<byte>(),
-            fields.Next<int>(),
-            fields.Next<int>(),
-            fields.Next<long>()
+            (Verdict)fields.ReadNumber<byte>(),
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<long>()
         );
         return
             answer is { Lot: >= 0, Remaining: >= 0, Wait: >= 0 and <= LimitRule.MaxWindow }
@@ -200,15 +203,16 @@ internal static class LimitCodec
             : null;
     }
 
-    private static LimitKey ReadKey(ref Fields fields) => new(fields.Next<ulong>(), fields.Next<UInt128>());
+    private static LimitKey ReadKey(ref ContentReader fields) =>
+        new(fields.ReadNumber<ulong>(), fields.ReadNumber<UInt128>());
 
-    private static LimitRule ReadRule(ref Fields fields) =>
+    private static LimitRule ReadRule(ref ContentReader fields) =>
         new(
-            (LimitKind)fields.Next<byte>(),
-            fields.Next<int>(),
-            fields.Next<long>(),
-            fields.Next<int>(),
-            fields.Next<int>()
+            (LimitKind)fields.ReadNumber<byte>(),
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<long>(),
+            fields.ReadNumber<int>(),
+            fields.ReadNumber<int>()
         );
 
     private ref struct Output(Span<byte> bytes)
@@ -216,33 +220,6 @@ internal static class LimitCodec
         private Span<byte> _rest = bytes;
 
         public void Put<T>(T value)
-            where T : IBinaryInteger<T> => _rest = _rest[value.WriteBigEndian(_rest)..];
-    }
-
-    /// <summary>Reads numbers one after another. Beyond the end they are zero, and the message is not whole.</summary>
-    private ref struct Fields(ReadOnlySpan<byte> bytes)
-    {
-        private ReadOnlySpan<byte> _rest = bytes;
-        private bool _isCut;
-
-        public readonly int Length => _rest.Length;
-
-        public readonly bool IsWhole => !_isCut && _rest.IsEmpty;
-
-        public T Next<T>()
-            where T : IBinaryInteger<T>
-        {
-            var size = T.Zero.GetByteCount();
-
-            if (_rest.Length < size)
-            {
-                _isCut = true;
-                return T.Zero;
-            }
-
-            var value = T.ReadBigEndian(_rest[..size], isUnsigned: T.IsPositive(T.AllBitsSet));
-            _rest = _rest[size..];
-            return value;
-        }
+            where T : IBinaryInteger<T> => _rest = _rest[value.WriteLittleEndian(_rest)..];
     }
 }

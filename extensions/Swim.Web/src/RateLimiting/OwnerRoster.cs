@@ -4,7 +4,7 @@ using Swim.Partitioning;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>An instance with rate limiters, as this one knows it.</summary>
+/// <summary>What this instance knows of another that has rate limiters.</summary>
 internal sealed class LimitPeer(NodeIdentity identity)
 {
     public NodeIdentity Identity => identity;
@@ -13,7 +13,7 @@ internal sealed class LimitPeer(NodeIdentity identity)
 
     public LimitRole Role { get; set; }
 
-    /// <summary>The role of this instance, as the peer has last confirmed it.</summary>
+    /// <summary>The role of this instance that the peer has last confirmed.</summary>
     public LimitRole Seen { get; set; }
 
     /// <summary>Until when this instance waits for the peer's counts; zero if none are due.</summary>

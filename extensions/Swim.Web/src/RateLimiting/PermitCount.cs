@@ -179,7 +179,7 @@ internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(ke
         Math.Max(0, used - (Math.Min(periods, used) * Rule.Refill));
 }
 
-/// <summary>R27.5: the permits that each instance holds, as it has last reported them.</summary>
+/// <summary>R27.5: the permits that each instance holds, according to its last report.</summary>
 internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
 {
     /// <summary>How long permits are counted without a report of their holder.</summary>

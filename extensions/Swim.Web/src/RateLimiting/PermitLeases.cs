@@ -2,7 +2,7 @@ using System.Threading.RateLimiting;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>The results of requests, as the application gets them.</summary>
+/// <summary>The leases in which the application gets the results of its requests.</summary>
 internal static class PermitLeases
 {
     /// <summary>Permits that need no release.</summary>

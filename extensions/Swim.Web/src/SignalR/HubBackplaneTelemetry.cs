@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
@@ -12,18 +11,15 @@ namespace Swim.Web.SignalR;
 /// </summary>
 internal sealed class HubBackplaneTelemetry
 {
-    private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
-
-    private readonly ConcurrentDictionary<string, long> _loggedAt = new(StringComparer.Ordinal);
+    private readonly LogThrottle _throttle;
     private readonly ILogger _logger;
-    private readonly TimeProvider _clock;
     private readonly MemberTags _tags;
     private readonly Instruments _instruments;
 
     public HubBackplaneTelemetry(IMemberContext member, ILogger logger)
     {
         _logger = member.CreateLogger(logger);
-        _clock = member.Clock;
+        _throttle = new LogThrottle(member.Clock);
         _tags = member.Meter.Tags();
         _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
     }
@@ -66,7 +62,7 @@ internal sealed class HubBackplaneTelemetry
 
     public void ConnectedEarly()
     {
-        if (MayLog("early"))
+        if (_throttle.Allows("early"))
         {
             SignalRLog.ConnectedEarly(_logger);
         }
@@ -127,15 +123,7 @@ internal sealed class HubBackplaneTelemetry
     private bool CountAndMayLog(string reason, long count = 1)
     {
         Count(reason, count);
-        return MayLog(reason);
-    }
-
-    private bool MayLog(string reason)
-    {
-        var now = _clock.GetTimestamp();
-        return _loggedAt.TryGetValue(reason, out var last)
-            ? _clock.GetElapsedTime(last, now) >= LogPeriod && _loggedAt.TryUpdate(reason, now, last)
-            : _loggedAt.TryAdd(reason, now);
+        return _throttle.Allows(reason);
     }
 
     private sealed class Instruments(Meter meter)
