@@ -13,13 +13,25 @@ using Swim.Host;
 
 namespace Swim.Benchmarks;
 
-/// <summary>The modes of the program. Each gives the task of its exit code, or null if an option is out of its bounds.</summary>
-internal sealed class Modes(string[] args)
+/// <summary>The modes of the program.</summary>
+internal sealed class Modes
 {
     private const string BuiltTool = "../../../../../tools/Swim.Cli/bin/Release/net10.0/swim.dll";
+    private const int SecondsOfDay = 86_400;
 
-    private bool IsJson => args.Contains("--json");
+    private readonly string[] _args;
+    private readonly ModeOptions _options;
+    private readonly bool _isJson;
 
+    private Modes(string[] args)
+    {
+        _args = args;
+        _options = new ModeOptions(args);
+        _isJson = _options.Flag("--json");
+    }
+
+    /// <summary>Returns the task of the exit code, or null if no mode has that name.</summary>
+    /// <exception cref="FormatException">An option is unknown, or its value is wrong.</exception>
     public static Task<int>? Start(string[] args) => new Modes(args).Start();
 
     private static Task<int> Run(Action mode)
@@ -29,120 +41,135 @@ internal sealed class Modes(string[] args)
     }
 
     private Task<int>? Start() =>
-        args.FirstOrDefault() switch
+        _args.FirstOrDefault() switch
         {
             "agent" => Agent(),
-            "caches" => CachesMode.RunAsync(args[1..]),
+            "caches" => CachesMode.RunAsync(_args[1..]),
             "cluster" => Cluster(),
             "core" => Core(),
-            ForwardingMode.Name when Number("--rounds", 7) is >= 1 and <= 100 and var rounds =>
-                ForwardingMode.RunAsync(args, rounds, IsJson),
-            "full" => Run(() => BenchmarkRunner.Run<FullMode>(null, args[1..])),
+            ForwardingMode.Name => Forwarding(),
+            "full" => Run(() => BenchmarkRunner.Run<FullMode>(null, _args[1..])),
             Instructions.Mode => Run(() =>
-                Instructions.StepThrough(int.Parse(args[1], CultureInfo.InvariantCulture))
+                Instructions.StepThrough(int.Parse(_args[1], CultureInfo.InvariantCulture))
             ),
-            "jobs" when args.Contains("--jobs") || args.Contains("--seconds") => Jobs(),
-            SchedulersMode.Name => SchedulersMode.RunAsync(args[1..]),
+            "jobs" when _args.Contains("--jobs") || _args.Contains("--seconds") => Jobs(),
+            SchedulersMode.Name => SchedulersMode.RunAsync(_args[1..]),
             LimitsMode.Name => Limits(),
-            "load" when Number("--members", 1_000_000) is >= 1 and <= 10_000_000 and var members => Run(() =>
-                LoadMode.Run(members, IsJson)
-            ),
-            "messages" => MessagesMode.RunAsync(args[1..]),
-            "ownership" => Run(() =>
-                new CoreMode(nameof(Catalog.OwnershipWorks), [10, 100, 1_000], null, false).Run(
-                    null,
-                    IsJson,
-                    null
-                )
-            ),
-            PresenceMode.Name
-                when Number("--connections", 100_000) is >= 3 and <= 700_000 and var connections
-                    && Number("--sockets", 1500) is >= 0 and var sockets => PresenceMode.RunAsync(
-                args,
-                connections,
-                sockets,
-                IsJson
-            ),
-            "peers" => PeersMode.RunAsync(IsJson),
-            "signalr" => SignalRMode.RunAsync(args[1..]),
+            "load" => Load(),
+            "messages" => MessagesMode.RunAsync(_args[1..]),
+            "ownership" => Ownership(),
+            PresenceMode.Name => Presence(),
+            "peers" => Peers(),
+            "signalr" => SignalRMode.RunAsync(_args[1..]),
             _ => null,
         };
 
-    private Task<int>? Core()
+    private Task<int> Core()
     {
-        if (
-            (Text("--work") is { } work && !Catalog.Works.ContainsKey(work))
-            || Number("--members", 1) is not (>= 1 and <= 10_000_000 and var size)
-            || (Text("--against") is { } other && !File.Exists($"{other}/Swim.Benchmarks.dll"))
-        )
-        {
-            return null;
-        }
-
+        var work = _options.Text(
+            "--work",
+            $"one of {string.Join(", ", Catalog.Works.Keys)}",
+            Catalog.Works.ContainsKey
+        );
+        var members = _options.Number("--members", 1, 10_000_000);
+        var other = _options.Text(
+            "--against",
+            "a folder with Swim.Benchmarks.dll",
+            folder => File.Exists($"{folder}/Swim.Benchmarks.dll")
+        );
+        var plot = _options.Text("--plot", "the name of an SVG file");
+        var countsInstructions = _options.Flag("--instructions");
+        _options.RefuseOthers();
         var mode = new CoreMode(
             nameof(Catalog.Works),
-            Text("--members") is null ? Catalog.Sizes : [size],
-            Text("--against"),
-            args.Contains("--instructions")
+            members is { } size ? [size] : Catalog.Sizes,
+            other,
+            countsInstructions
         );
-        return Run(() => mode.Run(Text("--work"), IsJson, Text("--plot")));
+        return Run(() => mode.Run(work, _isJson, plot));
     }
 
-    private Task<int>? Cluster()
+    private Task<int> Ownership()
     {
-        if (
-            Number("--nodes", 200) is not (>= 3 and <= 1000 and var nodes)
-            || Number("--seconds", 20) is not (>= 1 and var seconds)
-        )
-        {
-            return null;
-        }
-
-        return args.Contains("--small") && !SmallRuntime.IsThis
-            ? SmallRuntime.RunAsync(args)
-            : ClusterMode.RunAsync(
-                nodes,
-                TimeSpan.FromSeconds(seconds),
-                new SwimNodeOptions
-                {
-                    BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-                    LeaveOnDispose = false,
-                    Streams = !args.Contains("--no-streams"),
-                    Keys = args.Contains("--encrypted") ? [SwimKey.Create()] : [],
-                },
-                IsJson
-            );
+        _options.RefuseOthers();
+        var mode = new CoreMode(nameof(Catalog.OwnershipWorks), [10, 100, 1_000], null, false);
+        return Run(() => mode.Run(null, _isJson, null));
     }
 
-    private Task<int>? Agent() =>
-        Number("--nodes", 200) is >= 3 and <= 1000 and var size
-        && Number("--seconds", 300) is >= 10 and var seconds
-            ? AgentMode.RunAsync(
-                Text("--tool") ?? Path.Combine(AppContext.BaseDirectory, BuiltTool),
-                args.Where(word => word == "--no-dashboard"),
-                size,
-                TimeSpan.FromSeconds(seconds),
-                IsJson
-            )
-            : null;
+    private Task<int> Load()
+    {
+        var members = _options.Number("--members", 1, 10_000_000) ?? 1_000_000;
+        _options.RefuseOthers();
+        return Run(() => LoadMode.Run(members, _isJson));
+    }
 
-    private Task<int>? Jobs() =>
-        Number("--jobs", 1000) is >= 1 and <= 15_000 and var jobs
-        && Number("--seconds", 60) is >= 30 and var seconds
-            ? JobsMode.RunAsync(jobs, TimeSpan.FromSeconds(seconds), IsJson)
-            : null;
+    private Task<int> Cluster()
+    {
+        var nodes = _options.Number("--nodes", 3, 1000) ?? 200;
+        var seconds = _options.Number("--seconds", 1, SecondsOfDay) ?? 20;
+        var isSmall = _options.Flag("--small");
+        var member = new SwimNodeOptions
+        {
+            BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
+            LeaveOnDispose = false,
+            Streams = !_options.Flag("--no-streams"),
+            Keys = _options.Flag("--encrypted") ? [SwimKey.Create()] : [],
+        };
+        _options.RefuseOthers();
+        return isSmall && !SmallRuntime.IsThis
+            ? SmallRuntime.RunAsync(_args)
+            : ClusterMode.RunAsync(nodes, TimeSpan.FromSeconds(seconds), member, _isJson);
+    }
 
-    private Task<int>? Limits() =>
-        Number("--rounds", 5) is >= 1 and <= 100 and var rounds
-        && Number("--limit", 50_000) is >= 1 and var limit
-            ? LimitsMode.RunAsync(args, rounds, limit, IsJson)
-            : null;
+    private Task<int> Agent()
+    {
+        var nodes = _options.Number("--nodes", 3, 1000) ?? 200;
+        var seconds = _options.Number("--seconds", 10, SecondsOfDay) ?? 300;
+        var tool =
+            _options.Text("--tool", "the file of the tool")
+            ?? Path.Combine(AppContext.BaseDirectory, BuiltTool);
+        string[] toolOptions = _options.Flag("--no-dashboard") ? ["--no-dashboard"] : [];
+        _options.RefuseOthers();
+        return AgentMode.RunAsync(tool, toolOptions, nodes, TimeSpan.FromSeconds(seconds), _isJson);
+    }
 
-    private string? Text(string option) =>
-        Array.IndexOf(args, option) is >= 0 and var at ? args.ElementAtOrDefault(at + 1) ?? "" : null;
+    private Task<int> Jobs()
+    {
+        var jobs = _options.Number("--jobs", 1, 15_000) ?? 1000;
+        var seconds = _options.Number("--seconds", 30, SecondsOfDay) ?? 60;
+        _options.RefuseOthers();
+        return JobsMode.RunAsync(jobs, TimeSpan.FromSeconds(seconds), _isJson);
+    }
 
-    private int Number(string option, int otherwise) =>
-        Text(option) is not { } text ? otherwise
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-        : -1;
+    private Task<int> Forwarding()
+    {
+        var rounds = _options.Number("--rounds", 1, 100) ?? 7;
+        var isMember = _options.Flag(CommandLoop.Option);
+        _options.RefuseOthers();
+        return ForwardingMode.RunAsync(isMember, rounds, _isJson);
+    }
+
+    private Task<int> Limits()
+    {
+        var rounds = _options.Number("--rounds", 1, 100) ?? 5;
+        var limit = _options.Number("--limit", 1, int.MaxValue) ?? 50_000;
+        var isMember = _options.Flag(CommandLoop.Option);
+        _options.RefuseOthers();
+        return LimitsMode.RunAsync(isMember, rounds, limit, _isJson);
+    }
+
+    private Task<int> Presence()
+    {
+        var connections = _options.Number("--connections", 3, 700_000) ?? 100_000;
+        var sockets = _options.Number("--sockets", 0, 700_000) ?? 1500;
+        var isMember = _options.Flag(CommandLoop.Option);
+        _options.RefuseOthers();
+        return PresenceMode.RunAsync(isMember, connections, sockets, _isJson);
+    }
+
+    private Task<int> Peers()
+    {
+        _options.RefuseOthers();
+        return PeersMode.RunAsync(_isJson);
+    }
 }

@@ -27,7 +27,19 @@ const string Usage = """
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 
-if (Modes.Start(args) is { } run)
+Task<int>? run;
+
+try
+{
+    run = args is [not "full", ..] && args.Contains("--help") ? null : Modes.Start(args);
+}
+catch (FormatException error)
+{
+    await Console.Error.WriteLineAsync($"{error.Message} --help lists the options.");
+    return 2;
+}
+
+if (run is not null)
 {
     return await run;
 }

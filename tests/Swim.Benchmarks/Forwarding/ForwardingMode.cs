@@ -19,9 +19,9 @@ internal sealed class ForwardingMode() : ProcessGroup<bool>(Name, "the web serve
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
-    public static async Task<int> RunAsync(string[] arguments, int rounds, bool isJson)
+    public static async Task<int> RunAsync(bool isMember, int rounds, bool isJson)
     {
-        if (arguments.Contains(CommandLoop.Option))
+        if (isMember)
         {
             return await WebServer.RunAsync();
         }

@@ -18,9 +18,9 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
 
     private static readonly string[] Systems = ["swim", "redis"];
 
-    public static async Task<int> RunAsync(string[] arguments, int rounds, int limit, bool isJson)
+    public static async Task<int> RunAsync(bool isMember, int rounds, int limit, bool isJson)
     {
-        if (arguments.Contains(CommandLoop.Option))
+        if (isMember)
         {
             return await LimitMember.RunAsync();
         }

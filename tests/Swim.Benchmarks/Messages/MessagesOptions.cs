@@ -38,7 +38,7 @@ internal sealed record MessagesOptions
         return options.Variants.Length > 0
             ? options
             : throw new FormatException(
-                "--system and --encrypted leave no row. Only Swim is run with encryption."
+                "The options leave no row. Give --system and --encrypted at most once each; only Swim is run with encryption."
             );
     }
 

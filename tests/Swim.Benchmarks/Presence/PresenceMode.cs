@@ -30,9 +30,9 @@ internal sealed class PresenceMode(int users, int sockets)
     private readonly List<string> _urls = [];
     private readonly List<HubConnection> _clients = [];
 
-    public static async Task<int> RunAsync(string[] arguments, int connections, int sockets, bool isJson)
+    public static async Task<int> RunAsync(bool isMember, int connections, int sockets, bool isJson)
     {
-        if (arguments.Contains(CommandLoop.Option))
+        if (isMember)
         {
             return await PresenceServer.RunAsync();
         }

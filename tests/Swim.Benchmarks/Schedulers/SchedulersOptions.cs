@@ -43,8 +43,14 @@ internal sealed record SchedulersOptions
             [] => new SchedulersOptions(),
             ["--json", .. var rest] => Parse(rest) with { IsJson = true },
             ["--concurrent", .. var rest] => Parse(rest) with { IsConcurrent = true },
-            ["--system", var name, .. var rest] => Parse(rest) with { Systems = [Named<Scheduler>(name)] },
-            ["--fault", var name, .. var rest] => Parse(rest) with { Faults = [Named<Fault>(name)] },
+            ["--system", var name, .. var rest] => Parse(rest) with
+            {
+                Systems = [Named<Scheduler>("--system", name)],
+            },
+            ["--fault", var name, .. var rest] => Parse(rest) with
+            {
+                Faults = [Named<Fault>("--fault", name)],
+            },
             ["--wait", var word, .. var rest]
                 when int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
                     && seconds is >= 60 and <= 3600 => Parse(rest) with
@@ -52,15 +58,15 @@ internal sealed record SchedulersOptions
                 Wait = TimeSpan.FromSeconds(seconds),
             },
             ["--wait", ..] => throw new FormatException("--wait needs a number from 60 to 3600."),
-            ["--system" or "--fault"] => throw new FormatException($"{arguments[0]} needs a name."),
+            ["--system" or "--fault"] => Parse([.. arguments, ""]),
             _ => throw new FormatException($"{arguments[0]} is not an option of jobs."),
         };
 
-    private static T Named<T>(string name)
+    private static T Named<T>(string option, string name)
         where T : struct, Enum =>
         Enum.GetValues<T>().Where(value => NameOf(value) == name).ToArray() is [var named]
             ? named
             : throw new FormatException(
-                $"{name} is none of {string.Join(", ", Enum.GetValues<T>().Select(value => NameOf(value)))}."
+                $"{option} needs one of {string.Join(", ", Enum.GetValues<T>().Select(value => NameOf(value)))}."
             );
 }
