@@ -91,6 +91,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # Give each environment its own name, and its own key.
+            - name: Swim__ClusterName
+              value: web-production
             - name: Swim__Seeds__0
               value: web-swim:7946
             - name: Swim__KeysFile

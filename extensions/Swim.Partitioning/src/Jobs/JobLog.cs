@@ -113,7 +113,7 @@ internal static partial class JobLog
     [LoggerMessage(
         32,
         LogLevel.Information,
-        "The job {Job} has moved to this member, as usual after a handover. A job stays with the holder of its lease, which need not be the oldest member"
+        "The job {Job} has moved to this member. A job stays with the holder of its lease, which need not be the oldest member"
     )]
     public static partial void NotAtOldest(ILogger logger, string job);
 
