@@ -98,6 +98,27 @@ public sealed class MessengerTests : NodeTests
         }
     }
 
+    /// <summary>Messages also arrive if TCP carries nothing. On a busy machine the first ones may take that way, so this test sends until one does not.</summary>
+    [Fact]
+    public async Task Messages_travel_over_TCP_and_not_as_datagrams()
+    {
+        var nodes = await Cluster.FormAsync(2, Options);
+        using var subscription = nodes[1].Messenger.Subscribe("topic");
+        await KnowsAsync(nodes[0].Messenger, "topic");
+        var deadline = Deadline.TokenFor(Deadline.Generous);
+        await using var messages = subscription.GetAsyncEnumerator(deadline);
+        var payload = new byte[100_000];
+        long before;
+
+        do
+        {
+            before = nodes[1].Statistics.BytesReceived;
+            await nodes[0].Messenger.PublishAsync("topic", payload, deadline);
+            Assert.True(await messages.MoveNextAsync());
+            Assert.Equal(payload.Length, messages.Current.Payload.Length);
+        } while (nodes[1].Statistics.BytesReceived - before >= payload.Length);
+    }
+
     [Fact]
     public async Task Messages_survive_connections_that_are_cut_again_and_again()
     {

@@ -128,6 +128,24 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    public void A_member_with_other_jobs_does_not_hold_up_a_lease_that_it_lacks()
+    {
+        var first = Form(1, Many)[0];
+        var second = _cluster.Add(null, first);
+        second.Attach = process => _jobs[^300..].ForEach(job => job.StartAt(second, process));
+        second.Start();
+        _cluster.Run(30);
+        var later = new VirtualJob(_cluster, new() { Name = "later" })
+        {
+            Identity = JobIdentity.Named("later"),
+        };
+
+        later.StartAt(first, first.Process);
+
+        _cluster.Within(15, () => later.History.Count > 0);
+    }
+
+    [Fact]
     public void The_names_that_a_member_without_an_exchange_needs_are_shown_first()
     {
         var member = Form(1, Many)[0];
