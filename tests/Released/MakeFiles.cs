@@ -13,6 +13,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Caching.Hybrid;
 using Swim;
 using Swim.Foca;
 using Swim.Host;
@@ -32,6 +33,7 @@ await RecordNodeAsync();
 await RecordWithBoundAsync();
 await RunJobAsync();
 await RegisterSeedsAsync();
+await RenewWitnessRowsAsync();
 await ProtectAsync();
 await RecordShortlyAsync("signed.swimrec", plain with { KeyProvider = keys, Signing = SwimSigning.Required });
 await RecordShortlyAsync(
@@ -174,6 +176,44 @@ async Task RegisterSeedsAsync()
                 database,
                 options => options.Lifetime = TimeSpan.FromHours(1)
             );
+}
+
+// Two members renew their rows, and one of them counts three removals from its cache. The rows stay when the members stop.
+async Task RenewWitnessRowsAsync()
+{
+    var database = $"Data Source={Path.Combine(folder, "witness.sqlite")};Pooling=false";
+    using var first = await StartServiceAsync(AddWitness);
+    using var second = await StartServiceAsync(AddWitness);
+
+    foreach (var key in new[] { "tea", "milk", "sugar" })
+    {
+        await first.Services.GetRequiredService<HybridCache>().RemoveAsync(key);
+    }
+
+    await using var connection = new SqliteConnection(database);
+    await connection.OpenAsync();
+    await using var exists = new SqliteCommand(
+        "SELECT count(*) = 1 FROM sqlite_master WHERE type = 'table'",
+        connection
+    );
+    await using var renewed = new SqliteCommand(
+        "SELECT count(*) = 2 AND sum(removals) = 3 FROM swim_witness WHERE renewals >= 2",
+        connection
+    );
+
+    while (await exists.ExecuteScalarAsync() is not 1L || await renewed.ExecuteScalarAsync() is not 1L)
+    {
+        await Task.Delay(100);
+    }
+
+    await second.StopAsync();
+    await first.StopAsync();
+
+    void AddWitness(IServiceCollection services) =>
+        services
+            .AddSwim(options => options.ClusterName = "orders")
+            .AddClusterCache()
+            .AddDatabaseWitness(SqliteFactory.Instance, database);
 }
 
 // Each of four keys protects a text. Then one key is revoked and one is deleted, and the file of the deleted one is kept apart.

@@ -37,6 +37,7 @@ internal sealed class ReleasedProgram(string libraries, string file)
         string[] files =
         [
             .. Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"),
+            .. NativeLibraries(),
             file,
             Path.ChangeExtension(file, "runtimeconfig.json"),
         ];
@@ -48,4 +49,16 @@ internal sealed class ReleasedProgram(string libraries, string file)
 
         return new ReleasedProgram("today", Path.Combine(folder.FullName, Path.GetFileName(file)));
     }
+
+    /// <summary>Those that packages bring for this platform, such as SQLite. They are in a folder below that of the tests.</summary>
+    private static IEnumerable<string> NativeLibraries() =>
+        $"{AppContext.GetData("NATIVE_DLL_SEARCH_DIRECTORIES")}"
+            .Split(Path.PathSeparator)
+            .Where(folder =>
+                folder.StartsWith(
+                    Path.Combine(AppContext.BaseDirectory, "runtimes"),
+                    StringComparison.Ordinal
+                )
+            )
+            .SelectMany(Directory.EnumerateFiles);
 }

@@ -2,25 +2,17 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swim.Released.User;
 
-/// <content>It listens while the tour uses the features of this release.</content>
+/// <content>It listens while the tour uses the features of the release that the program is compiled against.</content>
 internal static partial class FeatureNames
 {
-    // The tour records these in every run. The attributes of the others appear only after a fault.
-    private static readonly string[] Measured =
-    [
-        "messaging.",
-        "swim.cache.removal",
-        "swim.cache.trusted",
-        "swim.forwarding.requests",
-        "swim.job.",
-    ];
-
-    private static readonly string[] Pages = ["jobs", "caches", "services", "ownership", "messages", "state"];
-
     private static readonly ConcurrentDictionary<string, bool> Names = [];
+
+    /// <summary>Notes the category of each logger that Swim asks for, and writes no entries.</summary>
+    public static ILoggerProvider LogCategories { get; } = new CategoryListener();
 
     static partial void Start(ref Task<int> running) => running = PrintAsync();
 
@@ -39,7 +31,7 @@ internal static partial class FeatureNames
         {
             metrics.RecordObservableInstruments();
 
-            foreach (var page in Pages)
+            foreach (var page in TourSite.Pages)
             {
                 var json = await site.Http.GetStringAsync($"/swim/pages/{page}", deadline.Token);
                 AddPage(page, JsonElement.Parse(json));
@@ -82,7 +74,7 @@ internal static partial class FeatureNames
 
     private static void Add(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        if (Measured.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal)))
+        if (TourSite.Measured.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal)))
         {
             // Which operations fail differs from run to run.
             foreach (var tag in tags.ToArray().Where(tag => tag.Key != "error.type"))
@@ -132,5 +124,24 @@ internal static partial class FeatureNames
                 Add($"{prefix}.{field.Name}");
             }
         }
+    }
+
+    private sealed class CategoryListener : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName)
+        {
+            // ASP.NET Core has a logger with the name of the application, which also begins with Swim.
+            if (
+                categoryName.StartsWith("Swim", StringComparison.Ordinal)
+                && categoryName != typeof(Tour).Assembly.GetName().Name
+            )
+            {
+                Add($"log {categoryName}");
+            }
+
+            return NullLogger.Instance;
+        }
+
+        public void Dispose() { }
     }
 }

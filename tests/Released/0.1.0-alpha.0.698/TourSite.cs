@@ -10,6 +10,19 @@ namespace Swim.Released.User;
 /// <summary>A web application with each feature that came with this release.</summary>
 internal sealed class TourSite(WebApplication app) : IAsyncDisposable
 {
+    /// <summary>The prefixes of the metrics that the tour records in every run. The attributes of the others appear only after a fault.</summary>
+    public static readonly string[] Measured =
+    [
+        "messaging.",
+        "swim.cache.removal",
+        "swim.cache.trusted",
+        "swim.forwarding.requests",
+        "swim.job.",
+    ];
+
+    /// <summary>The pages of the dashboard that have rows after the tour.</summary>
+    public static readonly string[] Pages = ["jobs", "caches", "services", "ownership", "messages", "state"];
+
     public HttpClient Http { get; } = new() { BaseAddress = new Uri(app.Urls.Single()) };
 
     public ISwimCluster Cluster => Get<ISwimCluster>();
@@ -23,7 +36,7 @@ internal sealed class TourSite(WebApplication app) : IAsyncDisposable
     )
     {
         var builder = WebApplication.CreateSlimBuilder(["--urls=http://127.0.0.1:0", $"--Swim:Name={name}"]);
-        builder.Logging.ClearProviders();
+        builder.Logging.ClearProviders().AddProvider(FeatureNames.LogCategories);
         AddMember(builder.Services.AddSwim());
         builder.Services.IsolateSwim(cluster, options => options.InstanceOf = "tour");
         builder.Services.AddDataProtection().PersistKeysToSwim();

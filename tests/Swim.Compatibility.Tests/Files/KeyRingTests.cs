@@ -21,10 +21,13 @@ public sealed class KeyRingTests
     {
         using var folder = new Folder();
         var directory = Directory.CreateDirectory(folder["key-ring"]);
+        var released = ReleasedFiles.PathOf(version, "key-ring");
 
-        foreach (var file in new DirectoryInfo(ReleasedFiles.PathOf(version, "key-ring")).GetFiles())
+        foreach (var file in Directory.EnumerateFiles(released, "*", SearchOption.AllDirectories))
         {
-            file.CopyTo(Path.Combine(directory.FullName, file.Name));
+            var copy = Path.Combine(directory.FullName, Path.GetRelativePath(released, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
         }
 
         // With the file of the deleted key back in place, only the record of its deletion keeps it from being used.

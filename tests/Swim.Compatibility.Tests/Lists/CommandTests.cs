@@ -33,6 +33,7 @@ public sealed class CommandTests(SmallCluster cluster)
         ("tags delete", "tags delete canary --agent AGENT"),
         ("join", "join OTHER --agent AGENT"),
         ("jobs", "jobs --agent AGENT"),
+        ("doctor", "doctor --agent AGENT"),
     ];
 
     // Without JSON: done, failed, and wrong.
@@ -64,6 +65,8 @@ public sealed class CommandTests(SmallCluster cluster)
         "remove unknown --agent AGENT",
         "page unknown --agent AGENT",
         "jobs --agent CLOSED",
+        "jobs --cancel unknown --agent AGENT",
+        "doctor --agent CLOSED",
     ];
 
     private readonly ConcurrentBag<string> _fields = [];

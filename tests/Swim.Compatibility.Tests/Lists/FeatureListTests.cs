@@ -1,17 +1,52 @@
 namespace Swim.Compatibility.Tests.Lists;
 
-/// <summary>The metrics, spans and dashboard pages of messages, jobs, caches, SignalR and forwarding.</summary>
+/// <summary>The names that only running features show. The tour of each release uses the features that came with it.</summary>
 public sealed class FeatureListTests
 {
-    [Fact]
-    public async Task Every_metric_span_and_page_field_of_the_features_of_the_release_is_still_there()
-    {
-        var names = await Release.Of(Release.V698).WithLibrariesOfToday.RunAsync("names");
+    private const string LogPrefix = "log ";
 
+    private static readonly Lazy<Task<string[]>> Names = new(ReadNamesAsync);
+
+    [Fact]
+    public async Task Every_metric_span_and_page_field_of_the_features_of_the_release_is_still_there() =>
         ReleasedList.AssertKept(
             "features",
-            names.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
+            (await Names.Value).Where(name => !name.StartsWith(LogPrefix, StringComparison.Ordinal)),
             since: Release.V698
         );
+
+    [Fact]
+    public async Task Every_log_category_of_the_release_is_still_used() =>
+        ReleasedList.AssertKept("log-categories", await LogCategoriesAsync(), since: Release.V887);
+
+    /// <summary>Several places make the logger of one category, so the test above misses a change in only one of them.</summary>
+    [Fact]
+    public async Task Every_log_category_of_Swim_is_in_the_manual()
+    {
+        var manual = await File.ReadAllTextAsync(RepositoryFiles.PathOf("docs", "logs.md"), Deadline.Token);
+
+        // A job or a worker logs under the name of its class, which is one of the tour.
+        Offenders.AssertNone(
+            from category in await LogCategoriesAsync()
+            where !category.StartsWith("Swim.Released.", StringComparison.Ordinal)
+            where !manual.Contains($"`{category}`", StringComparison.Ordinal)
+            select $"docs/logs.md does not name the category {category}"
+        );
+    }
+
+    private static async Task<IEnumerable<string>> LogCategoriesAsync() =>
+        from name in await Names.Value
+        where name.StartsWith(LogPrefix, StringComparison.Ordinal)
+        select name[LogPrefix.Length..];
+
+    private static async Task<string[]> ReadNamesAsync()
+    {
+        var outputs = await Task.WhenAll(
+            Release.From(Release.V698).Select(release => release.WithLibrariesOfToday.RunAsync("names"))
+        );
+        var lines = outputs.SelectMany(output =>
+            output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+        );
+        return [.. lines.Distinct()];
     }
 }

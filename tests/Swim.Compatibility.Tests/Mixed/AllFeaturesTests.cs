@@ -8,7 +8,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 public sealed class AllFeaturesTests
 {
     [Fact]
-    public async Task Messages_leases_caches_SignalR_logins_and_forwarding_work_between_all_releases_that_have_them()
+    public async Task Each_feature_works_between_all_releases_that_have_it()
     {
         await using var cluster = new ShopCluster();
 
@@ -30,6 +30,9 @@ public sealed class AllFeaturesTests
             // Beside release 459, removals also travel as events. It lacks this cache, so these must arrive as messages.
             RemovalsArriveAsync("rates", web),
             UseWebAsync(web),
+            LimitIsSharedAsync(cluster.WithWorkersAndLimits),
+            PresenceIsSharedAsync(cluster.WithWorkersAndLimits),
+            StateChecks.WitnessWorksAsync(cluster.WithWorkersAndLimits),
             cluster.JobsRunAsync(),
         ]);
 
@@ -153,6 +156,26 @@ public sealed class AllFeaturesTests
         Task<string?> ReadAsync(string key, string source) => to.AskAsync($"{cache} read {key} {source}");
     }
 
+    private static async Task LimitIsSharedAsync(List<Shop> shops)
+    {
+        var limit = new OrderLimit();
+
+        foreach (var shop in shops)
+        {
+            await limit.BeginAtAsync(shop);
+        }
+
+        await limit.AssertExactAsync(shops);
+    }
+
+    private static async Task PresenceIsSharedAsync(List<Shop> shops)
+    {
+        foreach (var (from, to) in Pairs(shops))
+        {
+            await StateChecks.UserIsDisconnectedAsync(from, to);
+        }
+    }
+
     /// <summary>A user logs in at one instance, and then chats and shops through it and through another.</summary>
     private static async Task UseWebAsync(List<Shop> shops)
     {
@@ -162,6 +185,13 @@ public sealed class AllFeaturesTests
             Assert.Equal(login.User, await to.UserOfAsync(login));
 
             await RequestIsForwardedAsync(from, to, login);
+
+            if (from.Program.HasWorkersAndLimits && to.Program.HasWorkersAndLimits)
+            {
+                await StateChecks.SessionReturnsAsync(from, to);
+                await StateChecks.ConnectionReturnsAsync(from, to, login);
+            }
+
             await HubReachesAsync(from, to, login);
 
             await from.AskAsync($"revoke {login.Key}");
@@ -186,10 +216,10 @@ public sealed class AllFeaturesTests
         );
 
         // The owner can know the client's port only from the signed header of the instance that forwards.
-        var port = await from.RequestAsync(HttpMethod.Get, "/port", login);
+        var port = await from.RequestAsync(HttpMethod.Get, "/port", login.Cookie);
         Assert.Equal(
             $"{to.Name} adds tea for {login.User} from port {port} at {from.Url.Authority}",
-            await from.RequestAsync(HttpMethod.Post, $"/carts/{cart}", login, "tea")
+            await from.RequestAsync(HttpMethod.Post, $"/carts/{cart}", login.Cookie, "tea")
         );
     }
 

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http.Connections;
+using Microsoft.AspNetCore.Http.Connections.Client;
 using Microsoft.AspNetCore.SignalR.Client;
 
 namespace Swim.Compatibility.Tests.Mixed;
@@ -8,20 +10,33 @@ internal sealed class ChatClient : IAsyncDisposable
     private readonly ConcurrentQueue<string> _heard = [];
     private readonly HubConnection _hub;
 
-    private ChatClient(Shop shop, Login login)
+    private ChatClient(Shop shop, Login login, Shop? through)
     {
-        _hub = new HubConnectionBuilder()
-            .WithUrl(new Uri(shop.Url, "/chat"), options => options.Headers["Cookie"] = login.Cookie)
-            .Build();
+        _hub = new HubConnectionBuilder().WithUrl(new Uri(shop.Url, "/chat"), Configure).Build();
         _hub.On<string>("said", _heard.Enqueue);
         _hub.On("who", () => shop.Name);
+
+        void Configure(HttpConnectionOptions options)
+        {
+            options.Headers["Cookie"] = login.Cookie;
+
+            if (through is not null)
+            {
+                // A WebSocket does not pass the handler.
+                options.Transports = HttpTransportType.LongPolling;
+                options.HttpMessageHandlerFactory = inner => new Detour(through.Url.Port, inner);
+            }
+        }
     }
 
     public string Id => _hub.ConnectionId!;
 
-    public static async Task<ChatClient> ConnectAsync(Shop shop, Login login)
+    /// <param name="shop">The instance at which the client negotiates.</param>
+    /// <param name="login">Its user.</param>
+    /// <param name="through">The instance that gets all further requests; null for the same one.</param>
+    public static async Task<ChatClient> ConnectAsync(Shop shop, Login login, Shop? through = null)
     {
-        var client = new ChatClient(shop, login);
+        var client = new ChatClient(shop, login, through);
         await client._hub.StartAsync(Deadline.Token);
 
         // A client counts as connected slightly before the hub knows it, so it waits for the answer to a first call.
@@ -44,4 +59,20 @@ internal sealed class ChatClient : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _hub.DisposeAsync();
+
+    private sealed class Detour(int port, HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request,
+            CancellationToken cancellationToken
+        )
+        {
+            if (request.RequestUri!.AbsolutePath != "/chat/negotiate")
+            {
+                request.RequestUri = new UriBuilder(request.RequestUri) { Port = port }.Uri;
+            }
+
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 }

@@ -2,7 +2,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
 /// R22.7: the processes of a service are replaced one by one, to today and back. Meanwhile one job runs all the time, another is due every
-/// second, and users are logged in.
+/// second, users are logged in, and the releases that have them run workers, count a rate limit, and share presence and sessions.
 /// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class JobUpgradeTests
@@ -16,7 +16,7 @@ public sealed class JobUpgradeTests
 
     /// <summary>One cluster passes through every release, and one skips a release. They run side by side, because both mostly wait.</summary>
     [Fact]
-    public Task No_run_overlaps_or_repeats_and_no_user_is_logged_out_during_an_upgrade_and_a_rollback() =>
+    public Task No_run_overlaps_no_user_is_logged_out_and_no_count_is_lost_during_an_upgrade_and_a_rollback() =>
         Task.WhenAll(
             DeployAsync([.. ShopProgram.All, .. ShopProgram.All.Reverse().Skip(1)]),
             DeployAsync([Old, Updated, Old])
@@ -50,6 +50,7 @@ public sealed class JobUpgradeTests
     {
         await using var cluster = new ShopCluster();
         var logins = new List<Login>();
+        var limit = new OrderLimit();
 
         foreach (var program in route.SelectMany(program => Enumerable.Repeat(program, Instances)))
         {
@@ -61,11 +62,16 @@ public sealed class JobUpgradeTests
                 logins.Add(await added.LogInWithNewKeyAsync($"user-of-{added.Name}"));
             }
 
+            if (program.HasWorkersAndLimits)
+            {
+                await ShareStateAsync(cluster, added, limit);
+            }
+
             await cluster.JobsRunAsync();
 
             if (cluster.Serving.Count > Instances)
             {
-                await cluster.StopAsync(cluster.Serving[0]);
+                await StopOldestAsync(cluster, limit);
                 await AllAreLoggedInAsync(cluster, logins);
                 await cluster.JobsRunAsync();
             }
@@ -75,9 +81,40 @@ public sealed class JobUpgradeTests
         var runs = await cluster.StopAndCheckRunsAsync();
         Assert.Empty(route.Except(ProgramsThatRan("Watch")));
         Assert.Empty(route.Where(program => program.HasSchedulesAndCaches).Except(ProgramsThatRan("Report")));
+        Assert.Empty(route.Where(program => program.HasWorkersAndLimits).Except(ProgramsThatRan("Tenant")));
 
         IEnumerable<ShopProgram> ProgramsThatRan(string job) =>
-            runs.Where(run => run.Job == job).Select(run => run.Shop.Program);
+            runs.Where(run => run.Job.StartsWith(job, StringComparison.Ordinal))
+                .Select(run => run.Shop.Program);
+    }
+
+    private static async Task ShareStateAsync(ShopCluster cluster, Shop added, OrderLimit limit)
+    {
+        var shops = cluster.WithWorkersAndLimits;
+        await limit.BeginAtAsync(added);
+        await StateChecks.EnterLobbyAsync(added);
+        await StateChecks.LobbyIsSharedAsync(shops);
+        await StateChecks.WitnessWorksAsync(shops);
+
+        foreach (var older in shops.Except([added]))
+        {
+            await StateChecks.SessionReturnsAsync(added, older);
+            await StateChecks.SessionReturnsAsync(older, added);
+        }
+    }
+
+    private static async Task StopOldestAsync(ShopCluster cluster, OrderLimit limit)
+    {
+        var oldest = cluster.Serving[0];
+
+        // The counts end with the last instance that has rate limits. By then they have passed through all the others.
+        if (cluster.WithWorkersAndLimits is [var last] && last == oldest)
+        {
+            await limit.AssertExactAsync([last]);
+        }
+
+        await cluster.StopAsync(oldest);
+        await StateChecks.LobbyIsSharedAsync(cluster.WithWorkersAndLimits);
     }
 
     /// <summary>Each request has one attempt, because a user who is anonymous once has been logged out.</summary>

@@ -33,15 +33,54 @@ internal sealed record Shop(
 
     /// <summary>Repeats a command whose reply is a list of names, until it has exactly these.</summary>
     public Task UntilNamesAsync(string command, IEnumerable<Shop> expected) =>
+        UntilTextsAsync(command, expected.Select(shop => shop.Name));
+
+    /// <summary>Repeats a command whose reply is a list of texts, until it has exactly these.</summary>
+    public Task UntilTextsAsync(string command, IEnumerable<string> expected) =>
         Deadline.PollAsync(
             async () =>
             {
-                var names = (await Process.AskAsync(command)).Deserialize<string?[]>()!;
-                return names.Order().SequenceEqual(expected.Select(shop => shop.Name).Order());
+                var texts = (await Process.AskAsync(command)).Deserialize<string?[]>()!;
+                return texts.Order().SequenceEqual(expected.Order());
             },
-            () => $"the {command} at {this} are {string.Join(", ", expected.Select(shop => shop.Name))}",
+            () => $"'{command}' at {this} gives [{string.Join(", ", expected)}]",
             MemberProcess.LookPause
         );
+
+    /// <summary>Reads a page of its dashboard until the rows of the table <c>members</c> meet a condition.</summary>
+    public Task UntilRowsAsync(string page, Func<JsonElement[], bool> holds, string what)
+    {
+        var json = "";
+
+        return Deadline.PollAsync(
+            async () =>
+            {
+                json = await Http.GetStringAsync(new Uri(Url, $"/swim/pages/{page}"), Deadline.Token);
+                var table = JsonElement
+                    .Parse(json)
+                    .GetProperty("tables")
+                    .EnumerateArray()
+                    .Single(table => table.GetProperty("name").GetString() == "members");
+                return holds([.. table.GetProperty("rows").EnumerateArray()]);
+            },
+            () => $"the page of {this} shows that {what}: {json}",
+            MemberProcess.LookPause
+        );
+    }
+
+    /// <summary>Whether a row of a page is about this instance.</summary>
+    public bool IsMemberOf(JsonElement row) =>
+        row.GetProperty("member").GetProperty("name").GetString() == Name;
+
+    /// <summary>Makes the first visit of a session in its memory, and returns the cookies that a browser would send with the next.</summary>
+    public async Task<string> BeginSessionAsync()
+    {
+        using var response = await Http.GetAsync(new Uri(Url, "/visits"), Deadline.Token);
+        return string.Join(
+            "; ",
+            response.Headers.GetValues("Set-Cookie").Select(cookie => cookie.Split(';')[0])
+        );
+    }
 
     /// <summary>Makes a Data Protection key here, and logs a user in with it. The others can have that key only from this instance.</summary>
     public async Task<Login> LogInWithNewKeyAsync(string user)
@@ -63,12 +102,17 @@ internal sealed record Shop(
     }
 
     /// <summary>Returns the user that this instance takes the login for, or <see cref="Anonymous"/>.</summary>
-    public Task<string> UserOfAsync(Login login) => RequestAsync(HttpMethod.Get, "/me", login);
+    public Task<string> UserOfAsync(Login login) => RequestAsync(HttpMethod.Get, "/me", login.Cookie);
 
-    public async Task<string> RequestAsync(HttpMethod method, string path, Login login, string? body = null)
+    public async Task<string> RequestAsync(
+        HttpMethod method,
+        string path,
+        string cookies,
+        string? body = null
+    )
     {
         using var request = new HttpRequestMessage(method, new Uri(Url, path));
-        request.Headers.Add("Cookie", login.Cookie);
+        request.Headers.Add("Cookie", cookies);
         request.Content = body is null ? null : new StringContent(body);
         using var response = await Http.SendAsync(request, Deadline.Token);
         Assert.True(response.IsSuccessStatusCode, $"{path} gives {response.StatusCode} at {this}");
@@ -97,4 +141,7 @@ internal sealed record ShopProgram(Release Release, bool IsUpdated = false)
     public bool HasSchedulesAndCaches => Release.From(Release.V459).Contains(Release);
 
     public bool HasMessagesAndWeb => Release.From(Release.V698).Contains(Release);
+
+    /// <summary>Whether it has keyed workers, the witness, a rate limit, presence and affinity.</summary>
+    public bool HasWorkersAndLimits => Release.From(Release.V887).Contains(Release);
 }

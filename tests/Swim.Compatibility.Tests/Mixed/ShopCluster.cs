@@ -1,8 +1,10 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>Processes of the shop in one encrypted cluster, and the runs of their jobs.</summary>
+/// <summary>Processes of the shop in one encrypted cluster, and the runs of their jobs and workers.</summary>
 internal sealed class ShopCluster : IAsyncDisposable
 {
+    private static readonly string[] Tenants = ["north", "south", "east", "west"];
+
     private readonly Folder _folder = new();
     private readonly SwimKey _key = SwimKey.Create();
     private readonly List<MemberProcess> _started = [];
@@ -11,6 +13,9 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     /// <summary>The instances that run, the oldest first.</summary>
     public IReadOnlyList<Shop> Serving => _serving;
+
+    /// <summary>Those of them that have keyed workers, the witness, a rate limit, presence and affinity.</summary>
+    public List<Shop> WithWorkersAndLimits => _serving.FindAll(shop => shop.Program.HasWorkersAndLimits);
 
     /// <summary>Starts an instance, which has joined when this returns.</summary>
     /// <param name="program">The program of the instance.</param>
@@ -31,6 +36,9 @@ internal sealed class ShopCluster : IAsyncDisposable
                 $"Swim:Keys:0={_key.Reveal()}",
                 "SettleTime=00:00:02",
                 $"LastRunFile={_folder[name]}",
+                $"WitnessFile={_folder["witness.sqlite"]}",
+                $"Tenants={string.Join(',', Tenants)}",
+                $"Permits={OrderLimit.Permits}",
                 .. joining,
                 .. settings,
             ]
@@ -50,19 +58,21 @@ internal sealed class ShopCluster : IAsyncDisposable
         await shop.Process.LeaveAsync();
     }
 
-    /// <summary>Waits until the job without a schedule runs, and until a run of the scheduled one has begun from now on.</summary>
+    /// <summary>Waits until the job without a schedule and all workers run, and until a run of the scheduled job has begun from now on.</summary>
     public Task JobsRunAsync()
     {
         var since = DateTimeOffset.UtcNow;
 
         // An instance of the first release has no scheduled job, and the others may leave that job to it.
         var needsReport = _serving.TrueForAll(shop => shop.Program.HasSchedulesAndCaches);
+        var workers = WithWorkersAndLimits.Count > 0 ? Tenants.Select(key => $"Tenant {key}") : [];
+        string[] lasting = ["Watch", .. workers];
 
         return Deadline.PollAsync(
             async () =>
             {
                 var runs = (await Task.WhenAll(_serving.Select(RunsAsync))).SelectMany(own => own).ToList();
-                return runs.Exists(run => run is { Job: "Watch", Ended: null })
+                return lasting.All(job => runs.Exists(run => run.Job == job && run.Ended is null))
                     && (!needsReport || runs.Exists(run => run.Job == "Report" && run.Began > since));
             },
             () => $"the jobs run at one of {string.Join(", ", _serving)}",
@@ -106,7 +116,7 @@ internal sealed class ShopCluster : IAsyncDisposable
     private static async Task<IEnumerable<Run>> RunsAsync(Shop shop) =>
         (await shop.Process.AskAsync("runs")).Deserialize<Run[]>()!.Select(run => run with { Shop = shop });
 
-    /// <summary>A run of a job. It has no end while it is in progress.</summary>
+    /// <summary>A run of a job, or of the worker for one key. It has no end while it is in progress.</summary>
     public sealed record Run(string Job, DateTimeOffset Began, DateTimeOffset? Ended)
     {
         [System.Text.Json.Serialization.JsonIgnore]

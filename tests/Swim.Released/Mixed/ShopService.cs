@@ -9,7 +9,7 @@ namespace Swim.Released.Mixed;
 /// A web application that uses all that its release has. It is driven by lines, like <see cref="DrivenMember"/>. The folder of each later
 /// release has the part with the features and commands that came with it.
 /// </summary>
-/// <param name="settings">Those of Swim, and <c>SettleTime</c> and <c>LastRunFile</c> for its jobs.</param>
+/// <param name="settings">Those of Swim, and those that <c>ShopCluster</c> gives for its jobs, workers, witness and rate limit.</param>
 internal sealed partial class ShopService(IConfiguration settings)
 {
     private static readonly ConcurrentQueue<Run> Runs = [];
@@ -27,7 +27,9 @@ internal sealed partial class ShopService(IConfiguration settings)
     /// <param name="arguments">The settings, each as <c>KEY=VALUE</c>.</param>
     public static async Task<int> RunAsync(string[] arguments)
     {
+        // The assembly of each release has its own name, which would keep their logins, hubs and forwarded requests apart.
         var builder = WebApplication.CreateSlimBuilder([
+            "ApplicationName=Shop",
             "Urls=http://127.0.0.1:0",
             "Swim:Bind=127.0.0.1:0",
             "Swim:Preset=Local",
@@ -64,7 +66,11 @@ internal sealed partial class ShopService(IConfiguration settings)
 
     partial void AddMessagesAndWeb(ISwimBuilder swim);
 
+    partial void AddWorkersAndLimits(ISwimBuilder swim);
+
     partial void MapWeb(WebApplication app);
+
+    partial void MapSessionsAndDashboard(WebApplication app);
 
     private WebApplication Build(WebApplicationBuilder builder)
     {
@@ -80,9 +86,11 @@ internal sealed partial class ShopService(IConfiguration settings)
         AddCommands();
         AddSchedulesAndCaches(swim);
         AddMessagesAndWeb(swim);
+        AddWorkersAndLimits(swim);
 
         _app = builder.Build();
         MapWeb(_app);
+        MapSessionsAndDashboard(_app);
         return _app;
     }
 

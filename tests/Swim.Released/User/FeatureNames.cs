@@ -1,8 +1,8 @@
 namespace Swim.Released.User;
 
 /// <summary>
-/// Prints the names that only running features show: their metrics, their spans and the fields of their pages. The rest of it is in the
-/// folder of the first release that has these.
+/// Prints the names that only running features show: their metrics, spans and log categories, and the fields of their pages. The rest
+/// of it is in the folder of the first release that has these.
 /// </summary>
 internal static partial class FeatureNames
 {

@@ -1,0 +1,131 @@
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Swim.Compatibility.Tests.Files;
+
+/// <summary>The table of the witness, in which two members of a release renewed their rows. One of them had made three removals.</summary>
+public sealed class WitnessTableTests : IDisposable
+{
+    private const string Table = "swim_witness";
+
+    private static readonly NodeIdentity Asker = new(new IPEndPoint(IPAddress.Loopback, 7946), 7);
+
+    private readonly Folder _folder = new();
+
+    public static TheoryData<string> Versions => Release.VersionsFrom(Release.V887);
+
+    private string Database => $"Data Source={_folder["witness.sqlite"]};Pooling=false";
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task The_rows_of_the_release_are_read_and_their_seats_can_be_taken(string version)
+    {
+        Copy(version);
+        await using var source = SqliteFactory.Instance.CreateDataSource(Database);
+        using var table = new WitnessDatabase(source, Table);
+
+        var rows = await table.ReadAsync("orders").Within("it reads");
+        Assert.Equal([0, 3], rows.Select(row => row.Removals).Order());
+        Assert.Equal(
+            await SelectAsync($"SELECT member_id, renewals, removals FROM {Table}"),
+            rows.Select(row => $"{row.Member} {row.Renewals} {row.Removals}").Order()
+        );
+
+        var owner = rows[0].Member;
+        var seat = await table
+            .RegisterAsync("orders", rows[0], 1, DateTimeOffset.UtcNow)
+            .Within("it finds the row");
+        Assert.True(await table.TakeSeatAsync(owner, seat, Asker).Within("it asks"));
+        Assert.False(await table.TakeSeatAsync(owner, seat, owner).Within("a rival asks"));
+        Assert.Equal(
+            [$"{seat + 1} {Asker} 1"],
+            await SelectAsync($"SELECT seat, winner, requests FROM {Table} WHERE member_id = '{owner}'")
+        );
+    }
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task A_member_renews_its_row_in_the_same_form_and_keeps_those_of_the_release(string version)
+    {
+        Copy(version);
+
+        // A member deletes rows that are an hour old, so these get the date of this test, in the unit of the release.
+        var age = DateTimeOffset.UtcNow - ReleasedFiles.LastRunOf(version);
+        await SelectAsync($"UPDATE {Table} SET renewed_at = renewed_at + {(long)age.TotalMilliseconds}");
+        var released = await SelectAsync($"SELECT * FROM {Table}");
+
+        var member = await RenewOnceAsync();
+
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        Assert.Equal(released, await SelectAsync($"SELECT * FROM {Table} WHERE member_id <> '{member}'"));
+        Assert.Equal(
+            ["3"],
+            await SelectAsync(
+                $"""
+                SELECT count(*) FROM {Table}
+                WHERE cluster_name = 'orders' AND seat > 0 AND winner = '' AND abs(renewed_at - {now}) < 600000
+                """
+            )
+        );
+    }
+
+    /// <summary>After a rollback, members of the release use the table that today's have created.</summary>
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task A_new_table_has_the_columns_of_the_release(string version)
+    {
+        const string Columns = $"SELECT name, type, \"notnull\", pk FROM pragma_table_info('{Table}')";
+        Copy(version);
+        var released = await SelectAsync(Columns);
+        await SelectAsync($"DROP TABLE {Table}");
+
+        await RenewOnceAsync();
+
+        Assert.Equal(released, await SelectAsync(Columns));
+    }
+
+    private void Copy(string version) =>
+        File.Copy(ReleasedFiles.PathOf(version, "witness.sqlite"), _folder["witness.sqlite"]);
+
+    /// <summary>Runs a member until it has renewed its row, and returns its identity.</summary>
+    private async Task<NodeIdentity> RenewOnceAsync()
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new() { Args = ["Swim:Bind=127.0.0.1:0", "Swim:ClusterName=orders"] }
+        );
+        builder.Services.AddSwim().AddDatabaseWitness(SqliteFactory.Instance, Database);
+        using var host = builder.Build();
+        await host.StartAsync(Deadline.Token).Within("it starts");
+        var member = host.Services.GetRequiredService<ISwimCluster>().Identity;
+
+        await Deadline.PollAsync(
+            async () =>
+                await SelectAsync($"SELECT 1 FROM sqlite_master WHERE name = '{Table}'") is [_]
+                && await SelectAsync($"SELECT 1 FROM {Table} WHERE member_id = '{member}' AND renewals > 0")
+                    is [_],
+            () => "it renews its row"
+        );
+        await host.StopAsync(Deadline.Token).Within("it stops");
+        return member;
+    }
+
+    /// <summary>Returns the sorted rows, each as its values with blanks between them.</summary>
+    private async Task<string[]> SelectAsync(string sql)
+    {
+        await using var connection = new SqliteConnection(Database);
+        await connection.OpenAsync(Deadline.Token);
+        await using var command = new SqliteCommand(sql, connection);
+        await using var reader = await command.ExecuteReaderAsync(Deadline.Token);
+        var rows = new List<string>();
+
+        while (await reader.ReadAsync(Deadline.Token))
+        {
+            rows.Add(string.Join(' ', Enumerable.Range(0, reader.FieldCount).Select(reader.GetValue)));
+        }
+
+        return [.. rows.Order()];
+    }
+}
