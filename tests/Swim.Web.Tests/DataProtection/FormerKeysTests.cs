@@ -58,7 +58,8 @@ public sealed class FormerKeysTests : IDisposable
             {
                 DefaultKeys = _folder["profile"],
                 Directory = _folder["keys"],
-                Protection = builder => builder.ProtectKeysWithCertificate(certificate),
+                Protection = builder =>
+                    builder.ProtectKeysWithCertificate(certificate).ImportDefaultKeysToSwim(),
             }
         );
 
@@ -67,6 +68,40 @@ public sealed class FormerKeysTests : IDisposable
             Directory.GetFiles(_folder["keys"]),
             file => File.ReadAllText(file).Contains("masterKey")
         );
+    }
+
+    [Fact]
+    public async Task A_ring_with_a_directory_takes_the_default_keys_only_on_request_and_says_so_while_it_is_new()
+    {
+        await using var staging = await LoginSite.StartAsync(InProfile("old"));
+        var login = await staging.LogInAsync("ann");
+        var production = At("old") with { DefaultKeys = _folder["profile"], Directory = _folder["keys"] };
+
+        Assert.Equal(("anonymous", true), await RunAsync(production));
+        Assert.Equal(("anonymous", false), await RunAsync(production));
+        Assert.Equal(
+            ("ann", false),
+            await RunAsync(production with { Protection = keys => keys.ImportDefaultKeysToSwim() })
+        );
+        Assert.Equal(("ann", false), await RunAsync(production));
+
+        // The manual names this call for the keys that were imported by mistake.
+        await using var last = await LoginSite.StartAsync(production);
+        var own = await last.LogInAsync("bob");
+        var imported = Assert.Single(
+            last.Keys.GetAllKeys(),
+            key => key.ActivationDate == DateTimeOffset.UnixEpoch
+        );
+        last.Keys.RevokeKey(imported.KeyId);
+        Assert.Equal(("anonymous", "bob"), (await last.UserOfAsync(login), await last.UserOfAsync(own)));
+
+        async Task<(string User, bool HasWarned)> RunAsync(SiteSetup setup)
+        {
+            await using var site = await LoginSite.StartAsync(setup);
+            await site.LogInAsync("bob");
+            await site.Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
+            return (await site.UserOfAsync(login), site.HasLogged(109));
+        }
     }
 
     [Fact]

@@ -29,32 +29,36 @@ internal sealed class DefaultKeys(
 
     /// <summary>It only logs a failure, because an application that never used these keys must still start.</summary>
     /// <param name="readOnlyDirectory">The value of <see cref="ReadOnlySetting"/>.</param>
-    public void Take(string? readOnlyDirectory)
+    /// <param name="isRequested">Whether the application has called <c>ImportDefaultKeysToSwim</c>.</param>
+    public void Take(string? readOnlyDirectory, bool isRequested)
     {
-        var place = DirectoryOf(readOnlyDirectory);
+        // A directory of its own may be all that keeps this deployment apart from another one under the same account and name.
+        var mayTake = isRequested || store.DirectoryName is null;
+
+        if (!mayTake && store.Replica.Entries.Length > 0)
+        {
+            return;
+        }
+
+        var directory = DirectoryOf(readOnlyDirectory);
+        var place = directory ?? "the registry";
 
         try
         {
-            var elements = place is null ? ReadRegistry() : Read(place);
-            var entries = elements.Select(KeyRingEntry.From).OfType<KeyRingEntry>().ToList();
-            var copies = KeyRingEntry
-                .ValidKeys(entries)
-                .OrderByDescending(key => key.Date)
-                .Take(MaxKeys)
-                .Where(key => !store.Replica.Covers(key))
-                .Select(Copy)
-                .OfType<KeyRingEntry>()
-                .ToList();
+            var keys = MissingKeysIn(directory);
 
-            if (copies.Count > 0)
+            if (mayTake)
             {
-                store.Add(copies);
-                KeyRingLog.DefaultKeysTaken(logger, copies.Count, place ?? "the registry");
+                Import(keys, place);
+            }
+            else if (keys.Count > 0)
+            {
+                KeyRingLog.DefaultKeysLeft(logger, store.DirectoryName!, keys.Count, place);
             }
         }
         catch (Exception exception)
         {
-            KeyRingLog.DefaultKeysUnread(logger, place ?? "the registry", KeyRingStore.ReasonOf(exception));
+            KeyRingLog.DefaultKeysUnread(logger, place, KeyRingStore.ReasonOf(exception));
         }
     }
 
@@ -82,6 +86,29 @@ internal sealed class DefaultKeys(
             ? new RegistryXmlRepository(key, NullLoggerFactory.Instance).GetAllElements()
             : [];
 
+    private List<KeyRingEntry> MissingKeysIn(string? directory)
+    {
+        var elements = directory is null ? ReadRegistry() : Read(directory);
+        var entries = elements.Select(KeyRingEntry.From).OfType<KeyRingEntry>().ToList();
+        return KeyRingEntry
+            .ValidKeys(entries)
+            .OrderByDescending(key => key.Date)
+            .Take(MaxKeys)
+            .Where(key => !store.Replica.Covers(key))
+            .ToList();
+    }
+
+    private void Import(List<KeyRingEntry> keys, string place)
+    {
+        var copies = keys.Select(Copy).OfType<KeyRingEntry>().ToList();
+
+        if (copies.Count > 0)
+        {
+            store.Add(copies);
+            KeyRingLog.DefaultKeysTaken(logger, copies.Count, place);
+        }
+    }
+
     private KeyRingEntry? Copy(KeyRingEntry key)
     {
         var element = key.ToElement();
@@ -96,3 +123,6 @@ internal sealed class DefaultKeys(
         return KeyRingEntry.From(element);
     }
 }
+
+/// <summary>Is in the container if the application has called <c>ImportDefaultKeysToSwim</c>.</summary>
+internal sealed class DefaultKeysRequest;

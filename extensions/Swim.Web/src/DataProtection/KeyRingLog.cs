@@ -52,4 +52,11 @@ internal static partial class KeyRingLog
         "The Data Protection keys in {Place} cannot be read, so what they protected before PersistKeysToSwim may be unreadable. {Reason}"
     )]
     public static partial void DefaultKeysUnread(ILogger logger, string place, string reason);
+
+    [LoggerMessage(
+        109,
+        LogLevel.Warning,
+        "The key directory {Directory} is new, and the {Count} keys in {Place} are not imported, so what they have protected cannot be read. If this application used those keys before, call ImportDefaultKeysToSwim() after PersistKeysToSwim. It then also accepts the logins of any program with those keys and its name"
+    )]
+    public static partial void DefaultKeysLeft(ILogger logger, string directory, int count, string place);
 }

@@ -13,6 +13,7 @@ internal sealed class KeyRingParts
     private readonly IMemberContext _member;
     private readonly ILogger _logger;
     private readonly string? _readOnlyDirectory;
+    private readonly bool _wantsDefaultKeys;
     private int _takeOvers;
 
     public KeyRingParts(IServiceProvider services, string cluster, DirectoryInfo? directory)
@@ -21,6 +22,7 @@ internal sealed class KeyRingParts
         _member = services.GetMemberContext(cluster);
         _logger = _member.CreateLogger(loggers.CreateLogger<KeyRingService>());
         _readOnlyDirectory = services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
+        _wantsDefaultKeys = services.GetService<DefaultKeysRequest>() is not null;
         Names = ApplicationNames.Of(services);
         Problems = new KeyRingProblems(_member.SetHint, _logger);
 
@@ -67,7 +69,10 @@ internal sealed class KeyRingParts
         if (former is null)
         {
             var formerName = Names.IsChosen ? null : Names.ContentRoot;
-            new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Take(_readOnlyDirectory);
+            new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Take(
+                _readOnlyDirectory,
+                _wantsDefaultKeys
+            );
         }
         else
         {

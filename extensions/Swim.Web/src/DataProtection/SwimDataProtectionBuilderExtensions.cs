@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Swim.Web.DataProtection;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -17,7 +18,8 @@ public static class SwimDataProtectionBuilderExtensions
     /// Instances belong together if they have the same name in <c>SetApplicationName</c>, which defaults to the application name of the host.
     /// This method adds the member as <c>AddSwim</c> does. The host refuses to start unless the cluster encrypts its traffic or the member
     /// is on loopback. If the application also calls another <c>PersistKeysTo</c> method, that repository is read and written too, so that
-    /// instances with and without Swim can run side by side. Otherwise the keys in ASP.NET Core's default folder stay readable.
+    /// instances with and without Swim can run side by side. With neither that nor a directory, the keys in ASP.NET Core's default folder stay
+    /// readable.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
     /// <returns>The builder.</returns>
@@ -55,6 +57,23 @@ public static class SwimDataProtectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(cluster);
         KeyRingRegistration.Add(builder.Services, cluster, directory);
+        return builder;
+    }
+
+    /// <summary>
+    /// Makes a key ring that has a directory import the keys in ASP.NET Core's default folder, so that what they have protected stays
+    /// readable. A key ring without a directory does that by itself.
+    /// </summary>
+    /// <remarks>
+    /// All programs of a user share that folder. The application then accepts the logins of each one that has the same application name, such
+    /// as a staging copy. It has no effect without <c>PersistKeysToSwim</c>, or beside another <c>PersistKeysTo</c> method.
+    /// </remarks>
+    /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
+    /// <returns>The builder.</returns>
+    public static IDataProtectionBuilder ImportDefaultKeysToSwim(this IDataProtectionBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.TryAddSingleton(new DefaultKeysRequest());
         return builder;
     }
 }
