@@ -29,6 +29,8 @@ internal static class SettingsBinder
         ["InstanceOf"] = (from, to) => to.InstanceOf = from.Text()?.Trim(),
         ["JoinTimeout"] = (from, to) => to.JoinTimeout = from.Timeout(),
         ["AloneAfter"] = (from, to) => to.AloneAfter = from.Timeout() ?? to.AloneAfter,
+        ["LeasesWaitForSeeds"] = (from, to) => to.LeasesWaitForSeeds = from.Switch() ?? to.LeasesWaitForSeeds,
+        ["SeedWarningDelay"] = (from, to) => to.SeedWarningDelay = from.Timeout() ?? to.SeedWarningDelay,
         ["JoinRetryMax"] = (from, to) => to.JoinRetryMax = from.Timeout() ?? to.JoinRetryMax,
         ["SeedRefreshPeriod"] = (from, to) => to.SeedRefreshPeriod = from.Period(),
         ["LeaveTimeout"] = (from, to) => to.LeaveTimeout = from.Timeout() ?? to.LeaveTimeout,

@@ -178,6 +178,12 @@ public sealed class SwimOptions
     /// <inheritdoc cref="SwimNodeOptions.AloneAfter"/>
     public TimeSpan AloneAfter { get; set; } = SwimNodeOptions.DefaultAloneAfter;
 
+    /// <inheritdoc cref="SwimNodeOptions.LeasesWaitForSeeds"/>
+    public bool LeasesWaitForSeeds { get; set; }
+
+    /// <inheritdoc cref="SwimNodeOptions.SeedWarningDelay"/>
+    public TimeSpan SeedWarningDelay { get; set; } = SwimNodeOptions.DefaultSeedWarningDelay;
+
     /// <inheritdoc cref="SwimNodeOptions.JoinRetryMax"/>
     public TimeSpan JoinRetryMax { get; set; } = TimeSpan.FromSeconds(4);
 

@@ -46,6 +46,8 @@ internal static class SwimOptionsReading
             ),
             JoinRetryMax = options.JoinRetryMax,
             AloneAfter = options.AloneAfter,
+            LeasesWaitForSeeds = options.LeasesWaitForSeeds,
+            SeedWarningDelay = options.SeedWarningDelay,
             SeedRefreshPeriod = options.SeedRefreshPeriod,
             LeaveTimeout = options.LeaveTimeout,
             Streams = options.Streams,

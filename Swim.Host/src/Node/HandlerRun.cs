@@ -14,7 +14,7 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
         // Each message has its own trace, which must not become a child of the one that started this run.
         Activity.Current = null;
 
-        var running = new RunningCalls(messenger.Options);
+        var running = new RunningCalls(messenger.Options, messenger.Clock, messenger.Logger);
 
         await foreach (var message in subscription.WithCancellation(stop).ConfigureAwait(false))
         {

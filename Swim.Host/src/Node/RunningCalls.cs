@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
@@ -6,19 +7,28 @@ namespace Swim.Host;
 /// R20.10: bounds the number and the bytes of the calls that the handler of one subscription has at once. The messenger stops counting a call
 /// when its caller gives up, but a handler may ignore its token, so this counts until the handler has returned.
 /// </summary>
-internal sealed class RunningCalls(MessagingOptions options)
+internal sealed class RunningCalls(MessagingOptions options, TimeProvider clock, ILogger logger)
 {
+    // A busy handler makes calls wait for moments. One that answers several calls together can make them wait until they time out.
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(1);
+
     // The sizes of the calls that have ended. Only the reader of the subscription takes them, so the counts need no lock.
     private readonly Channel<int> _ended = Channel.CreateUnbounded<int>();
     private int _count;
     private long _bytes;
+    private bool _hasWarned;
 
     /// <summary>Waits until a call fits. The next ones stay in the queue meanwhile, which slows their callers when it is full.</summary>
     public async ValueTask AddAsync(SwimMessage call, CancellationToken stop)
     {
-        while (_ended.Reader.TryPeek(out _) || (_count > 0 && !HasRoomFor(call)))
+        while (_ended.Reader.TryPeek(out _))
         {
             await WaitForOneAsync(stop).ConfigureAwait(false);
+        }
+
+        if (MustWait(call))
+        {
+            await WaitForRoomAsync(call, stop).ConfigureAwait(false);
         }
 
         _count++;
@@ -35,6 +45,30 @@ internal sealed class RunningCalls(MessagingOptions options)
             await WaitForOneAsync(stop).ConfigureAwait(false);
         }
     }
+
+    private async Task WaitForRoomAsync(SwimMessage call, CancellationToken stop)
+    {
+        var (limit, value) =
+            _count < options.MaxCallsInFlight
+                ? (nameof(options.MaxBytesInHandler), options.MaxBytesInHandler)
+                : (nameof(options.MaxCallsInFlight), options.MaxCallsInFlight);
+        using var warning = clock.CreateTimer(_ => Warn(), null, WarnAfter, Timeout.InfiniteTimeSpan);
+
+        while (MustWait(call))
+        {
+            await WaitForOneAsync(stop).ConfigureAwait(false);
+        }
+
+        void Warn()
+        {
+            if (!Interlocked.Exchange(ref _hasWarned, true))
+            {
+                Log.CallWaitsForHandler(logger, call.Name, limit, value);
+            }
+        }
+    }
+
+    private bool MustWait(SwimMessage call) => _count > 0 && !HasRoomFor(call);
 
     private bool HasRoomFor(SwimMessage call) =>
         _count < options.MaxCallsInFlight && _bytes + call.Size <= options.MaxBytesInHandler;

@@ -14,6 +14,7 @@ public sealed partial record SwimNodeOptions
         RequireAdvertised();
         RequireAllowedNetworks();
         RequireDurationOrZero(AloneAfter, nameof(AloneAfter));
+        RequireDurationOrZero(SeedWarningDelay, nameof(SeedWarningDelay));
         RequireCredentials();
         RequireMetadata(Name, Tags, keyBytes: 0, nameof(Tags));
         RequireHandlers();

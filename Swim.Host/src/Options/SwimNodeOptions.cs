@@ -159,11 +159,25 @@ public sealed partial record SwimNodeOptions
     /// </summary>
     /// <remarks>
     /// The member keeps trying its seeds afterwards. See <see cref="SwimNode.IsJoining"/>. With the default, jobs wait longer for
-    /// a silent seed, because they may be running there. Any other value applies to jobs too.
+    /// a silent seed, because they may be running there. Any other value applies to jobs too, unless <see cref="LeasesWaitForSeeds"/> is set.
     /// </remarks>
     public TimeSpan AloneAfter { get; init; } = DefaultAloneAfter;
 
     internal static TimeSpan DefaultAloneAfter => TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// Whether jobs, leaders and workers wait for a silent seed until their <c>MaxPartitionTime</c>, even if
+    /// <see cref="AloneAfter"/> is set to another time above zero. The default is false.
+    /// </summary>
+    public bool LeasesWaitForSeeds { get; init; }
+
+    /// <summary>
+    /// How long the first instance waits before it warns that no seed answers, if no process listens at its
+    /// seeds: from zero to one day. The default is one minute, in which the other instances can start.
+    /// </summary>
+    public TimeSpan SeedWarningDelay { get; init; } = DefaultSeedWarningDelay;
+
+    internal static TimeSpan DefaultSeedWarningDelay => TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The interval at which a member that has joined contacts the seeds that are not in its cluster: more
@@ -348,6 +362,9 @@ public sealed partial record SwimNodeOptions
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
     internal bool HasKeys => Keys.Count > 0 || KeyProvider is not null;
+
+    /// <summary>Whether only a process with a key of the cluster can talk to this member.</summary>
+    internal bool RequiresKey => HasKeys && Encryption == SwimEncryption.Required;
 
     // Not RandomNumberGenerator, which loads the cryptography of the system. The system seeds this one, too.
     internal ulong ChooseRandomSeed() =>

@@ -80,4 +80,11 @@ internal static partial class Log
         "Messages for {Member} travel as datagrams, which carry far fewer, because no TCP connection to it can be opened. Do firewalls let TCP through to its port?"
     )]
     public static partial void ChannelUsesDatagrams(ILogger logger, string member);
+
+    [LoggerMessage(
+        100,
+        LogLevel.Warning,
+        "A call of {Name} has waited a second, because the calls that its handler is running have reached {Limit}, which is {Value}. If the handler answers several calls together, or may take more memory, raise that option in ConfigureMessaging"
+    )]
+    public static partial void CallWaitsForHandler(ILogger logger, string name, string limit, int value);
 }

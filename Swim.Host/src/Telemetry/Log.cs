@@ -278,7 +278,7 @@ internal static partial class Log
     [LoggerMessage(
         85,
         LogLevel.Information,
-        "No process listens at any seed, so this member acts as the first instance. It keeps asking its seeds"
+        "No process listens at any seed, so this member acts as the first instance. It keeps asking its seeds, and warns if none has answered after SeedWarningDelay"
     )]
     public static partial void NoSeedRuns(ILogger logger);
 

@@ -140,6 +140,48 @@ public sealed class HandlerTests : IAsyncDisposable
         }
     }
 
+    [Theory]
+    [InlineData(1_000_000, 100, "MaxBytesInHandler, which is 1000000")]
+    [InlineData(100_000_000, 3, "MaxCallsInFlight, which is 3")]
+    public async Task R20_10_A_call_that_waits_for_its_handler_causes_a_warning_that_names_the_limit(
+        int maxBytes,
+        int maxCalls,
+        string expected
+    )
+    {
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var running = 0;
+        var (caller, server) = await PairAsync(
+            "batch",
+            swim =>
+                swim.ConfigureMessaging(options =>
+                        (options.MaxBytesInHandler, options.MaxCallsInFlight) = (maxBytes, maxCalls)
+                    )
+                    .AddMessageHandler("batch", WaitAsync)
+        );
+
+        // The handler ignores its token, so the calls that their caller has cancelled keep their place in it.
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Deadline.Token);
+        var first = Task.WhenAll(CallAsync(cancel.Token), CallAsync(cancel.Token), CallAsync(cancel.Token));
+        await Deadline.UntilAsync(() => running == 3, () => "three calls have begun");
+        await cancel.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        var last = CallAsync(Deadline.Token);
+
+        Assert.Contains(expected, Assert.Single(await _log.UntilAsync(100, 1, "the wait is logged")).Message);
+        release.SetResult();
+        await last.Within("the reply");
+
+        Task CallAsync(CancellationToken token) =>
+            caller.CallAsync(server, "batch", new byte[300_000], null, token);
+
+        async ValueTask WaitAsync(IServiceProvider services, SwimMessage call, CancellationToken token)
+        {
+            Interlocked.Increment(ref running);
+            await release.Task;
+        }
+    }
+
     [Fact]
     public async Task A_handler_has_the_baggage_of_its_sender_and_of_no_earlier_one()
     {

@@ -46,6 +46,13 @@ public sealed class VacantSeedsTests
     }
 
     [Fact]
+    public void Without_a_SeedWarningDelay_a_seed_at_which_no_process_listens_is_warned_of_within_seconds()
+    {
+        var first = _cluster.Start(Defaults with { SeedWarningDelay = TimeSpan.Zero }, _cluster.Add());
+        _cluster.Within(10, () => first.Logged(TestLog.Hint) == 1);
+    }
+
+    [Fact]
     public void A_silent_seed_is_warned_of_within_seconds()
     {
         var silent = _cluster.Add();

@@ -14,9 +14,6 @@ internal sealed class Diagnosis : Feature
     // So long after this member first knew another one, it has heard of its earlier generation.
     private static readonly TimeSpan Arrival = TimeSpan.FromMinutes(1);
 
-    // The first instance of a deployment may be this far ahead of the second.
-    private static readonly TimeSpan HeadStart = TimeSpan.FromMinutes(1);
-
     private readonly HostedMember _member;
     private readonly LengthHints _lengths;
 
@@ -57,7 +54,7 @@ internal sealed class Diagnosis : Feature
     public bool MayBeUnheard =>
         _member.Options.AloneAfter > TimeSpan.Zero
         && (
-            (Joining.HasSilentSeeds && _member.Options.AloneAfter == SwimNodeOptions.DefaultAloneAfter)
+            (Joining.HasSilentSeeds && WaitsForSeeds)
             || HasLostAll
             || (KnowsOfOthers && _member.Telemetry.LastAnsweredProbe is null)
         );
@@ -67,6 +64,9 @@ internal sealed class Diagnosis : Feature
 
     /// <summary>Why this member cannot reach instances that a provider knows of; null if it may. Any thread may set it.</summary>
     public string? SeedsMisconfiguration { get; set; }
+
+    private bool WaitsForSeeds =>
+        _member.Options.LeasesWaitForSeeds || _member.Options.AloneAfter == SwimNodeOptions.DefaultAloneAfter;
 
     private bool HasLostAll => Hints.Has(SwimHintKind.CutOff) || Hints.Has(SwimHintKind.Silence);
 
@@ -85,7 +85,7 @@ internal sealed class Diagnosis : Feature
                 break;
             case Finding.NoSeedRuns:
                 Joining.AreSeedsVacant = true;
-                _expectsOthersUntil = _member.Clock.After(HeadStart);
+                _expectsOthersUntil = _member.Clock.After(_member.Options.SeedWarningDelay);
                 break;
             case Finding.OnlySeed:
                 Joining.IsOnlySeed = true;

@@ -338,7 +338,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             JobLog.Doubtful(
                 _logger,
                 Job.Name,
-                "No seed has answered within AloneAfter, so it may be running there too"
+                "No seed has answered within AloneAfter, so it may be running there too. To wait for MaxPartitionTime instead, set Swim:LeasesWaitForSeeds"
             );
         }
     }

@@ -73,16 +73,25 @@ public sealed class LeaseLimitTests : LeasedCluster
     }
 
     [Theory]
-    [InlineData(2, 12)]
-    [InlineData(30, 152)]
+    [InlineData(2, false, 12)]
+    [InlineData(2, true, 124)]
+    [InlineData(30, false, 152)]
     public void A_job_waits_for_a_silent_seed_only_as_long_as_an_own_AloneAfter_says(
         int aloneAfter,
+        bool leasesWait,
         int beginsAfter
     )
     {
         var seed = Cluster.Add();
         Cluster.Split(seed);
-        var member = Cluster.Add(Defaults with { AloneAfter = TimeSpan.FromSeconds(aloneAfter) }, seed);
+        var member = Cluster.Add(
+            Defaults with
+            {
+                AloneAfter = TimeSpan.FromSeconds(aloneAfter),
+                LeasesWaitForSeeds = leasesWait,
+            },
+            seed
+        );
         member.Job = Job;
         member.Start();
 
