@@ -1,12 +1,16 @@
+using System.Security.Cryptography;
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Swim.Yarp;
 
 /// <summary>
-/// The first middleware of the application, and the only place from which requests are forwarded.
+/// The first middleware of the application. Requests are forwarded from here, unless the application has chosen
+/// <see cref="OwnerForwardingOptions.ForwardAfterMiddleware"/>.
 /// <para>
 /// A request is forwarded as it arrived, and the answer is passed on as it comes, so only the middleware of the instance that runs the request
 /// has an effect on either. Where the application's pipeline is needed to find the key, that pipeline has returned before the request leaves.
@@ -17,13 +21,16 @@ namespace Swim.Yarp;
 internal sealed class ArrivalFilter(
     IServiceProvider services,
     TicketIssuer issuer,
-    ForwardingTelemetry telemetry
+    ForwardingTelemetry telemetry,
+    IOptions<OwnerForwardingOptions> options
 ) : IStartupFilter
 {
     private readonly InstanceAffinity? _affinity = services.GetService<InstanceAffinity>();
     private readonly bool _hasOwners = ForwardingCluster.Of(services).HasOwners;
 
     private RequestForwarder Forwarder => field ??= services.GetRequiredService<RequestForwarder>();
+
+    private ConnectionSubstitute Substitute => field ??= services.GetRequiredService<ConnectionSubstitute>();
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
         app => next(app.Use(following => context => HandleAsync(context, following)));
@@ -33,7 +40,7 @@ internal sealed class ArrivalFilter(
             ? HandleHopAsync(context, next, Hop.Parse($"{header}"))
             : HandleClientAsync(context, next);
 
-    private Task HandleHopAsync(HttpContext context, RequestDelegate next, Hop? hop)
+    private async Task HandleHopAsync(HttpContext context, RequestDelegate next, Hop? hop)
     {
         // Treating it as a client's request would be wrong if the sender is an instance with an old ticket: it could be forwarded again.
         if (
@@ -41,19 +48,33 @@ internal sealed class ArrivalFilter(
             || issuer.SignerOf(hop.Ticket) is not { } signer
             || RequestTarget.Of(context) is not { } target
             || !hop.IsSigned(signer, context.Request.Method, target)
+            || !await TrySubstituteAsync(context, hop, signer).ConfigureAwait(false)
         )
         {
             telemetry.Refused(Refusal.Ticket, context.Connection.RemoteIpAddress);
-            return Hop.RefuseAsync(context.Response, hop, Refusal.Ticket);
+            await Hop.RefuseAsync(context.Response, hop, Refusal.Ticket).ConfigureAwait(false);
+            return;
         }
 
-        context.Request.Scheme = hop.Scheme;
-        context.Connection.RemoteIpAddress = hop.Client?.Address;
-        context.Connection.RemotePort = hop.Client?.Port ?? 0;
         context.Features.Set(hop);
         CountedHeader.Read(context, hop, signer);
         _affinity?.Accept(context);
-        return next(context);
+        await next(context).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns false if the description of the client's connection is damaged.</summary>
+    private async ValueTask<bool> TrySubstituteAsync(HttpContext context, Hop hop, HopSigner signer)
+    {
+        try
+        {
+            var connection = ClientConnection.Take(context.Request, hop, signer);
+            await Substitute.ApplyAsync(context, hop, connection).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception exception) when (exception is JsonException or CryptographicException)
+        {
+            return false;
+        }
     }
 
     private async Task HandleClientAsync(HttpContext context, RequestDelegate next)
@@ -62,24 +83,36 @@ internal sealed class ArrivalFilter(
 
         if (home is not null)
         {
-            if (!_affinity!.TryTurnAwayPoll(context))
-            {
-                await Forwarder
-                    .ForwardAsync(context, new ArrivedRequest(context), home)
-                    .ConfigureAwait(false);
-            }
-
+            await SendHomeAsync(context, next, home).ConfigureAwait(false);
             return;
         }
 
-        var diversion = _hasOwners ? Diversion.Prepare(context) : null;
+        var diversion = _hasOwners ? new Diversion(context, next) : null;
         _affinity?.Accept(context);
-        await next(context).ConfigureAwait(false);
+        await (diversion is null ? next(context) : diversion.RunAsync()).ConfigureAwait(false);
 
-        if (diversion?.Destination is { } destination)
+        if (diversion?.Destination is not { } destination)
         {
-            diversion.Restore();
-            await Forwarder.ForwardAsync(context, diversion.Request, destination).ConfigureAwait(false);
+            return;
         }
+
+        if (options.Value.ForwardAfterMiddleware is null)
+        {
+            telemetry.LeftPipeline(context, diversion.HasPassedMiddleware);
+        }
+
+        await Forwarder.ForwardAsync(context, diversion.Request, destination).ConfigureAwait(false);
+    }
+
+    private Task SendHomeAsync(HttpContext context, RequestDelegate next, Destination home)
+    {
+        if (_affinity!.TryTurnAwayPoll(context))
+        {
+            return Task.CompletedTask;
+        }
+
+        return options.Value.ForwardAfterMiddleware == true
+            ? new Diversion(context, next) { Home = home }.RunAsync()
+            : Forwarder.ForwardAsync(context, new ArrivedRequest(context), home);
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
@@ -12,15 +13,30 @@ namespace Swim.Yarp;
 internal sealed class ArrivedRequest(HttpContext context)
 {
     private readonly KeyValuePair<string, StringValues>[] _headers = [.. context.Request.Headers];
-    private readonly string _method = context.Request.Method;
+    private readonly (PathString Base, PathString Path, QueryString Query) _url = (
+        context.Request.PathBase,
+        context.Request.Path,
+        context.Request.QueryString
+    );
+
+    // The certificate is read later, because middleware can ask the client for it after the handshake.
+    private readonly ITlsConnectionFeature? _tls = context.Features.Get<ITlsConnectionFeature>();
+
+    public string Method { get; } = context.Request.Method;
 
     public string Protocol { get; } = context.Request.Protocol;
 
     public string Scheme { get; } = context.Request.Scheme;
 
+    public long? ContentLength { get; } = context.Request.ContentLength;
+
     public IPAddress? ClientAddress { get; } = context.Connection.RemoteIpAddress;
 
     public int ClientPort { get; } = context.Connection.RemotePort;
+
+    /// <summary>The address and port at which it arrived; null for a Unix socket.</summary>
+    public IPEndPoint? Local { get; } =
+        context.Connection.LocalIpAddress is { } address ? new(address, context.Connection.LocalPort) : null;
 
     /// <summary>The path and the query, encoded; null if they cannot be passed on.</summary>
     public string? Target { get; } = RequestTarget.Of(context);
@@ -31,14 +47,46 @@ internal sealed class ArrivedRequest(HttpContext context)
             ? null
             : new RecordedBody(context);
 
+    public IHeaderDictionary CopyHeaders()
+    {
+        var headers = new HeaderDictionary(_headers.Length);
+        Array.ForEach(_headers, headers.Add);
+        return headers;
+    }
+
+    /// <summary>Describes the client's connection for an owner.</summary>
+    /// <param name="local">The owner's counterpart of <see cref="Local"/>.</param>
+    /// <param name="hasPassedMiddleware">Whether the middleware of this instance has admitted the request.</param>
+    public ClientConnection ConnectionFor(IPEndPoint? local, bool hasPassedMiddleware) =>
+        new(
+            context.Connection.Id ?? "",
+            local?.ToString(),
+            context.Features.Get<ITlsHandshakeFeature>() is { } tls ? ClientHandshake.Of(tls) : null,
+            _tls?.ClientCertificate?.RawData ?? [],
+            hasPassedMiddleware
+        );
+
     /// <summary>Undoes what middleware has changed of the parts that YARP reads.</summary>
     public void Restore()
     {
         var request = context.Request;
-        request.Method = _method;
+        request.Method = Method;
         request.Protocol = Protocol;
         request.Scheme = Scheme;
         request.Headers.Clear();
         Array.ForEach(_headers, request.Headers.Add);
+    }
+
+    /// <summary>Also undoes routing and the rewriting of URLs and addresses, so that the request can enter the pipeline again.</summary>
+    public void Rewind()
+    {
+        var request = context.Request;
+        Restore();
+        (request.PathBase, request.Path, request.QueryString) = _url;
+        context.Connection.RemoteIpAddress = ClientAddress;
+        context.Connection.RemotePort = ClientPort;
+        context.SetEndpoint(null);
+        request.RouteValues = [];
+        Body?.Rewind();
     }
 }

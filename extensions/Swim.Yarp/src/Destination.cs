@@ -8,13 +8,14 @@ internal abstract record Destination
     /// <summary>How long the request has waited so far.</summary>
     public Patience Patience { get; init; } = new();
 
+    /// <summary>Whether the request is the poll, the event stream or the WebSocket of a hub's client.</summary>
+    public bool IsOfHub { get; init; }
+
     /// <summary>The member that owns a key when an attempt is made.</summary>
     public sealed record Owner(KeyHash Key) : Destination;
 
     /// <summary>The instance that has the state of a client, or this one once that is gone.</summary>
-    /// <param name="Instance">The instance.</param>
-    /// <param name="IsOfHub">Whether the request is the poll, the event stream or the WebSocket of a hub's client.</param>
-    public sealed record Home(NodeIdentity Instance, bool IsOfHub) : Destination;
+    public sealed record Home(NodeIdentity Instance) : Destination;
 }
 
 /// <summary>What one request has spent of its <see cref="OwnerForwardingOptions.RetryTimeout"/>.</summary>

@@ -1,6 +1,3 @@
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
-
 namespace Swim.Yarp;
 
 /// <summary>
@@ -23,7 +20,7 @@ internal sealed class ForwardedBody(RecordedBody body, bool isStreamed) : OneWay
 
     /// <summary>Makes the body of a request ready to be forwarded.</summary>
     /// <exception cref="InvalidOperationException">The application has consumed the body.</exception>
-    public static async ValueTask<ForwardedBody> PrepareAsync(HttpContext context, RecordedBody recorded)
+    public static async ValueTask<ForwardedBody> PrepareAsync(RecordedBody recorded, long? length)
     {
         if (recorded.IsLost)
         {
@@ -32,25 +29,12 @@ internal sealed class ForwardedBody(RecordedBody body, bool isStreamed) : OneWay
             );
         }
 
-        // The owner applies its limit, which its endpoint may lift.
-        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
-        {
-            limit.MaxRequestBodySize = null;
-        }
-
-        var length = context.Request.ContentLength;
-
         if (length <= RecordedBody.ShortLength)
         {
             await recorded.RecordAllAsync().ConfigureAwait(false);
         }
 
-        var body = new ForwardedBody(
-            recorded,
-            isStreamed: length is null || recorded.Record?.Length != length
-        );
-        body.TryRewind();
-        return body;
+        return new(recorded, isStreamed: length is null || recorded.Record?.Length != length);
     }
 
     /// <summary>Returns to the start of the body. Returns false if a part of it is lost.</summary>

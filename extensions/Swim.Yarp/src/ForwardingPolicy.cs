@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Matching;
 using Microsoft.AspNetCore.Routing.Patterns;
@@ -12,7 +13,7 @@ namespace Swim.Yarp;
 /// <summary>
 /// Replaces each matched endpoint that has an <see cref="OwnerKey"/> by one that first finds the owner. As part of routing, it works for
 /// attributes too, and needs no place in the application's pipeline. If the key is a route value and another instance owns it, the request
-/// ends here, and no later middleware sees it.
+/// usually ends here, and no later middleware sees it.
 /// </summary>
 internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolicy, IEndpointSelectorPolicy
 {
@@ -53,12 +54,14 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
         return Task.CompletedTask;
     }
 
-    /// <summary>The metadata that makes routing run an endpoint at once. Its class is not public.</summary>
-    private static EndpointMetadataCollection ShortCircuit()
+    /// <summary>
+    /// The metadata that makes routing run an endpoint at once, whose class is not public, and the one that names the route in metrics.
+    /// </summary>
+    private static EndpointMetadataCollection ShortCircuit(Endpoint endpoint)
     {
         var builder = new RouteEndpointBuilder(null, RoutePatternFactory.Parse("/"), order: 0);
         new Conventions(builder).ShortCircuit();
-        return new(builder.Metadata);
+        return new([.. builder.Metadata, .. endpoint.Metadata.OfType<IRouteDiagnosticsMetadata>()]);
     }
 
     private static bool HasRouteValue(Endpoint endpoint, string name) =>
@@ -85,7 +88,7 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
 
         return new(
             endpoint.With(handle, endpoint.Metadata),
-            endpoint.With(Divert, ShortCircuit()),
+            endpoint.With(Divert, ShortCircuit(endpoint)),
             key.RouteValue
         );
 
@@ -117,17 +120,4 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
     {
         public void Add(Action<EndpointBuilder> convention) => convention(builder);
     }
-}
-
-internal static class Endpoints
-{
-    /// <summary>An endpoint with the same route and name.</summary>
-    public static Endpoint With(
-        this Endpoint endpoint,
-        RequestDelegate handle,
-        EndpointMetadataCollection metadata
-    ) =>
-        endpoint is RouteEndpoint route
-            ? new RouteEndpoint(handle, route.RoutePattern, route.Order, metadata, route.DisplayName)
-            : new Endpoint(handle, metadata, endpoint.DisplayName);
 }

@@ -67,6 +67,7 @@ internal static class ForwardingServices
                 .Shared
         );
         services.AddSingleton<HopClient>();
+        services.AddSingleton<ConnectionSubstitute>();
         services.AddSingleton<RetryWaits>();
         services.AddSingleton<RequestForwarder>();
         services.AddHostedService<ForwardingWarnings>();

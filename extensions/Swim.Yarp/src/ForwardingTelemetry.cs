@@ -68,6 +68,9 @@ internal sealed partial class ForwardingTelemetry
     private readonly Instruments _instruments;
     private readonly MemberTags[] _outcomes;
     private readonly MemberTags[] _reasons;
+    private bool _hasLoggedSkipping;
+    private bool _hasLoggedStatus;
+    private bool _hasLoggedCertificate;
 
     public ForwardingTelemetry(IMemberContext member, ILoggerFactory loggers)
     {
@@ -110,6 +113,33 @@ internal sealed partial class ForwardingTelemetry
         LogFailed(EndpointOf(context), owner, reason);
     }
 
+    /// <summary>Says once what this instance's middleware misses of a request that is forwarded outside the pipeline.</summary>
+    public void LeftPipeline(HttpContext context, bool hasPassedMiddleware)
+    {
+        var endpoint = EndpointOf(context);
+
+        if (!hasPassedMiddleware && IsFirstTime(ref _hasLoggedSkipping))
+        {
+            LogMiddlewareSkipped(endpoint);
+        }
+
+        if (hasPassedMiddleware && IsFirstTime(ref _hasLoggedStatus))
+        {
+            LogStatusHidden(endpoint);
+        }
+    }
+
+    public void CertificateIgnored()
+    {
+        if (IsFirstTime(ref _hasLoggedCertificate))
+        {
+            LogCertificateIgnored();
+        }
+    }
+
+    private static bool IsFirstTime(ref bool hasHappened) =>
+        !hasHappened && !Interlocked.Exchange(ref hasHappened, true);
+
     private static Endpoint EndpointOf(HttpContext context) => context.GetEndpoint() ?? Unrouted;
 
     [LoggerMessage(
@@ -145,6 +175,27 @@ internal sealed partial class ForwardingTelemetry
         "A request for {Endpoint} has failed at its owner {Owner}, and is not repeated: {Reason}"
     )]
     private partial void LogFailed(Endpoint endpoint, string owner, string reason);
+
+    [LoggerMessage(
+        7,
+        LogLevel.Warning,
+        "A request for {Endpoint} was forwarded before this instance's middleware saw it, so only the owner's checks, limits and request log apply. If the middleware here checks anything that the owner's does not, set ForwardAfterMiddleware to true in AddOwnerForwarding. Otherwise set it to false, which silences this entry"
+    )]
+    private partial void LogMiddlewareSkipped(Endpoint endpoint);
+
+    [LoggerMessage(
+        8,
+        LogLevel.Information,
+        "A request for {Endpoint} was forwarded after this instance's middleware had returned, so that middleware saw the status 421. To let it see the owner's answer, set ForwardAfterMiddleware to true in AddOwnerForwarding"
+    )]
+    private partial void LogStatusHidden(Endpoint endpoint);
+
+    [LoggerMessage(
+        9,
+        LogLevel.Warning,
+        "A forwarded request does not get its client's certificate, because the cluster does not require a key, and any process could therefore name one. Set Swim:KeysFile"
+    )]
+    private partial void LogCertificateIgnored();
 
     private sealed class Instruments(Meter meter)
     {

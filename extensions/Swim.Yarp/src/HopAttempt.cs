@@ -8,7 +8,11 @@ using Yarp.ReverseProxy.Forwarder;
 namespace Swim.Yarp;
 
 /// <summary>One attempt to send a request to an owner. It writes the request for YARP, and notes how far it came.</summary>
-internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTransformer
+/// <param name="ticket">The owner's ticket.</param>
+/// <param name="request">The request.</param>
+/// <param name="connection">The client's connection; null for an owner of an earlier release, which would not read it.</param>
+internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientConnection? connection)
+    : HttpTransformer
 {
     private static readonly HttpRequestOptionsKey<HopAttempt> OptionKey = new(nameof(HopAttempt));
     private static readonly UriCreationOptions Verbatim = new()
@@ -60,17 +64,19 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
         CancellationToken cancellationToken
     )
     {
-        await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken)
+        await CopyHeadersAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken)
             .ConfigureAwait(false);
 
-        if (httpContext.Request.Headers.UpgradeInsecureRequests is { Count: > 0 } wish)
+        // YARP chooses the method of a WebSocket by the version of HTTP.
+        if (request is { IsInPipeline: true, IsWebSocket: false })
         {
-            proxyRequest.Headers.TryAddWithoutValidation(HeaderNames.UpgradeInsecureRequests, $"{wish}");
+            proxyRequest.Method = HttpMethod.Parse(request.Arrived.Method);
         }
 
         _hop = Hop.Sign(ticket, proxyRequest.Method.Method, request.Arrived);
         proxyRequest.Headers.TryAddWithoutValidation(Hop.HeaderName, $"{_hop}");
         CountedHeader.Write(proxyRequest, httpContext, _hop, ticket.Signer);
+        connection?.Write(proxyRequest, _hop, ticket.Signer);
         proxyRequest.Headers.Remove(HeaderNames.Expect);
 
         if (request is { IsWebSocket: false, Body.IsStreamed: true })
@@ -101,6 +107,19 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
             return false;
         }
 
+        if (request.IsInPipeline)
+        {
+            // The same middleware has run at both instances, and YARP would append the owner's headers to those of this one.
+            foreach (
+                var (name, _) in proxyResponse.Headers.NonValidated.Concat(
+                    proxyResponse.Content.Headers.NonValidated
+                )
+            )
+            {
+                httpContext.Response.Headers.Remove(name);
+            }
+        }
+
         await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken)
             .ConfigureAwait(false);
 
@@ -119,6 +138,34 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
         }
 
         return true;
+    }
+
+    /// <summary>YARP knows which headers a proxy may pass on, but reads them only from the request, which middleware may have changed.</summary>
+    private async ValueTask CopyHeadersAsync(
+        HttpContext context,
+        HttpRequestMessage proxyRequest,
+        string destinationPrefix,
+        CancellationToken cancellationToken
+    )
+    {
+        var feature = context.Features.GetRequiredFeature<IHttpRequestFeature>();
+        var current = feature.Headers;
+        feature.Headers = request.IsInPipeline ? request.Arrived.CopyHeaders() : current;
+
+        try
+        {
+            await base.TransformRequestAsync(context, proxyRequest, destinationPrefix, cancellationToken)
+                .ConfigureAwait(false);
+
+            if (feature.Headers.UpgradeInsecureRequests is { Count: > 0 } wish)
+            {
+                proxyRequest.Headers.TryAddWithoutValidation(HeaderNames.UpgradeInsecureRequests, $"{wish}");
+            }
+        }
+        finally
+        {
+            feature.Headers = current;
+        }
     }
 
     /// <summary>
@@ -142,26 +189,4 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request) : HttpTra
         // YARP answers an exception here by clearing the response, which has started. Its own read fails alike, and it handles that.
         await arrival.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-}
-
-/// <summary>What all attempts to forward one request have in common.</summary>
-/// <param name="Context">The request.</param>
-/// <param name="Arrived">How it arrived.</param>
-/// <param name="Body">Its body; null if it has none.</param>
-/// <param name="IsOfHub">Whether it is the poll, the event stream or the WebSocket of a hub's client.</param>
-internal sealed record HopRequest(
-    HttpContext Context,
-    ArrivedRequest Arrived,
-    ForwardedBody? Body,
-    bool IsOfHub
-)
-{
-    public bool IsWebSocket { get; } =
-        Context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }
-            && Context.Request.Headers.Upgrade is [{ } protocol]
-            && protocol.Equals("websocket", StringComparison.OrdinalIgnoreCase)
-        || Context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
-
-    /// <summary>Whether it would keep this instance from stopping, because only the application at its other end closes it.</summary>
-    public bool IsEndless => IsWebSocket || IsOfHub;
 }

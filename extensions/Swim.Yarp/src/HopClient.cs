@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -10,12 +12,7 @@ using Yarp.ReverseProxy.Forwarder;
 namespace Swim.Yarp;
 
 /// <summary>Sends requests to owners with YARP, over connections that all requests share.</summary>
-internal sealed class HopClient(
-    IHttpForwarder forwarder,
-    IHostApplicationLifetime lifetime,
-    IOptions<OwnerForwardingOptions> options,
-    IOptions<KestrelServerOptions> server
-) : IDisposable
+internal sealed class HopClient : IDisposable
 {
     // A forwarded request may be idle for as long as a local one. It ends when its client or its owner is gone.
     private static readonly ForwarderRequestConfig Negotiated = new()
@@ -35,9 +32,48 @@ internal sealed class HopClient(
         VersionPolicy = HttpVersionPolicy.RequestVersionExact,
     };
 
-    private readonly HttpMessageInvoker _invoker = new(
-        new FlushingHandler(CreateHandler(options.Value, server.Value))
-    );
+    private readonly IHttpForwarder _forwarder;
+    private readonly IHostApplicationLifetime _lifetime;
+    private readonly OwnerForwardingOptions _options;
+    private readonly SslClientAuthenticationOptions _tls;
+    private readonly HttpMessageInvoker _invoker;
+
+    public HopClient(
+        IHttpForwarder forwarder,
+        IHostApplicationLifetime lifetime,
+        IOptions<OwnerForwardingOptions> options,
+        IOptions<KestrelServerOptions> server
+    )
+    {
+        var handler = CreateHandler(options.Value, server.Value);
+        (_forwarder, _lifetime, _options) = (forwarder, lifetime, options.Value);
+        _tls = handler.SslOptions;
+        _invoker = new(new FlushingHandler(handler));
+    }
+
+    /// <summary>Whether the application has given this instance a certificate to show to owners.</summary>
+    public bool HasCertificate =>
+        _tls
+            is { ClientCertificates.Count: > 0 }
+                or { ClientCertificateContext: not null }
+                or { LocalCertificateSelectionCallback: not null };
+
+    /// <summary>Whether this instance would show a certificate if it forwarded this request itself.</summary>
+    public bool Shows(X509Certificate2 certificate, HttpRequest request)
+    {
+        var listed = _tls.ClientCertificates ?? [];
+        X509Certificate?[] own =
+        [
+            .. listed.Cast<X509Certificate>(),
+            _tls.ClientCertificateContext?.TargetCertificate,
+            _tls.LocalCertificateSelectionCallback?.Invoke(this, request.Host.Host, listed, null, []),
+        ];
+
+        // Equals would compare only the issuer and the serial number, which a self-signed certificate can copy.
+        return own.Any(one =>
+            one is not null && certificate.RawDataMemory.Span.SequenceEqual(one.GetRawCertData())
+        );
+    }
 
     /// <summary>Sends the request, and copies the response to the client unless the attempt was refused.</summary>
     /// <param name="address">The owner's scheme, host and port.</param>
@@ -51,7 +87,7 @@ internal sealed class HopClient(
     {
         var request = attempt.Request;
         using var ending = request.IsEndless
-            ? CancellationTokenSource.CreateLinkedTokenSource(gone, lifetime.ApplicationStopping)
+            ? CancellationTokenSource.CreateLinkedTokenSource(gone, _lifetime.ApplicationStopping)
             : null;
 
         if (request.Body is { } body)
@@ -59,7 +95,7 @@ internal sealed class HopClient(
             request.Context.Request.Body = body;
         }
 
-        return await forwarder
+        return await _forwarder
             .SendAsync(
                 request.Context,
                 address,
@@ -76,7 +112,7 @@ internal sealed class HopClient(
     /// <summary>The owner gets the client's version of HTTP. Only an address of the options may lead to a listener that lacks it.</summary>
     private ForwarderRequestConfig ConfigOf(ArrivedRequest arrived, string address)
     {
-        if (HttpProtocol.IsHttp11(arrived.Protocol) && options.Value.Address is null)
+        if (HttpProtocol.IsHttp11(arrived.Protocol) && _options.Address is null)
         {
             return Http1;
         }

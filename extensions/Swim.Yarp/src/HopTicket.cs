@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -18,6 +19,13 @@ internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, st
     /// <summary>How long the issuer accepts a ticket. A member that has lost the cluster's keys can forward for no longer.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
+    /// <summary>
+    /// The address and port of each listener of the issuer's server, in that server's order. It is null if the issuer is of an earlier
+    /// release, which does not read a <see cref="ClientConnection"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? EndPoints { get; init; }
+
     [JsonIgnore]
     public HopSigner Signer => field ??= new(Id, Secret);
 
@@ -26,6 +34,7 @@ internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, st
     public static HopTicket Read(ReadOnlySpan<byte> reply) =>
         JsonSerializer.Deserialize(reply, HopTicketJson.Default.HopTicket) is { Id: >= 0 } ticket
         && ticket.Listeners.OfType<string>().All(OwnListeners.IsValid)
+        && (ticket.EndPoints ?? []).All(text => IPEndPoint.TryParse(text ?? "", out _))
             ? ticket
             : throw new JsonException("The reply is not a valid ticket.");
 }

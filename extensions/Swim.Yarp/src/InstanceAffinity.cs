@@ -54,10 +54,10 @@ internal sealed class InstanceAffinity(
         }
 
         return await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false) is { } instance
-            ? new Destination.Home(
-                instance,
-                IsOfHub: ofConnection is not null && HttpMethods.IsGet(request.Method)
-            )
+            ? new Destination.Home(instance)
+            {
+                IsOfHub = ofConnection is not null && HttpMethods.IsGet(request.Method),
+            }
             : null;
     }
 

@@ -17,8 +17,8 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
 
-    // A hub may also have a key, so ForwardingPolicy comes after this one.
-    public override int Order => int.MaxValue - 1;
+    // A negotiation may be forwarded, so HomePolicy and ForwardingPolicy come after this one.
+    public override int Order => int.MaxValue - 2;
 
     private static ReadOnlySpan<byte> TokenField => "\"connectionToken\":\""u8;
 

@@ -81,6 +81,27 @@ internal sealed partial class OwnListeners(
     public int PositionOf(int port) =>
         Addresses.ToList().FindIndex(address => address.AsSpan().TrimEnd('/').EndsWith($":{port}"));
 
+    /// <summary>The addresses and ports of this instance's listeners, for its tickets.</summary>
+    public string[] EndPoints() => [.. Addresses.Select(address => $"{EndPointOf(address)}")];
+
+    /// <summary>The address and port at which a client would have reached an owner, if it had chosen it instead of this instance.</summary>
+    /// <param name="arrival">The address and port at which the client has reached this instance.</param>
+    /// <param name="ofOwner">The listeners in the owner's ticket.</param>
+    /// <param name="owner">The address of the owner's member.</param>
+    public IPEndPoint CounterpartOf(IPEndPoint arrival, string[] ofOwner, IPAddress owner) =>
+        new ServerEndPoints(
+            [.. Addresses.Select(EndPointOf)],
+            _cluster.Identity.EndPoint.Address
+        ).CounterpartOf(arrival, new(Array.ConvertAll(ofOwner, IPEndPoint.Parse), owner));
+
+    /// <summary>A listener with a name has several addresses, so it counts as one for all addresses. A Unix socket gets port 0.</summary>
+    private static IPEndPoint EndPointOf(string address)
+    {
+        var parts = Form().Match(address).Groups;
+        var host = IPAddress.TryParse(parts["host"].ValueSpan, out var parsed) ? parsed : IPAddress.Any;
+        return new(host, ushort.TryParse(parts["port"].ValueSpan, out var port) ? port : 0);
+    }
+
     // A Unix socket has no port. The path of an application in IIS is left out, because the request has it.
     [GeneratedRegex(@"^(?<scheme>https?)://(?<host>[^\s/?#@]+):(?<port>[0-9]+)(/\S*)?\z")]
     private static partial Regex Form();

@@ -17,4 +17,14 @@ public sealed class OwnerForwardingOptions
 
     /// <summary>Changes the handler that connects to owners, for example to trust their certificates.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
+
+    /// <summary>
+    /// Whether a request passes all middleware of the instance that received it, and is then forwarded in place of its endpoint. Set it if that
+    /// middleware checks something that the owner's does not, or must see the owner's status.
+    /// </summary>
+    /// <remarks>
+    /// With false, only the owner's middleware has an effect. Null, the default, acts like false and says so once in the log. With true, the
+    /// timeouts and local limiters of both instances apply, so two instances with a concurrency limiter can wait for each other.
+    /// </remarks>
+    public bool? ForwardAfterMiddleware { get; set; }
 }

@@ -1,6 +1,6 @@
-using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Options;
 using Swim.Partitioning;
 
 namespace Swim.Yarp;
@@ -9,18 +9,33 @@ namespace Swim.Yarp;
 /// Stands before each endpoint with a key, and decides whether the request runs here, goes to the owner or is refused. A forwarded request is
 /// never forwarded again, so it cannot loop: it is refused, and its first instance tries again.
 /// </summary>
-internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, ForwardingTelemetry telemetry)
+internal sealed class OwnerGate(
+    IServiceProvider services,
+    RequestForwarder forwarder,
+    HopClient client,
+    RetryWaits waits,
+    ForwardingTelemetry telemetry,
+    IOptions<OwnerForwardingOptions> options
+)
 {
     // The key in HttpContext.Items of the first endpoint for which a request came here.
     private static readonly object FirstEndpoint = new();
 
     private readonly IOwnership _ownership = ForwardingCluster.Get<IOwnership>(services);
 
-    /// <summary>Whether routing can give a request back at once, before the rest of the middleware has seen it.</summary>
+    private bool ForwardsFromEndpoint => options.Value.ForwardAfterMiddleware == true;
+
+    /// <summary>
+    /// Whether routing can give a request back at once, before the rest of the middleware has seen it. An instance with a certificate of its
+    /// own never does that, because only its middleware can ask the client for a certificate after the handshake, and because an owner that
+    /// cannot trust the client's certificate relies on that middleware.
+    /// </summary>
     public bool IsForAnother(HttpContext context, KeyHash key) =>
-        context.Features.Get<Diversion>() is not null
+        !ForwardsFromEndpoint
+        && !client.HasCertificate
+        && context.Features.Get<Diversion>() is { IsSecondPass: false }
         && !context.Items.ContainsKey(FirstEndpoint)
-        && !IsErrorPage(context)
+        && !Endpoints.IsErrorPage(context)
         && _ownership.Current is var map
         && map.OwnerOf(key) is not null
         && !map.IsMine(key);
@@ -28,6 +43,14 @@ internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, For
     /// <summary>Runs in place of the endpoint, after all middleware.</summary>
     public Task HandleAsync(HttpContext context, KeyHash? key, RequestDelegate local)
     {
+        var diversion = context.Features.Get<Diversion>();
+
+        if (diversion is { IsSecondPass: true } && !Endpoints.IsErrorPage(context))
+        {
+            diversion.HasPassedMiddleware = true;
+            return diversion.BeginAsync(diversion.Destination!);
+        }
+
         if (key is not { } hash || IsRoutedAgain(context, local))
         {
             return RunAsync(context, local);
@@ -62,11 +85,7 @@ internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, For
     /// </summary>
     private static bool IsRoutedAgain(HttpContext context, RequestDelegate local) =>
         (context.Items.TryGetValue(FirstEndpoint, out var first) && !local.Equals(first))
-        || IsErrorPage(context);
-
-    private static bool IsErrorPage(HttpContext context) =>
-        context.Features.Get<IStatusCodeReExecuteFeature>() is not null
-        || context.Features.Get<IExceptionHandlerFeature>() is not null;
+        || Endpoints.IsErrorPage(context);
 
     /// <summary>While the key has no owner, the request waits here, because this instance may become the owner.</summary>
     private async Task DivertAsync(HttpContext context, Destination.Owner destination, RequestDelegate local)
@@ -75,11 +94,12 @@ internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, For
         {
             if (map.OwnerOf(destination.Key) is not null)
             {
-                await context
-                    .Features.GetRequiredFeature<Diversion>()
-                    .BeginAsync(destination)
-                    .ConfigureAwait(false);
-                return;
+                if (await TryForwardAsync(context, destination).ConfigureAwait(false))
+                {
+                    return;
+                }
+
+                break;
             }
 
             if (
@@ -94,5 +114,19 @@ internal sealed class OwnerGate(IServiceProvider services, RetryWaits waits, For
 
         telemetry.Ended(Outcome.Local);
         await RunAsync(context, local).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns false if this instance has become the owner meanwhile.</summary>
+    private async Task<bool> TryForwardAsync(HttpContext context, Destination destination)
+    {
+        if (ForwardsFromEndpoint)
+        {
+            return await forwarder.TryForwardFromEndpointAsync(context, destination).ConfigureAwait(false);
+        }
+
+        var diversion = context.Features.GetRequiredFeature<Diversion>();
+        diversion.HasPassedMiddleware = true;
+        await diversion.BeginAsync(destination).ConfigureAwait(false);
+        return true;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
     public bool IsLost { get; private set; }
 
     /// <summary>
-    /// What is read on this way is recorded for an endpoint with a key, and before routing only for a form. For all else it is the server's
+    /// What is read on this way is recorded for an endpoint that may forward, and before routing only for a form. For all else it is the server's
     /// own reader, which copies nothing and lets middleware look at any number of bytes without taking them.
     /// </summary>
     PipeReader IRequestBodyPipeFeature.Reader
@@ -44,7 +44,10 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
                 return _piped is { } piped && request.Body == piped.Stream ? piped.Reader : _pipe!.Reader;
             }
 
-            if (MayBeForwarded && (request.HasFormContentType || context.GetEndpoint() is not null))
+            if (
+                HasUntakenRecord
+                || (MayBeForwarded && (request.HasFormContentType || context.GetEndpoint() is not null))
+            )
             {
                 var recording = PipeReader.Create(this);
                 _piped = (recording, recording.AsStream(leaveOpen: true));
@@ -60,13 +63,16 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
         }
     }
 
+    // An attempt to forward the request has recorded more than middleware has read, or the request has entered the pipeline again.
+    private bool HasUntakenRecord => _taken < Record?.Length;
+
     // Before routing it is not known. Middleware that then reads much of a body without keeping it answers the request itself.
     private bool MayBeForwarded =>
         !_isReleased
         && !IsLost
         && (
             context.GetEndpoint() is { } endpoint
-                ? OwnerKey.IsOn(endpoint)
+                ? OwnerKey.IsOn(endpoint) || context.Features.Get<Diversion>()?.Home is not null
                 : context.Request.Body.CanSeek
                     || context.Request.HasFormContentType
                     || (Record?.Length ?? 0) < ShortLength
@@ -84,6 +90,9 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
 
     /// <summary>The request runs here, so nothing more is recorded.</summary>
     public void Release() => _isReleased = true;
+
+    /// <summary>Lets middleware read the body from its start again.</summary>
+    public void Rewind() => _taken = 0;
 
     /// <summary>Reads and records the rest.</summary>
     public Task RecordAllAsync() => Recorder().DrainAsync(context.RequestAborted);
@@ -120,6 +129,17 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
 
     private Stream Next()
     {
+        // An attempt to forward the request reads the same record, and leaves it at another position.
+        if (_taken <= Record?.Length)
+        {
+            Record.Position = _taken;
+        }
+
+        if (HasUntakenRecord)
+        {
+            return Record!;
+        }
+
         IsLost = !MayBeForwarded;
         return IsLost ? Source : Recorder();
     }

@@ -12,8 +12,8 @@ namespace Swim.Yarp;
 /// <summary>
 /// Sends a request to its destination, and tries again for as long as it is certain that the request has not run.
 /// <para>
-/// The destination can become this instance between two attempts. The request is then sent to this instance's own server like to any other,
-/// because it has left the application's pipeline, and a context cannot pass through that twice.
+/// The destination can become this instance between two attempts. A request that has left the application's pipeline is then sent to this
+/// instance's own server like to any other.
 /// </para>
 /// </summary>
 internal sealed class RequestForwarder(
@@ -34,24 +34,39 @@ internal sealed class RequestForwarder(
 
     private NodeIdentity Self => _member.View.Snapshot!.Identity;
 
-    public async Task ForwardAsync(HttpContext context, ArrivedRequest arrived, Destination destination)
+    /// <summary>Forwards a request that is outside the application's pipeline.</summary>
+    public Task ForwardAsync(HttpContext context, ArrivedRequest arrived, Destination destination) =>
+        TryForwardAsync(new(context, arrived, destination.IsOfHub, IsInPipeline: false), destination);
+
+    /// <summary>Forwards a request in place of its endpoint. Returns false if the request is to run here after all.</summary>
+    public async Task<bool> TryForwardFromEndpointAsync(HttpContext context, Destination destination)
     {
-        if (arrived.Target is null)
+        var diversion = context.Features.GetRequiredFeature<Diversion>();
+        var body = context.Request.Body;
+        diversion.HasPassedMiddleware = true;
+
+        if (diversion.Request.Body is { } recorded)
         {
-            context.Response.StatusCode = StatusCodes.Status400BadRequest;
-            return;
+            await recorded.RecoverAsync().ConfigureAwait(false);
         }
 
-        var body = arrived.Body is null
-            ? null
-            : await ForwardedBody.PrepareAsync(context, arrived.Body).ConfigureAwait(false);
+        var request = new HopRequest(context, diversion.Request, destination.IsOfHub, IsInPipeline: true);
+        var isAnswered = await TryForwardAsync(request, destination).ConfigureAwait(false);
+        context.Request.Body = body;
+        return isAnswered;
+    }
+
+    private async Task<bool> TryForwardAsync(HopRequest request, Destination destination)
+    {
+        var context = request.Context;
+
+        if (request.Arrived.Target is null)
+        {
+            await OwnAnswer.BadTarget.WriteAsync(context).ConfigureAwait(false);
+            return true;
+        }
+
         var patience = destination.Patience;
-        var request = new HopRequest(
-            context,
-            arrived,
-            body,
-            destination is Destination.Home { IsOfHub: true }
-        );
         var wasCorrected = false;
         waits.Begin(patience);
         ResetResponse(context);
@@ -59,21 +74,28 @@ internal sealed class RequestForwarder(
         while (true)
         {
             var map = destination is Destination.Owner ? Ownership.Current : null;
-            var obstacle = Resolve(destination, map) is { } target
-                ? await TryAsync(request, target).ConfigureAwait(false)
+            var target = Resolve(destination, map);
+
+            if (request.IsInPipeline && target == Self)
+            {
+                return false;
+            }
+
+            var obstacle = target is { } identity
+                ? await TryAsync(request, identity).ConfigureAwait(false)
                 : Obstacle.NoOwner;
 
             if (obstacle is null)
             {
-                return;
+                return true;
             }
 
             ResetResponse(context);
 
-            if (body?.TryRewind() == false)
+            if (request.Body?.TryRewind() == false)
             {
                 await waits.GiveUpAsync(context, patience, obstacle).ConfigureAwait(false);
-                return;
+                return true;
             }
 
             // A first correction needs no pause, because it is no sign of a change that has to settle.
@@ -84,7 +106,7 @@ internal sealed class RequestForwarder(
 
             if (!isNews && !await waits.TryWaitAsync(context, patience, obstacle, map).ConfigureAwait(false))
             {
-                return;
+                return true;
             }
         }
     }
@@ -135,7 +157,10 @@ internal sealed class RequestForwarder(
     {
         if (identity == Self)
         {
-            var own = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "");
+            var own = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "") with
+            {
+                EndPoints = [],
+            };
             return await SendAsync(request, identity, owner: null, own).ConfigureAwait(false);
         }
 
@@ -176,6 +201,16 @@ internal sealed class RequestForwarder(
             };
         }
 
+        // An owner of an earlier release would judge the request by this instance's connection, so the middleware here must judge the client's.
+        if (
+            ticket.EndPoints is null
+            && request.Context.Features.Get<Diversion>() is { HasPassedMiddleware: false } diversion
+            && !await diversion.TryPassMiddlewareAsync().ConfigureAwait(false)
+        )
+        {
+            return null;
+        }
+
         return await SendAsync(request, identity, owner, ticket).ConfigureAwait(false);
     }
 
@@ -204,7 +239,8 @@ internal sealed class RequestForwarder(
             return null;
         }
 
-        var attempt = new HopAttempt(ticket, request);
+        await request.PrepareBodyAsync().ConfigureAwait(false);
+        var attempt = new HopAttempt(ticket, request, ConnectionFor(request, identity, ticket));
         var error = await client.SendAsync(address, attempt, owner?.Gone ?? default).ConfigureAwait(false);
         var cause = context.GetForwarderErrorFeature()?.Exception;
 
@@ -243,16 +279,30 @@ internal sealed class RequestForwarder(
         return null;
     }
 
+    private ClientConnection? ConnectionFor(HopRequest request, NodeIdentity owner, HopTicket ticket)
+    {
+        if (ticket.EndPoints is null)
+        {
+            return null;
+        }
+
+        var arrived = request.Arrived;
+        var local = arrived.Local is null
+            ? null
+            : listeners.CounterpartOf(arrived.Local, ticket.EndPoints, owner.EndPoint.Address);
+        return arrived.ConnectionFor(
+            local,
+            request.Context.Features.Get<Diversion>() is { HasPassedMiddleware: true }
+        );
+    }
+
     /// <summary>
     /// The owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be
     /// within AllowedNetworks. A host name could stand for any address, so it is not.
     /// </summary>
     private bool MaySendTo(string address)
     {
-        if (
-            _member.Options is not { AllowedNetworks.Count: > 0 } node
-            || node is { HasKeys: true, Encryption: SwimEncryption.Required }
-        )
+        if (_member.Options is not { AllowedNetworks.Count: > 0, RequiresKey: false } node)
         {
             return true;
         }
@@ -300,16 +350,6 @@ internal sealed class RequestForwarder(
     private Task FailAsync(HttpContext context, NodeIdentity owner, string reason)
     {
         telemetry.Failed(context, directory.Describe(owner), reason);
-
-        if (context.Response.HasStarted)
-        {
-            return Task.CompletedTask;
-        }
-
-        context.Response.StatusCode = StatusCodes.Status502BadGateway;
-        context.Response.ContentType = "text/plain";
-        return context.Response.WriteAsync(
-            "The instance that owns this resource did not answer. It may have run the request.\n"
-        );
+        return context.Response.HasStarted ? Task.CompletedTask : OwnAnswer.Failed.WriteAsync(context);
     }
 }

@@ -51,12 +51,7 @@ internal sealed class RetryWaits(
     public Task GiveUpAsync(HttpContext context, Patience patience, Obstacle obstacle)
     {
         telemetry.GaveUp(context, obstacle, clock.GetElapsedTime(Begin(patience)));
-        context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-        context.Response.ContentType = "text/plain";
-        context.Response.Headers.RetryAfter = "1";
-        return context.Response.WriteAsync(
-            "No instance accepts requests for this resource now. The request has not run.\n"
-        );
+        return OwnAnswer.Unavailable.WriteAsync(context);
     }
 
     private async Task WaitForChangeAsync(OwnershipMap? map, TimeSpan pause, CancellationToken aborted)

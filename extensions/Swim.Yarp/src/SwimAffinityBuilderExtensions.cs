@@ -32,6 +32,7 @@ public static class SwimAffinityBuilderExtensions
         services.AddSingleton<InstanceToken>();
         services.AddSingleton<InstanceAffinity>();
         services.AddSingleton<MatcherPolicy, NegotiationPolicy>();
+        services.AddSingleton<MatcherPolicy, HomePolicy>();
         services.AddSingleton(provider =>
             provider.GetMemberContext(name).Attach(effects => new InstanceDirectory(effects)).Shared
         );

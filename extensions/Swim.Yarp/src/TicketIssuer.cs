@@ -23,12 +23,10 @@ internal sealed class TicketIssuer(TimeProvider clock)
         CancellationToken cancellationToken
     )
     {
-        var listeners = services.GetRequiredService<OwnListeners>().ForOthers();
+        var listeners = services.GetRequiredService<OwnListeners>();
         var application = services.GetRequiredService<IHostEnvironment>().ApplicationName;
-        call.Reply(
-            services.GetRequiredService<TicketIssuer>().Issue(listeners, application),
-            HopTicketJson.Default.HopTicket
-        );
+        var ticket = services.GetRequiredService<TicketIssuer>().Issue(listeners.ForOthers(), application);
+        call.Reply(ticket with { EndPoints = listeners.EndPoints() }, HopTicketJson.Default.HopTicket);
         return ValueTask.CompletedTask;
     }
 

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
 using Swim.Web.Tests.Forwarding.Support;
 using Swim.Yarp;
@@ -53,14 +51,11 @@ public sealed class ForwardingLimitTests
     [Fact]
     public async Task An_owner_is_called_at_the_Address_of_its_options()
     {
-        // The socket does not listen, so its port refuses connections.
-        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var address = $"http://{closed.LocalEndPoint}";
+        using var closed = new ClosedPort();
         await using var shards = new Shards
         {
             Configure = (builder, _) =>
-                builder.Services.Configure<OwnerForwardingOptions>(options => options.Address = address),
+                builder.Services.Configure<OwnerForwardingOptions>(options => options.Address = closed.Url),
         };
         var (entry, owner) = await shards.StartPairAsync();
 

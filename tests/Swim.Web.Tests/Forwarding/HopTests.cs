@@ -118,6 +118,30 @@ public sealed class HopTests
             OwnListeners.Choose([null, "http://b:1", "http://b:2", "https://b:3"], position, scheme)
         );
 
+    [Theory]
+    [InlineData("10.0.0.1:80", "0.0.0.0:9090 0.0.0.0:80", "10.0.0.2:80")]
+    [InlineData("10.0.0.1:80", "0.0.0.0:81 0.0.0.0:9091", "10.0.0.2:81")]
+    [InlineData("10.0.0.1:9090", "0.0.0.0:81 127.0.0.1:9091", "127.0.0.1:9091")]
+    [InlineData("10.0.0.1:9090", "0.0.0.0:81", "10.0.0.1:9090")]
+    [InlineData("[::ffff:10.0.0.1]:80", "[::]:80", "[::ffff:10.0.0.2]:80")]
+    [InlineData("192.0.2.1:80", "0.0.0.0:80", "192.0.2.1:80")]
+    public void The_owner_sees_its_counterpart_of_the_address_and_port_at_which_the_client_arrived(
+        string arrival,
+        string ofOwner,
+        string expected
+    )
+    {
+        var first = ServerOf("0.0.0.0:80 0.0.0.0:9090", "10.0.0.1");
+
+        Assert.Equal(
+            expected,
+            $"{first.CounterpartOf(IPEndPoint.Parse(arrival), ServerOf(ofOwner, "10.0.0.2"))}"
+        );
+
+        static ServerEndPoints ServerOf(string listeners, string member) =>
+            new(Array.ConvertAll(listeners.Split(' '), IPEndPoint.Parse), IPAddress.Parse(member));
+    }
+
     [Fact]
     public async Task A_server_on_loopback_at_a_member_that_is_not_causes_a_warning()
     {

@@ -28,9 +28,9 @@ internal sealed class Shards : IAsyncDisposable
         return (entry, owner);
     }
 
-    public async Task<Shard> StartAsync(bool forwards = true)
+    public async Task<Shard> StartAsync(bool forwards = true, Action<ISwimBuilder>? add = null)
     {
-        var shard = new Shard($"{(char)('a' + _all.Count)}", shard => AddServices(shard, forwards));
+        var shard = new Shard($"{(char)('a' + _all.Count)}", shard => AddServices(shard, forwards, add));
         _all.Add(shard);
         Map?.Invoke(shard.App, shard);
 
@@ -95,7 +95,7 @@ internal sealed class Shards : IAsyncDisposable
         await Task.WhenAll(_all.Select(shard => shard.DisposeAsync().AsTask()));
     }
 
-    private void AddServices(Shard shard, bool forwards)
+    private void AddServices(Shard shard, bool forwards, Action<ISwimBuilder>? add)
     {
         shard.Builder.Configuration["Swim:Name"] = shard.Name;
         shard.Builder.Configuration["Swim:Keys"] = _key;
@@ -109,6 +109,7 @@ internal sealed class Shards : IAsyncDisposable
         }
 
         Configure?.Invoke(shard.Builder, swim);
+        add?.Invoke(swim);
     }
 }
 

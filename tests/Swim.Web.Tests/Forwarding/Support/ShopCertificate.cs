@@ -6,10 +6,10 @@ namespace Swim.Web.Tests.Forwarding.Support;
 /// <summary>A self-signed certificate for the host <c>shop.example</c>.</summary>
 internal static class ShopCertificate
 {
-    public static X509Certificate2 Create()
+    public static X509Certificate2 Create(string subject = "shop.example")
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=shop.example", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN={subject}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName("shop.example");
         request.CertificateExtensions.Add(names.Build());

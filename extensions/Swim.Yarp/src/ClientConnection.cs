@@ -1,0 +1,46 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Http;
+
+namespace Swim.Yarp;
+
+/// <summary>
+/// What the first instance tells the owner about the client's connection: <c>Swim-Connection: JSON SIGNATURE</c>. Without it, the owner would
+/// authorize the request by the connection between the two instances, which usually has more rights.
+/// </summary>
+/// <param name="Id">The id of the client's connection.</param>
+/// <param name="Local">The address and port at which the client would have reached the owner; null for a Unix socket.</param>
+/// <param name="Tls">The handshake; null if the client used no TLS.</param>
+/// <param name="Certificate">The client's certificate; empty if it showed none.</param>
+/// <param name="HasPassedMiddleware">Whether the middleware of the first instance has admitted the request.</param>
+internal sealed record ClientConnection(
+    string Id,
+    string? Local,
+    ClientHandshake? Tls,
+    byte[] Certificate,
+    bool HasPassedMiddleware
+)
+{
+    private static readonly SignedHeader Header = new("Swim-Connection");
+
+    [JsonIgnore]
+    public IPEndPoint? LocalEndPoint => IPEndPoint.TryParse(Local ?? "", out var local) ? local : null;
+
+    /// <summary>Removes the header from a request. Returns null if the hop is from an earlier release, which sends none.</summary>
+    /// <exception cref="JsonException">The header is signed, but has another form.</exception>
+    public static ClientConnection? Take(HttpRequest request, Hop hop, HopSigner signer) =>
+        Header.Take(request, hop, signer) is { } text
+            ? JsonSerializer.Deserialize(text, ClientConnectionJson.Default.ClientConnection)
+            : null;
+
+    public void Write(HttpRequestMessage request, Hop hop, HopSigner signer)
+    {
+        var text = JsonSerializer.Serialize(this, ClientConnectionJson.Default.ClientConnection);
+        Header.Write(request, text, hop, signer);
+    }
+}
+
+[JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ClientConnection))]
+internal sealed partial class ClientConnectionJson : JsonSerializerContext;

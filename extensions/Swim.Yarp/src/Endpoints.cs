@@ -1,0 +1,24 @@
+using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Swim.Yarp;
+
+/// <summary>What the policies that replace endpoints have in common.</summary>
+internal static class Endpoints
+{
+    /// <summary>An endpoint with the same route and name.</summary>
+    public static Endpoint With(
+        this Endpoint endpoint,
+        RequestDelegate handle,
+        EndpointMetadataCollection metadata
+    ) =>
+        endpoint is RouteEndpoint route
+            ? new RouteEndpoint(handle, route.RoutePattern, route.Order, metadata, route.DisplayName)
+            : new Endpoint(handle, metadata, endpoint.DisplayName);
+
+    /// <summary>Whether middleware has routed the request again, to the page for an exception or a status code.</summary>
+    public static bool IsErrorPage(HttpContext context) =>
+        context.Features.Get<IStatusCodeReExecuteFeature>() is not null
+        || context.Features.Get<IExceptionHandlerFeature>() is not null;
+}

@@ -1,0 +1,149 @@
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Swim.Web.Tests.Forwarding.Support;
+
+namespace Swim.Web.Tests.Forwarding;
+
+/// <summary>A client that the owner refuses directly is also refused through another instance, and one that it admits is admitted.</summary>
+public sealed class AuthorizationTests : IDisposable
+{
+    private static readonly string[] Keys = ["route", "attribute", "callback"];
+    private static readonly string[] Ways = [.. Keys, "affinity"];
+
+    private readonly X509Certificate2 _customer = ShopCertificate.Create("customer");
+    private readonly X509Certificate2 _stranger = ShopCertificate.Create("stranger");
+
+    public void Dispose()
+    {
+        _customer.Dispose();
+        _stranger.Dispose();
+    }
+
+    [Theory]
+    [InlineData(true, InstanceCertificate.None, null)]
+    [InlineData(true, InstanceCertificate.OnePerInstance, null)]
+    [InlineData(false, InstanceCertificate.Shared, null)]
+    [InlineData(true, InstanceCertificate.Shared, true)]
+    public async Task Each_rule_gives_a_forwarded_request_the_answer_of_a_direct_one(
+        bool hasClusterKey,
+        InstanceCertificate certificates,
+        bool? afterMiddleware
+    )
+    {
+        await using var app = new GuardedApplication
+        {
+            HasClusterKey = hasClusterKey,
+            Certificates = certificates,
+            ForwardAfterMiddleware = afterMiddleware,
+        };
+        await app.StartAsync();
+
+        // An admitted client comes before a refused one, which then uses the same connection between the instances.
+        (string Endpoint, Visitor Visitor, string Answer)[] cases =
+        [
+            ("certificate", new() { Certificate = _customer }, "200 b"),
+            ("certificate", new(), "401 "),
+            ("certificate", new() { Certificate = _stranger }, "401 "),
+            ("certificate", new() { Listener = 0 }, "401 "),
+            ("subject", new() { Certificate = _stranger }, "200 b CN=stranger"),
+            ("subject", new(), "200 b "),
+            ("address", new(), "200 b"),
+            ("address", new() { IsBanned = true }, "401 "),
+            ("port", new() { Listener = 2 }, "200 b"),
+            ("port", new() { Listener = 1 }, "401 "),
+            ("port", new() { Listener = 0 }, "401 "),
+            ("port", new() { Headers = [ForgedConnection(app)] }, "401 "),
+            ("tls", new(), "200 b"),
+            ("tls", new() { Listener = 0 }, "401 "),
+            ("host", new() { Host = "admin.example" }, "200 b"),
+            ("host", new(), "401 "),
+            ("fallback", new() { Headers = ["X-User: ann"] }, "200 b"),
+            ("fallback", new(), "401 "),
+            ("fallback", new() { Headers = ["X-User: bob"] }, "403 "),
+            ("api-key", new() { Headers = ["X-Key: right"] }, "200 b"),
+            ("api-key", new() { Headers = ["X-Key: wrong"] }, "403 "),
+            ("form", app.WithAntiforgeryToken(), "200 b"),
+            ("form", new() { Form = new() { ["item"] = "tea" } }, "400 "),
+        ];
+
+        foreach (var way in Ways)
+        {
+            foreach (var (endpoint, visitor, answer) in cases)
+            {
+                await CompareAsync(app, way, endpoint, visitor, answer);
+            }
+        }
+
+        Assert.Empty(await app.Owner.LoggedAsync(9));
+    }
+
+    [Fact]
+    public async Task Without_a_cluster_key_only_an_instance_with_the_owners_own_certificate_can_name_that_of_a_client()
+    {
+        await using var app = new GuardedApplication
+        {
+            HasClusterKey = false,
+            Certificates = InstanceCertificate.OnePerInstance,
+        };
+        await app.StartAsync();
+        var customer = new Visitor { Certificate = _customer };
+
+        foreach (var way in Keys)
+        {
+            await CompareAsync(app, way, "certificate", customer, "200 b");
+            await CompareAsync(app, way, "certificate", new(), "401 ");
+            await CompareAsync(app, way, "certificate", new() { Certificate = _stranger }, "401 ");
+            await CompareAsync(app, way, "subject", new(), "200 b ");
+            Assert.Equal("200 b CN=instance", await app.AskAsync(app.Entry, way, "subject", customer));
+        }
+
+        Assert.Equal("200 b ", await app.AskAsync(app.Entry, "affinity", "subject", customer));
+        Assert.Contains("Swim:KeysFile", Assert.Single(await app.Owner.LoggedAsync(9)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_certificate_that_the_first_instance_asks_for_after_the_handshake_reaches_the_owner(
+        bool hasClusterKey
+    )
+    {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS cannot ask for a certificate after the handshake.");
+        await using var app = new GuardedApplication
+        {
+            HasClusterKey = hasClusterKey,
+            Certificates = InstanceCertificate.Shared,
+            CertificateMode = ClientCertificateMode.DelayCertificate,
+        };
+        await app.StartAsync();
+
+        foreach (var way in Keys)
+        {
+            await CompareAsync(app, way, "certificate", new() { Certificate = _customer }, "200 b");
+            await CompareAsync(app, way, "certificate", new() { Certificate = _stranger }, "401 ");
+        }
+    }
+
+    /// <summary>The header with which an instance would say that its client came to the internal port.</summary>
+    private static string ForgedConnection(GuardedApplication app) =>
+        $$"""Swim-Connection: {"Id":"1","Local":"{{new Uri(app.Owner.App.Urls.Last()).Authority}}","Tls":null,"Certificate":"","HasPassedMiddleware":true} 00ff""";
+
+    private static async Task CompareAsync(
+        GuardedApplication app,
+        string way,
+        string endpoint,
+        Visitor visitor,
+        string answer
+    )
+    {
+        var name = $"{way} {endpoint} {visitor with { Certificate = null }} {visitor.Certificate?.Subject}";
+        Assert.Equal(
+            $"directly {answer}: {name}",
+            $"directly {await app.AskAsync(app.Owner, way, endpoint, visitor)}: {name}"
+        );
+        Assert.Equal(
+            $"forwarded {answer}: {name}",
+            $"forwarded {await app.AskAsync(app.Entry, way, endpoint, visitor)}: {name}"
+        );
+    }
+}
