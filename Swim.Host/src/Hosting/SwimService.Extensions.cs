@@ -1,8 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -24,7 +22,7 @@ internal sealed partial class SwimService
             services.GetService<TimeProvider>() ?? TimeProvider.System,
             services.GetService<IMeterFactory>(),
             name.Length == 0 ? null : name,
-            (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>(),
+            MemberLogs.LoggerOf(services),
             new ThreadScheduler()
         )
         {

@@ -5,7 +5,6 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -68,10 +67,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public SwimNodeOptions NodeOptions => Node.Options;
 
-    private ILogger Logger =>
-        field ??= new QueuedLog(
-            (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimNode>()
-        );
+    private ILogger Logger => field ??= new QueuedLog(MemberLogs.LoggerOf(services));
 
     // A caller that has seen the node running must be able to read it, although the start has not completed yet.
     private SwimNode Node => Running ?? StartedNode;

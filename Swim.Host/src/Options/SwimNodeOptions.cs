@@ -378,5 +378,5 @@ public sealed partial record SwimNodeOptions
 
     internal SwimNodeOptions Warning(string text) => this with { Warnings = [.. Warnings, text] };
 
-    internal ILogger CreateLogger() => Logger ?? LoggerFactory.CreateLogger("Swim.Host.SwimNode");
+    internal ILogger CreateLogger() => Logger ?? LoggerFactory.CreateLogger(MemberLogs.Category);
 }

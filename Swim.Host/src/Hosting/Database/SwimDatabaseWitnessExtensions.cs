@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -100,11 +99,7 @@ public static class SwimDatabaseWitnessExtensions
             if (!member.IsTestHost)
             {
                 var table = services.GetRequiredKeyedService<WitnessDatabase>(builder.Name);
-                page.Keeper = MemberWitness.Attach(
-                    member,
-                    table,
-                    services.GetRequiredService<ILogger<SwimNode>>()
-                );
+                page.Keeper = MemberWitness.Attach(member, table, MemberLogs.LoggerOf(services));
             }
         }
     }

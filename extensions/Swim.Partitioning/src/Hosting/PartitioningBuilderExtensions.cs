@@ -128,7 +128,13 @@ public static class PartitioningBuilderExtensions
             );
         }
 
-        AddRunner<TJob>(builder, job, own, provider => WorkOf<TJob>(provider, builder.Name, job.Name));
+        AddRunner(
+            builder,
+            job,
+            own,
+            provider => WorkOf<TJob>(provider, builder.Name, job.Name),
+            LoggerOf<TJob>
+        );
         return builder;
     }
 
@@ -202,11 +208,14 @@ public static class PartitioningBuilderExtensions
         );
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);
-        AddRunner<IClusterLeader>(
+        AddRunner(
             builder,
             JobIdentity.OfLeader(name),
             own,
-            provider => Leader(provider).RunAsync
+            provider => Leader(provider).RunAsync,
+            provider =>
+                provider.GetService<ILoggerFactory>()?.CreateLogger(ClusterLeader.LogCategory)
+                ?? NullLogger.Instance
         );
         return builder;
 
@@ -247,11 +256,12 @@ public static class PartitioningBuilderExtensions
         static JobsHealthCheck CheckOf(IMemberContext member) => new(member, member.Clock);
     }
 
-    private static void AddRunner<TCategory>(
+    private static void AddRunner(
         ISwimBuilder builder,
         JobIdentity job,
         ClusterJobOptions options,
-        Func<IServiceProvider, Func<CancellationToken, Task>> work
+        Func<IServiceProvider, Func<CancellationToken, Task>> work,
+        Func<IServiceProvider, ILogger> logger
     )
     {
         RegisteredJobs.Of(builder).Add(job);
@@ -264,7 +274,7 @@ public static class PartitioningBuilderExtensions
                 work(provider),
                 member.IsTestHost ? options.ForTestHost() : options,
                 member.Clock,
-                provider.GetService<ILogger<TCategory>>() ?? NullLogger<TCategory>.Instance
+                logger(provider)
             )
             {
                 // A job that does not end is waited for as long as the host waits for its services.
@@ -274,6 +284,10 @@ public static class PartitioningBuilderExtensions
             JobRunner.Attach(member, setup);
         }
     }
+
+    /// <summary>A job logs under the name of its class, which is the application's.</summary>
+    private static ILogger LoggerOf<TJob>(IServiceProvider services) =>
+        services.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance;
 
     private static ClusterOwnership Ownership(IServiceProvider services, string name) =>
         services.GetRequiredKeyedService<ClusterOwnership>(name);
@@ -286,7 +300,7 @@ public static class PartitioningBuilderExtensions
     )
         where TJob : class, IClusterJob
     {
-        var logger = services.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance;
+        var logger = LoggerOf<TJob>(services);
         var member = services.GetMemberContext(cluster);
         return stop =>
             ApplicationCode.RunInScopeAsync(

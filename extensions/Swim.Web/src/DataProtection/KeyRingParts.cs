@@ -20,7 +20,7 @@ internal sealed class KeyRingParts
     {
         var loggers = services.GetRequiredService<ILoggerFactory>();
         _member = services.GetMemberContext(cluster);
-        _logger = _member.CreateLogger(loggers.CreateLogger<KeyRingService>());
+        _logger = _member.CreateLogger(loggers.CreateLogger(KeyRingService.LogCategory));
         _readOnlyDirectory = services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
         _wantsDefaultKeys = services.GetService<DefaultKeysRequest>() is not null;
         Names = ApplicationNames.Of(services);

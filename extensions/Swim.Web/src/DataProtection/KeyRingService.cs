@@ -7,6 +7,9 @@ internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetim
     : IHostedLifecycleService,
         IDisposable
 {
+    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    public const string LogCategory = "Swim.Web.DataProtection.KeyRingService";
+
     private static readonly TimeSpan MaxCopyWait = TimeSpan.FromSeconds(10);
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -9,6 +9,9 @@ namespace Swim.Web.Presence;
 /// <summary>The metrics and the log of presence, which name no user and no group. Each kind of entry is logged once in ten seconds.</summary>
 internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger logger)
 {
+    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    public const string LogCategory = "Swim.Web.Presence.ClusterPresence";
+
     private readonly LogThrottle _throttle = new(member.Clock);
     private readonly ILogger _logger = member.CreateLogger(logger);
     private readonly MemberTags _tags = member.Meter.Tags();

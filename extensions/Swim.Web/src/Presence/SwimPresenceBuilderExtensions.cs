@@ -60,7 +60,7 @@ public static class SwimPresenceBuilderExtensions
             provider.GetMemberContext(builder.Name),
             provider.GetRequiredService<IOptions<SwimPresenceOptions>>().Value,
             provider.GetService<IHostEnvironment>()?.ApplicationName,
-            provider.GetRequiredService<ILogger<ClusterPresence>>()
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger(PresenceTelemetry.LogCategory)
         ));
         services.AddSingleton<ISwimPresence>(provider => provider.GetRequiredService<ClusterPresence>());
         builder.AddExtension((provider, _) => provider.GetRequiredService<ClusterPresence>());

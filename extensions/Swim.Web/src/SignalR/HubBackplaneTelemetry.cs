@@ -11,6 +11,9 @@ namespace Swim.Web.SignalR;
 /// </summary>
 internal sealed class HubBackplaneTelemetry
 {
+    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    public const string LogCategory = "Swim.Web.SignalR.HubBackplane";
+
     private readonly LogThrottle _throttle;
     private readonly ILogger _logger;
     private readonly MemberTags _tags;

@@ -129,7 +129,7 @@ public static class SwimSignalRBuilderExtensions
         return new HubBackplane(
             services.GetMemberContext(cluster),
             topic,
-            services.GetRequiredService<ILogger<HubBackplane>>(),
+            services.GetRequiredService<ILoggerFactory>().CreateLogger(HubBackplaneTelemetry.LogCategory),
             options
         );
     }
