@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Web.Tests.SignalR;
 
@@ -8,6 +9,11 @@ public sealed class BacklogBudgetTests : HubFarm
     private const int Budget = 1_000_000;
 
     private static readonly string Tenth = new('x', Budget / 10);
+
+    // The default budget has room for a little less than 80 of these.
+    private static readonly string Mebibyte = new('x', 1 << 20);
+
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.UtcNow);
 
     [Fact]
     public async Task A_sender_waits_for_slow_clients_once_half_of_the_budget_is_used()
@@ -67,6 +73,99 @@ public sealed class BacklogBudgetTests : HubFarm
         );
     }
 
+    [Fact]
+    public async Task By_default_a_sender_waits_for_clients_only_while_they_keep_reading()
+    {
+        var server = await StartWithClockAsync();
+        var first = await HoldAsync(server, "first");
+        var second = await HoldAsync(server, "second");
+        Assert.All(Send(server, "first", 25, Mebibyte), send => Assert.True(send.IsCompleted));
+        var last = Send(server, "second", 25, Mebibyte)[^1];
+
+        for (var round = 1; round <= 3; round++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(0.9));
+            await ReadOneAsync(first);
+            await ReadOneAsync(second);
+            Assert.False(last.IsCompleted);
+        }
+
+        await AdvanceUntilAsync(last);
+
+        Assert.All(Send(server, "second", 5, Mebibyte), send => Assert.True(send.IsCompleted));
+        Assert.DoesNotContain([first, second], client => client.IsAborted);
+
+        // Clients that read again count again.
+        await ReadOneAsync(first);
+        await ReadOneAsync(second);
+        Assert.False(Send(server, "first", 1)[0].IsCompleted);
+    }
+
+    [Fact]
+    public async Task By_default_stalled_clients_delay_no_send_and_make_room_for_one_that_reads()
+    {
+        var server = await StartWithClockAsync();
+        List<HeldConnection> stalled = [];
+
+        for (var number = 0; number < 12; number++)
+        {
+            stalled.Add(await HoldAsync(server, $"{number}"));
+            Assert.All(Send(server, $"{number}", 11, Mebibyte), send => Assert.True(send.IsCompleted));
+            Assert.InRange(server.Backplane.Backlogs.Bytes, 0, 80 << 20);
+            _clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        var healthy = await HoldAsync(server, "healthy");
+        Assert.All(Send(server, "healthy", 30, Mebibyte), send => Assert.True(send.IsCompleted));
+
+        Assert.False(healthy.IsAborted);
+        Assert.InRange(stalled.Count(client => client.IsAborted), 7, 8);
+        await healthy.ReadAsync(30);
+    }
+
+    [Fact]
+    public async Task With_a_budget_that_the_application_has_set_a_sender_waits_for_stalled_clients_too()
+    {
+        var server = await StartWithClockAsync(options => options.MaxTotalBacklogBytes = Budget);
+        await HoldAsync(server, "stalled");
+        Assert.All(Send(server, "stalled", 4), send => Assert.True(send.IsCompleted));
+
+        _clock.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.False(Send(server, "stalled", 3)[^1].IsCompleted);
+    }
+
+    /// <summary>Reads a message, and waits until the next has left the backlog.</summary>
+    private static async Task ReadOneAsync(HeldConnection client)
+    {
+        await client.ReadAsync(1);
+        await Deadline.UntilAsync(() => client.HasMessage, () => "the next message is written");
+    }
+
+    private async Task<HubServer> StartWithClockAsync(Action<SwimSignalROptions>? configure = null)
+    {
+        var server = Own(new HubServer(AddBackplane));
+        await server.StartAsync();
+        await AdvanceUntilAsync(server.Backplane.WaitUntilReadyAsync());
+        return server;
+
+        void AddBackplane(ISignalRServerBuilder signalR)
+        {
+            signalR.Services.AddSingleton<TimeProvider>(_clock);
+            OnSwim(seed: null, configure)(signalR);
+        }
+    }
+
+    private Task AdvanceUntilAsync(Task task) =>
+        Deadline.UntilAsync(
+            () =>
+            {
+                _clock.Advance(TimeSpan.FromSeconds(0.1));
+                return task.IsCompleted;
+            },
+            () => "the wait ends"
+        );
+
     private static async Task<HeldConnection> HoldAsync(HubServer server, string user)
     {
         var client = new HeldConnection(user);
@@ -74,6 +173,10 @@ public sealed class BacklogBudgetTests : HubFarm
         return client;
     }
 
-    private static Task[] Send(HubServer server, string user, int count) =>
-        [.. Enumerable.Range(0, count).Select(_ => server.Clients.User(user).SendAsync("Text", Tenth))];
+    private static Task[] Send(HubServer server, string user, int count, string? text = null) =>
+        [
+            .. Enumerable
+                .Range(0, count)
+                .Select(_ => server.Clients.User(user).SendAsync("Text", text ?? Tenth)),
+        ];
 }

@@ -15,7 +15,7 @@ internal sealed class HubBackplane
     public HubBackplane(IMemberContext member, string topic, ILogger logger, SwimSignalROptions options)
     {
         _telemetry = new HubBackplaneTelemetry(member, logger);
-        Backlogs = new ClientBacklogs(options, _telemetry);
+        Backlogs = new ClientBacklogs(options, member.Clock, _telemetry);
         var use = new TopicUse(topic) { Publishes = true };
         Driver = member.Attach(effects => new HubExtension(effects, Backlogs, _telemetry), use);
         _parts = Driver.Shared;

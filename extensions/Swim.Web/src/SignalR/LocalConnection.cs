@@ -28,8 +28,6 @@ internal sealed class LocalConnection(
 
     public string Protocol { get; } = context.Protocol.Name;
 
-    public long BacklogBytes => Volatile.Read(ref _backlogBytes);
-
     /// <summary>The audiences that it belongs to. The lock of its <see cref="LocalHub"/> guards them.</summary>
     public HashSet<Audience> Audiences { get; } = [];
 

@@ -36,7 +36,7 @@ internal static partial class SignalRLog
     [LoggerMessage(
         220,
         LogLevel.Warning,
-        "Connection {ConnectionId} was closed, because more than MaxTotalBacklogBytes ({Limit}) waited for all clients together, and it was furthest behind"
+        "Connection {ConnectionId} was closed, because more than MaxTotalBacklogBytes ({Limit}) waited for all clients together, and it had stalled or was furthest behind"
     )]
     public static partial void BacklogsFull(ILogger logger, string connectionId, long limit);
 

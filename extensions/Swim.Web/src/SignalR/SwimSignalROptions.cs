@@ -36,13 +36,18 @@ public sealed class SwimSignalROptions
     /// </summary>
     /// <remarks>
     /// A message for several clients counts once. Beyond half of this limit, a send at this instance waits for
-    /// its slow receivers. At the limit, the clients that are furthest behind are disconnected.
+    /// its slow receivers. At the limit, the clients that are furthest behind are disconnected. While this is
+    /// null, no send waits for a client that has read nothing for a second, and such clients are disconnected
+    /// first.
     /// </remarks>
     public long? MaxTotalBacklogBytes { get; set; }
 
     /// <summary>By default one slow client cannot fill half of it, and so makes no sender wait.</summary>
     internal long TotalBacklogLimit =>
         MaxTotalBacklogBytes ?? 5L * Math.Max(MaxClientBacklogBytes, DefaultClientBacklogBytes) / 2;
+
+    /// <summary>A client that takes no message for this long has stalled. An application that sets the limit relies on the wait for any client.</summary>
+    internal TimeSpan StallTime => MaxTotalBacklogBytes is null ? TimeSpan.FromSeconds(1) : TimeSpan.MaxValue;
 
     /// <exception cref="ArgumentException">An option is out of bounds.</exception>
     internal void Validate()
