@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
 
@@ -46,6 +48,26 @@ public sealed class HubBridgeTests : HubFarm
                 Assert.Throws<InvalidOperationException>(signalR.KeepBackplaneBesideSwim).Message
             );
         }
+    }
+
+    [Fact]
+    public void Swim_replaces_the_registration_of_the_lifetime_manager()
+    {
+        var signalR = new ServiceCollection().AddSignalR().AddSwim().AddSwim();
+
+        Assert.Single(signalR.Services, service => service.ServiceType == typeof(HubLifetimeManager<>));
+    }
+
+    [Fact]
+    public void The_bridge_finds_a_backplane_whose_registration_Swim_has_replaced()
+    {
+        var signalR = new ServiceCollection().AddSignalR();
+        signalR.Services.RemoveAll(typeof(HubLifetimeManager<>));
+
+        signalR.AddStackExchangeRedis().AddSwim().KeepBackplaneBesideSwim();
+
+        var former = Assert.Single(signalR.Services, one => HubBridge.FormerKey.Equals(one.ServiceKey));
+        Assert.StartsWith("RedisHubLifetimeManager", former.KeyedImplementationType!.Name);
     }
 
     /// <summary>The clients of the running instances get messages all the while, and a repeated one would break their order.</summary>

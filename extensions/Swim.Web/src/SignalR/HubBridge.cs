@@ -22,10 +22,17 @@ internal static class HubBridge
     public const string FormerKey = "swim:former-backplane";
     public const string SwimKey = "swim:backplane";
 
+    /// <summary>Swim's manager replaces the first registration, which may be that of the former backplane.</summary>
+    public static void RememberManagers(IServiceCollection services) =>
+        services.AddSingleton(new EarlierManagers(ManagersIn(services)));
+
     public static void Add(IServiceCollection services)
     {
         var managers = services
-            .Where(service => service.ServiceType == typeof(HubLifetimeManager<>) && !service.IsKeyedService)
+            .Select(service => service.ImplementationInstance)
+            .OfType<EarlierManagers>()
+            .SelectMany(earlier => earlier.Registrations)
+            .Concat(ManagersIn(services))
             .ToList();
         var swim = managers.Find(one => one.ImplementationType == typeof(SwimHubLifetimeManager<>));
         var former = managers.FindLast(one =>
@@ -44,4 +51,13 @@ internal static class HubBridge
         services.AddKeyedSingleton(typeof(HubLifetimeManager<>), SwimKey, swim.ImplementationType!);
         services.AddSingleton(typeof(HubLifetimeManager<>), typeof(BridgedHubLifetimeManager<>));
     }
+
+    private static ServiceDescriptor[] ManagersIn(IServiceCollection services) =>
+        [
+            .. services.Where(service =>
+                service.ServiceType == typeof(HubLifetimeManager<>) && !service.IsKeyedService
+            ),
+        ];
+
+    private sealed record EarlierManagers(ServiceDescriptor[] Registrations);
 }

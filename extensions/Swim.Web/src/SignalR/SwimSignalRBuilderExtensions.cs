@@ -73,9 +73,10 @@ public static class SwimSignalRBuilderExtensions
         services.Replace(ServiceDescriptor.Singleton(provider => CreateBackplane(provider, cluster)));
         services.AddExtension(cluster, (provider, _) => provider.GetRequiredService<HubBackplane>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
-
-        // The last registration counts, and an earlier one stays for KeepBackplaneBesideSwim.
-        services.AddSingleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>));
+        HubBridge.RememberManagers(services);
+        services.Replace(
+            ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>))
+        );
         MappedHubs.Add(services, cluster);
         KeptLocalHub.AddBlazor(services);
         return builder;
