@@ -42,6 +42,7 @@ public sealed class DoorTests
         "PageDocument",
         "PageJson",
         "PageOrder",
+        "PageQuery",
         "PrintableText",
         "ProductionCheck",
         // They check arguments, and read or write bytes.

@@ -65,6 +65,9 @@ public sealed record PageRequest(
     /// a request from another member.
     /// </summary>
     public bool MayControl { get; init; }
+
+    /// <inheritdoc cref="PageQuery.IsBrief"/>
+    internal bool IsBrief { get; init; }
 }
 
 /// <summary>

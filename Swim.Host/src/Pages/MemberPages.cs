@@ -39,7 +39,8 @@ internal sealed class MemberPages
     private readonly PageCalls _calls;
     private readonly TimeProvider _clock;
     private readonly Predicate<IReadOnlyDictionary<string, string>>? _isInsider;
-    private readonly RecentResult<JsonElement> _list;
+    private readonly RecentResult<JsonElement> _wholeList;
+    private readonly RecentResult<JsonElement> _briefList;
 
     /// <param name="cluster">The member.</param>
     /// <param name="node">The same member, unless it is a stand-in without sockets.</param>
@@ -51,7 +52,8 @@ internal sealed class MemberPages
         _isInsider = options?.IsInsider;
         _calls = new PageCalls(cluster, messenger);
         _clock = options?.TimeProvider ?? TimeProvider.System;
-        _list = new RecentResult<JsonElement>(BuildListAsync);
+        _wholeList = new RecentResult<JsonElement>(() => BuildListAsync(new()));
+        _briefList = new RecentResult<JsonElement>(() => BuildListAsync(new(IsBrief: true)));
 
         // Every member has these two, so they are never relayed.
         Keep(new StatePage(node));
@@ -98,22 +100,23 @@ internal sealed class MemberPages
     public void AnnounceMessages() => _calls.Serve(MessagesPage.PageName, _pages[MessagesPage.PageName]);
 
     /// <summary>The name, the title and the troubles of each page that is in use.</summary>
-    public Task<JsonElement> ListAsync(CancellationToken stop) => _list.GetAsync(stop);
+    public Task<JsonElement> ListAsync(bool isBrief, CancellationToken stop) =>
+        (isBrief ? _briefList : _wholeList).GetAsync(stop);
 
     /// <exception cref="ArgumentException">The name or the text is out of bounds.</exception>
     public async Task<JsonObject> ReadAsync(
         string name,
-        string? lookUp,
+        PageQuery query,
         bool mayControl,
         CancellationToken stop
     )
     {
         RequireName(name);
-        RequireText(lookUp);
+        RequireText(query.LookUp);
 
         if (_pages.TryGetValue(name, out var own))
         {
-            return await own.ReadAsync(lookUp, mayControl, stop).ConfigureAwait(false);
+            return await own.ReadAsync(query, mayControl, stop).ConfigureAwait(false);
         }
 
         if (FindRelayed(name) is not { } relayed)
@@ -121,7 +124,7 @@ internal sealed class MemberPages
             return PageDocument.Unused(name);
         }
 
-        var page = JsonObject.Create(await relayed.ReadAsync(lookUp, stop).ConfigureAwait(false))!;
+        var page = JsonObject.Create(await relayed.ReadAsync(query, stop).ConfigureAwait(false))!;
 
         // Only the dashboard of a member that has the page can reveal its protected values.
         page["revealLabel"] = null;
@@ -227,11 +230,11 @@ internal sealed class MemberPages
             }
         }
 
-        return _relayed.GetOrAdd(name, _ => new RelayedPage(lookUp => FetchAsync(name, lookUp)));
+        return _relayed.GetOrAdd(name, _ => new RelayedPage(query => FetchAsync(name, query)));
     }
 
     /// <summary>Several requests share it, so none can cancel it.</summary>
-    private async Task<JsonElement> FetchAsync(string name, string? lookUp)
+    private async Task<JsonElement> FetchAsync(string name, PageQuery query)
     {
         string? failure = null;
 
@@ -243,7 +246,7 @@ internal sealed class MemberPages
                     .CallAsync(
                         member,
                         name,
-                        new PageCall(PageCall.Read, lookUp),
+                        new PageCall(PageCall.Read, query.LookUp, Brief: query.IsBrief),
                         RelayTimeout,
                         CancellationToken.None
                     )
@@ -266,7 +269,7 @@ internal sealed class MemberPages
         return JsonElement.Parse(substitute.ToJsonString());
     }
 
-    private async Task<JsonElement> BuildListAsync()
+    private async Task<JsonElement> BuildListAsync(PageQuery query)
     {
         var names = _pages
             .Keys.Union(_calls.Names.Where(IsName))
@@ -274,7 +277,7 @@ internal sealed class MemberPages
             .ThenBy(name => name, StringComparer.Ordinal)
             .Take(MaxPages)
             .ToList();
-        var reading = names.Select(name => ReadAsync(name, null, mayControl: false, CancellationToken.None));
+        var reading = names.Select(name => ReadAsync(name, query, mayControl: false, CancellationToken.None));
         var pages = await Task.WhenAll(reading).ConfigureAwait(false);
         var entries = names.Zip(pages).Where(one => PageDocument.IsUsed(one.Second));
 

@@ -8,7 +8,8 @@ namespace Swim.Host;
 /// <param name="Verb">One of the constants of this type.</param>
 /// <param name="Text">The text to look up, or the argument of the action.</param>
 /// <param name="Action">The action to carry out.</param>
-internal sealed record PageCall(string Verb, string? Text = null, string? Action = null)
+/// <param name="Brief">The <see cref="PageQuery.IsBrief"/> of a reading.</param>
+internal sealed record PageCall(string Verb, string? Text = null, string? Action = null, bool Brief = false)
 {
     public const string Report = "report";
     public const string Read = "read";

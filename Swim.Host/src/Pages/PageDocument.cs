@@ -64,6 +64,24 @@ internal static class PageDocument
             ["troubles"] = page["troubles"]?.DeepClone(),
         };
 
+    /// <summary>Serializes a page. While it is longer than the limit, its longest tables lose their last rows.</summary>
+    public static byte[] ToBytes(JsonObject page, int maxBytes)
+    {
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(page, PageJson.Default.JsonObject);
+
+        for (var maxRows = MaxRows / 2; bytes.Length > maxBytes && maxRows > 0; maxRows /= 2)
+        {
+            foreach (var table in page["tables"]!.AsArray())
+            {
+                Shorten(table!, maxRows);
+            }
+
+            bytes = JsonSerializer.SerializeToUtf8Bytes(page, PageJson.Default.JsonObject);
+        }
+
+        return bytes;
+    }
+
     public static bool IsUsed(JsonObject page) => page["isUsed"]?.GetValueKind() == JsonValueKind.True;
 
     public static JsonArray ArrayOf(IEnumerable<JsonNode?> items) => new([.. items]);
@@ -77,6 +95,14 @@ internal static class PageDocument
 
     /// <summary>A count with its noun, such as <c>3 jobs</c>.</summary>
     public static string Counted(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+
+    private static void Shorten(JsonNode table, int maxRows)
+    {
+        var rows = table["rows"]!.AsArray();
+        var excess = Math.Max(0, rows.Count - maxRows);
+        rows.RemoveRange(rows.Count - excess, excess);
+        table["omitted"] = (int)table["omitted"]! + excess;
+    }
 
     private static string TitleOf(string name) => char.ToUpperInvariant(name[0]) + name[1..];
 

@@ -36,7 +36,7 @@ internal sealed class ServedPage : IMessageHandler
     public Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; init; }
 
     /// <summary>Reads the page. If its code throws or hangs, the result says so, and the other pages still work.</summary>
-    public async Task<JsonObject> ReadAsync(string? lookUp, bool mayControl, CancellationToken stop)
+    public async Task<JsonObject> ReadAsync(PageQuery query, bool mayControl, CancellationToken stop)
     {
         try
         {
@@ -44,7 +44,8 @@ internal sealed class ServedPage : IMessageHandler
             var snapshot = _cluster.Snapshot;
             var request = new PageRequest(snapshot, _clock.GetUtcNow(), gathered.Reports)
             {
-                LookUp = lookUp,
+                LookUp = query.LookUp,
+                IsBrief = query.IsBrief,
                 MayControl = mayControl,
             };
 
@@ -93,10 +94,10 @@ internal sealed class ServedPage : IMessageHandler
             case { Verb: PageCall.Report }:
                 message.Reply(OwnReport() ?? "null");
                 break;
-            case { Verb: PageCall.Read, Text: var lookUp }:
-                var page = await ReadAsync(lookUp, mayControl: false, cancellationToken)
+            case { Verb: PageCall.Read, Text: var lookUp, Brief: var isBrief }:
+                var page = await ReadAsync(new(lookUp, isBrief), mayControl: false, cancellationToken)
                     .ConfigureAwait(false);
-                message.Reply(page, PageJson.Default.JsonObject);
+                message.Reply(PageDocument.ToBytes(page, MessagingOptions.MaxPayloadBytes));
                 break;
             case { Verb: PageCall.Act, Action: { } action, Text: { } argument }:
                 var result = await TryActAsync(action, argument, cancellationToken).ConfigureAwait(false);

@@ -152,7 +152,7 @@ export class FeaturePage {
    * @param {() => boolean} isWanted
    */
   async #read(name, isWanted) {
-    const path = `pages/${name}?find=${encodeURIComponent(part("find").value)}`;
+    const path = `pages/${name}?brief=true&find=${encodeURIComponent(part("find").value)}`;
 
     try {
       const content = await jsonOf(await (this.#isRevealed ? control(path) : fetch(path)));

@@ -24,7 +24,7 @@ export class FeatureList {
   constructor(changed) {
     this.#polling.start(async (/** @type {() => boolean} */ isWanted) => {
       // A lost connection has its own notice, and the last list stays until the connection is back.
-      const entries = await get("pages").catch(() => null);
+      const entries = await get("pages?brief=true").catch(() => null);
       if (!Array.isArray(entries) || !isWanted()) return;
       this.#entries = entries.map((entry) => ({ ...entry, troubles: entry.troubles ?? [] }));
       changed();

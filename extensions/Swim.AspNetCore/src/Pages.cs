@@ -8,7 +8,10 @@ internal static class Pages
 {
     public static async Task ListAsync(HttpContext context, ISwimCluster cluster)
     {
-        var list = await cluster.GetPages().ListAsync(context.RequestAborted).ConfigureAwait(false);
+        var list = await cluster
+            .GetPages()
+            .ListAsync(IsBrief(context), context.RequestAborted)
+            .ConfigureAwait(false);
         await Answer
             .JsonAsync(context, StatusCodes.Status200OK, list, PageJson.Default.JsonElement)
             .ConfigureAwait(false);
@@ -56,12 +59,19 @@ internal static class Pages
         var lookUp = context.Request.Query["find"].ToString() is { Length: > 0 } text ? text : null;
         var page = await cluster
             .GetPages()
-            .ReadAsync(RouteValue(context, "name"), lookUp, mayControl, context.RequestAborted)
+            .ReadAsync(
+                RouteValue(context, "name"),
+                new(lookUp, IsBrief(context)),
+                mayControl,
+                context.RequestAborted
+            )
             .ConfigureAwait(false);
         await Answer
             .JsonAsync(context, StatusCodes.Status200OK, page, PageJson.Default.JsonObject)
             .ConfigureAwait(false);
     }
+
+    private static bool IsBrief(HttpContext context) => context.Request.Query["brief"] == "true";
 
     private static string RouteValue(HttpContext context, string name) =>
         (string)context.Request.RouteValues[name]!;

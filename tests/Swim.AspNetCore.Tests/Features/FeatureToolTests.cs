@@ -40,6 +40,25 @@ public sealed class FeatureToolTests
     }
 
     [Fact]
+    public async Task The_tool_prints_a_few_of_many_jobs_as_text_and_all_as_JSON()
+    {
+        await using var shop = await Shop.StartAsync(instances: 1, AddJobs);
+        var agent = shop.Dashboards[^1];
+        await agent.UntilAsync("pages/jobs", page => page.Rows("jobs").Count == 320);
+
+        Assert.Equal(320, (await JsonAsync(agent, "jobs")).Items("jobs").Count);
+        Assert.Contains("310 more are not listed.", await TextAsync(agent, "jobs"));
+
+        static void AddJobs(ISwimBuilder swim)
+        {
+            for (var number = 0; number < 320; number++)
+            {
+                Shop.AddJob(swim, $"tenant-{number}", "0 3 1 1 *");
+            }
+        }
+    }
+
+    [Fact]
     public async Task The_tool_cancels_a_run_at_a_member_that_has_no_job_and_only_with_control()
     {
         await using var shop = await Shop.StartAsync(

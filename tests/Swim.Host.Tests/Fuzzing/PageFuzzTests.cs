@@ -72,8 +72,8 @@ public sealed class PageFuzzTests : IAsyncLifetime
 
                 // New pages have no recent result.
                 var pages = new MemberPages(Node, Node);
-                var list = await pages.ListAsync(Deadline.Token);
-                var page = await pages.ReadAsync(Relayed, null, mayControl: false, Deadline.Token);
+                var list = await pages.ListAsync(isBrief: false, Deadline.Token);
+                var page = await pages.ReadAsync(Relayed, new(), mayControl: false, Deadline.Token);
                 JsonElement.Parse(JsonSerializer.Serialize(list, PageJson.Default.JsonElement));
                 Assert.True(
                     PageReplies.IsPage(
@@ -134,7 +134,7 @@ public sealed class PageFuzzTests : IAsyncLifetime
     {
         _replier.Reply = Encoding.UTF8.GetBytes(reply);
 
-        var list = await new MemberPages(Node, Node).ListAsync(Deadline.Token);
+        var list = await new MemberPages(Node, Node).ListAsync(isBrief: false, Deadline.Token);
 
         Assert.Contains($"The page {Relayed} cannot be read", list.GetRawText());
     }
@@ -152,7 +152,7 @@ public sealed class PageFuzzTests : IAsyncLifetime
         {
             await Pages.ReadAsync(
                 Relayed,
-                lookUp is "different" ? $"{request}" : lookUp,
+                new(lookUp is "different" ? $"{request}" : lookUp),
                 mayControl: false,
                 Deadline.Token
             );
@@ -166,7 +166,7 @@ public sealed class PageFuzzTests : IAsyncLifetime
     private async Task<string> ReadOwnAsync(string name)
     {
         var served = new ServedPage(Pages.Find(name)!, Node, CallsOf(Node), TimeProvider.System);
-        var page = await served.ReadAsync(null, mayControl: false, Deadline.Token);
+        var page = await served.ReadAsync(new(), mayControl: false, Deadline.Token);
         return JsonSerializer.Serialize(page, PageJson.Default.JsonObject);
     }
 

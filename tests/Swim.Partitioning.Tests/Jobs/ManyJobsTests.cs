@@ -6,7 +6,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
-/// <summary>The jobs page, the health check and errors stay short with many jobs, whose reports and states the tests construct.</summary>
+/// <summary>With many jobs, text for people stays short and data for scripts is whole. The tests construct the reports and states.</summary>
 public sealed class ManyJobsTests
 {
     private static readonly PageMember Web = new(new IPEndPoint(IPAddress.Loopback, 1), "web");
@@ -22,8 +22,12 @@ public sealed class ManyJobsTests
         var jobs = Tenants(count, number => number % 4 != 0);
         worker.Cluster.GetPages().Add(new JobsPage(worker.Cluster, () => jobs));
         await RecordAsync(web, "tenant-777", "IOException: Full.");
+        await Deadline.UntilAsync(
+            () => web.Cluster.GetPages().Find(JobsPage.PageName) is not null,
+            () => "the member has its own job, and no longer relays the page"
+        );
 
-        var page = await ReadAsync(web, null, one => RowsOf(one, "statuses").Count > 0);
+        var page = await ReadAsync(web, new(IsBrief: true), one => RowsOf(one, "statuses").Count > 0);
 
         Assert.Equal(
             ["failing 1", $"new {count}"],
@@ -36,7 +40,7 @@ public sealed class ManyJobsTests
         Assert.Equal(("tenant-777", "IOException: Full."), ($"{first["name"]}", $"{first["lastError"]}"));
         Assert.Equal(TimeSpan.FromHours(3), ((DateTimeOffset)first["nextRunAt"]!).TimeOfDay);
 
-        page = await ReadAsync(web, "tenant-1", one => RowsOf(one, "jobs").Count > 0);
+        page = await ReadAsync(web, new("tenant-1", IsBrief: true), one => RowsOf(one, "jobs").Count > 0);
         Assert.Equal("tenant-1", $"{RowsOf(page, "jobs")[0]!["name"]}");
     }
 
@@ -54,12 +58,70 @@ public sealed class ManyJobsTests
         );
         service.Cluster.GetPages().Add(new JobsPage(service.Cluster, () => jobs));
 
-        var page = await ReadAsync(service, "tenant-1", one => RowsOf(one, "jobs").Count > 0);
+        var page = await ReadAsync(
+            service,
+            new("tenant-1", IsBrief: true),
+            one => RowsOf(one, "jobs").Count > 0
+        );
 
         var troubles = page["troubles"]!.AsArray().Select(trouble => $"{trouble!["text"]}").ToList();
         Assert.Equal("The job tenant-0 waits: no majority.", troubles[0]);
         Assert.Equal(["1989 more jobs have a trouble: 1989 blocked."], troubles[10..]);
         Assert.Equal("tenant-1", $"{RowsOf(page, "jobs")[0]!["name"]}");
+    }
+
+    [Theory]
+    [InlineData(320, 320)]
+    [InlineData(1_200, 1_000)]
+    public async Task A_script_gets_whole_tables_and_a_person_short_ones_also_through_another_member(
+        int count,
+        int rows
+    )
+    {
+        await using var worker = await JobService.StartAsync(_ => { });
+        await using var relay = await JobService.StartAsync(_ => { }, seed: worker);
+        var jobs = Array.ConvertAll(Tenants(count, _ => false), job => job with { Waits = "It waits." });
+        worker.Cluster.GetPages().Add(new JobsPage(worker.Cluster, () => jobs));
+
+        foreach (var service in new[] { worker, relay })
+        {
+            var whole = await ReadAsync(service, new(), one => RowsOf(one, "jobs").Count > 0);
+            var brief = await ReadAsync(service, new(IsBrief: true), one => RowsOf(one, "jobs").Count > 0);
+
+            Assert.Equal(("jobs", rows, count - rows, 50), ShapeOf(whole));
+            Assert.Equal(("statuses", 50, count - 50, 11), ShapeOf(brief));
+            Assert.Equal(count, (int)RowsOf(whole, "statuses")[0]!["count"]!);
+            Assert.Equal(50, await ListedTroublesAsync(service, isBrief: false));
+            Assert.Equal(11, await ListedTroublesAsync(service, isBrief: true));
+        }
+
+        static (string FirstTable, int Rows, int Omitted, int Troubles) ShapeOf(JsonObject page) =>
+            (
+                $"{page["tables"]![0]!["name"]}",
+                RowsOf(page, "jobs").Count,
+                (int)TableOf(page, "jobs")!["omitted"]!,
+                page["troubles"]!.AsArray().Count
+            );
+
+        static async Task<int> ListedTroublesAsync(JobService service, bool isBrief)
+        {
+            var list = await service.Cluster.GetPages().ListAsync(isBrief, Deadline.Token);
+            return list[0].GetProperty("troubles").GetArrayLength();
+        }
+    }
+
+    [Fact]
+    public async Task A_page_that_is_too_long_for_a_reply_is_relayed_with_fewer_rows()
+    {
+        await using var worker = await JobService.StartAsync(_ => { });
+        await using var relay = await JobService.StartAsync(_ => { }, seed: worker);
+        var padding = new string('x', 3_000);
+        var jobs = Array.ConvertAll(Tenants(1_000, _ => true), job => job with { Name = job.Name + padding });
+        worker.Cluster.GetPages().Add(new JobsPage(worker.Cluster, () => jobs));
+
+        var page = await ReadAsync(relay, new(), one => RowsOf(one, "jobs").Count > 0);
+
+        Assert.Equal((500, 500), (RowsOf(page, "jobs").Count, (int)TableOf(page, "jobs")!["omitted"]!));
     }
 
     [Fact]
@@ -140,7 +202,7 @@ public sealed class ManyJobsTests
             "Full. There are 20 more troubles. See the dashboard or swim jobs.",
             health.Description
         );
-        Assert.Equal(30, health.Data.Count);
+        Assert.Equal(10_000, health.Data.Count);
         await Task.WhenAll(jobs[..30].Select(job => RecordAsync(service, job.Name, error: null)));
         Assert.Equal("10000 jobs", check.Check(jobs, [], HealthStatus.Degraded).Description);
     }
@@ -193,7 +255,7 @@ public sealed class ManyJobsTests
 
     private static async Task<JsonObject> ReadAsync(
         JobService service,
-        string? lookUp,
+        PageQuery query,
         Func<JsonObject, bool> isComplete
     )
     {
@@ -202,7 +264,7 @@ public sealed class ManyJobsTests
             var watch = Stopwatch.StartNew();
             var page = await service
                 .Cluster.GetPages()
-                .ReadAsync(JobsPage.PageName, lookUp, mayControl: false, stop);
+                .ReadAsync(JobsPage.PageName, query, mayControl: false, stop);
 
             if (isComplete(page))
             {

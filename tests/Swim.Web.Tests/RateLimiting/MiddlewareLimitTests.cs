@@ -116,7 +116,7 @@ public sealed class MiddlewareLimitTests
         var meters = sites.All.ConvertAll(site => site.Measure("swim.ratelimit."));
         await sites.GrantedAsync("/ada", 8);
         using var refused = await sites.GetAsync("/ada");
-        var page = await sites.All[0].Cluster.GetPages().ReadAsync("limits", null, false, Deadline.Token);
+        var page = await sites.All[0].Cluster.GetPages().ReadAsync("limits", new(), false, Deadline.Token);
         var row = page["tables"]![0]!["rows"]![0]!;
 
         Assert.Equal(["7"], refused.Headers.NonValidated["Retry-After"]);

@@ -31,7 +31,6 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
         return Task.FromResult(Check(jobs, waits, context.Registration.FailureStatus));
     }
 
-    /// <summary>Of many jobs, the data has only the first ones with a trouble.</summary>
     public HealthCheckResult Check(CheckedJob[] jobs, IEnumerable<string> waits, HealthStatus failureStatus)
     {
         var data = new Dictionary<string, object>();
@@ -42,18 +41,10 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
         foreach (var job in jobs)
         {
             var runs = decisive.In(snapshot!, job.KeyName);
-            var before = troubles.Count;
             troubles.AddRange(TroublesOf(job, runs));
-
-            if (
-                jobs.Length <= JobListing.MaxComplete
-                || (troubles.Count > before && data.Count < JobListing.MaxComplete)
-            )
-            {
-                data[job.Name] = runs is [.., var last]
-                    ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}"
-                    : "no run yet";
-            }
+            data[job.Name] = runs is [.., var last]
+                ? $"{last.Outcome} at {NameOf(last)}, since {last.StartedAt:u}"
+                : "no run yet";
         }
 
         if (snapshot is not null)

@@ -2,15 +2,14 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Judges all jobs, and chooses what the jobs page shows of them: all of a few, and of many their counts and the first ones.</summary>
+/// <summary>Judges all jobs, and chooses what the jobs page shows of them. Of many jobs, a brief page has their counts and the first ones.</summary>
 internal static class JobListing
 {
-    /// <summary>Up to this many jobs are all listed.</summary>
-    public const int MaxComplete = 300;
-
     /// <summary>Of many troubles or names, so many are spelled out, which fit on a screen beside the rest.</summary>
     public const int MaxNamed = 10;
 
+    // A brief page lists up to this many jobs completely, and otherwise a few.
+    private const int MaxComplete = 300;
     private const int RowsOfMany = 50;
 
     // A reader can count fewer jobs at a glance.
@@ -47,11 +46,11 @@ internal static class JobListing
         return new PageContent("Jobs", TablesOf(chosen, request))
         {
             Summary =
-                chosen.Count > MaxComplete
+                RowsFor(chosen.Count, request) < chosen.Count
                     ? $"There are {chosen.Count} jobs. To find one that is not listed, type a part of its name."
                     : null,
             LookUpLabel = "Part of a name",
-            Troubles = [.. GapOf(unread), .. TroublesOf(all)],
+            Troubles = [.. GapOf(unread), .. TroublesOf(all, request)],
         };
     }
 
@@ -105,25 +104,36 @@ internal static class JobListing
             runs,
         ];
 
-        return chosen.Count > MaxComplete ? [.. counts, .. lists] : [.. lists, .. counts];
+        return IsShortened(chosen.Count, request) ? [.. counts, .. lists] : [.. lists, .. counts];
 
         // The name tenant-1 is a part of thousands of others, and no longer text could find it.
         List<JudgedJob> Listed(List<JudgedJob> all) =>
-            all.Count <= MaxComplete
+            all.Count <= RowsFor(all.Count, request)
                 ? all
                 :
                 [
                     .. all.OrderBy(one =>
                             !one.Job.Name.Equals(request.LookUp, StringComparison.OrdinalIgnoreCase)
                         )
-                        .Take(RowsOfMany),
+                        .Take(RowsFor(all.Count, request)),
                 ];
     }
 
-    private static List<PageTrouble> TroublesOf(List<JudgedJob> all)
+    private static bool IsShortened(int jobs, PageRequest request) => request.IsBrief && jobs > MaxComplete;
+
+    private static int RowsFor(int jobs, PageRequest request) =>
+        IsShortened(jobs, request) ? RowsOfMany : PageDocument.MaxRows;
+
+    private static List<PageTrouble> TroublesOf(List<JudgedJob> all, PageRequest request)
     {
         var troubled = all.FindAll(one => one.Trouble is not null);
-        var named = troubled.Count < PageDocument.MaxTroubles ? troubled.Count : MaxNamed;
+        var named = troubled.Count switch
+        {
+            >= PageDocument.MaxTroubles when request.IsBrief => MaxNamed,
+            // The last place is for the count of the others.
+            > PageDocument.MaxTroubles => PageDocument.MaxTroubles - 1,
+            var count => count,
+        };
         var troubles = troubled[..named].ConvertAll(one => new PageTrouble(one.Tone, one.Trouble!));
 
         if (troubled[named..] is [var worst, ..] rest)

@@ -92,11 +92,16 @@ module PageCommands =
         else
             ExitCode.success
 
+    /// Text is for people, so a page may shorten its lists. The JSON has them whole.
+    let private briefParameter (isJson: bool) : string = if isJson then "brief=false" else "brief=true"
+
     let private showAsync (agent: string option) (query: PageQuery) (stop: CancellationToken) : Task<int> =
         task {
             use client = AgentClient.Parse agent
             let lookUp = Uri.EscapeDataString(defaultArg query.LookUp "")
-            let path = $"pages/{Uri.EscapeDataString query.Name}?find={lookUp}"
+
+            let path =
+                $"pages/{Uri.EscapeDataString query.Name}?{briefParameter query.IsJson}&find={lookUp}"
 
             let! page =
                 if query.Reveals then
@@ -138,7 +143,7 @@ module PageCommands =
     let private listAsync (agent: string option) (isJson: bool) (stop: CancellationToken) : Task<int> =
         task {
             use client = AgentClient.Parse agent
-            let! list = client.GetAsync("pages", stop)
+            let! list = client.GetAsync($"pages?{briefParameter isJson}", stop)
 
             match PageField.itemsOf list with
             | _ when isJson -> Console.Out.WriteLine(list.GetRawText())
