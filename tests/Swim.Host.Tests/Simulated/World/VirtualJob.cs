@@ -27,6 +27,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     public double RunSeconds { get; set; } = 1e6;
     public double CancelSeconds { get; set; }
 
+    /// <inheritdoc cref="JobSetup.FinishTime"/>
+    public TimeSpan? FinishTime { get; set; } = Timeout.InfiniteTimeSpan;
+
     /// <summary>What a run throws when it is cancelled.</summary>
     public Exception CancelFault { get; set; } = new OperationCanceledException();
 
@@ -92,7 +95,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
             var setup = new JobSetup(job.Identity, RunAsync, options, clock, job.Log)
             {
-                FinishTime = Timeout.InfiniteTimeSpan,
+                FinishTime = job.FinishTime,
                 File = this,
                 Threads = null,
             };
