@@ -42,6 +42,20 @@ public sealed class InternalsTests
         Assert.Equal(Production, shown.Order(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [InlineData("Swim.CSharp/VersionCheck.cs")]
+    [InlineData("Swim.Core/buildTransitive/Swim.Core.targets")]
+    public void The_check_of_versions_knows_exactly_the_libraries_that_share_internals(string file)
+    {
+        var sharing = Production.SelectMany(pair => pair.Split(" -> ")).Except(["swim", "Swim.Simulation"]);
+        var known = Regex
+            .Matches(RepositoryFiles.Read(file), @"(?<=["";])Swim\.[A-Za-z.]+(?=["";])")
+            .Select(match => match.Value)
+            .Except(["Swim.OutdatedPackages"]);
+
+        Assert.Equal(sharing.Order(StringComparer.Ordinal), known.Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Internals_are_shown_only_to_assemblies_of_the_repository()
     {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -136,7 +137,20 @@ public static class SwimServiceCollectionExtensions
         SwimService Hosted(IServiceProvider provider)
         {
             Service(provider).HostStart.MarkCaller();
+            LogOutdatedPackages(provider);
             return Service(provider);
+        }
+    }
+
+    /// <summary>Logs what <c>VersionCheck.cs</c> has found. It uses no queue, because the next hosted service may end the process.</summary>
+    private static void LogOutdatedPackages(IServiceProvider services)
+    {
+        if (
+            AppContext.GetData("Swim.OutdatedPackages") is string[] problems
+            && services.GetService<ILoggerFactory>()?.CreateLogger<SwimNode>() is { } logger
+        )
+        {
+            Array.ForEach(problems, problem => Log.OutdatedPackage(logger, problem));
         }
     }
 }
