@@ -178,6 +178,9 @@ internal sealed class GuardedApplication : IAsyncDisposable
     {
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _server.Equals(shown);
 
+        // The servers of one process share their sessions, and a resumed session has its certificate from the start.
+        handler.SslOptions.AllowTlsResume = CertificateMode != ClientCertificateMode.DelayCertificate;
+
         if (certificate is not null)
         {
             handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
