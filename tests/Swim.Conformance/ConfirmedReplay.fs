@@ -1,4 +1,4 @@
-/// Takes a step of the observer of `tla/SwimSuspicion.tla` in the core, and says where the two differ (R14.2 to R14.4).
+/// Takes a step of the observer of `tla/membership/SwimSuspicion.tla` in the core, and says where the two differ (R14.2 to R14.4).
 [<RequireQualifiedAccess>]
 module Swim.Conformance.ConfirmedReplay
 

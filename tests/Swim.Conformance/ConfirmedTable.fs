@@ -1,9 +1,9 @@
-/// Reads the steps that the model checker wrote with `tla/SwimEmitSuspicion.tla`.
+/// Reads the steps that the model checker wrote with `tla/membership/SwimEmitSuspicion.tla`.
 module Swim.Conformance.ConfirmedTable
 
 open System.Text.Json
 
-/// What the observer of `tla/SwimSuspicion.tla` knows of the suspect, and of itself, under the same names.
+/// What the observer of `tla/membership/SwimSuspicion.tla` knows of the suspect, and of itself, under the same names.
 type Observer =
     {
         /// "alive", "suspect" or "down".

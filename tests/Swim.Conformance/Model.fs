@@ -1,6 +1,6 @@
 namespace Swim.Conformance
 
-/// An identity as `tla/Swim.tla` has it. It serves as the core's identity too.
+/// An identity as `tla/membership/Swim.tla` has it. It serves as the core's identity too.
 [<Struct>]
 type ModelId =
     {

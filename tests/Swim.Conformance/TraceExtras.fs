@@ -3,7 +3,7 @@ namespace Swim.Conformance
 open Swim
 open Swim.Core
 
-/// The sizes that `tla/TraceMapping.tla` takes from the configuration of a default member.
+/// The sizes that `tla/membership/TraceMapping.tla` takes from the configuration of a default member.
 type TraceSettings =
     {
         Fanout: int
@@ -33,7 +33,7 @@ type ExtraState =
     }
 
 /// Reads from the core what only the traces of default members have. Nothing here judges a step, because that is the job
-/// of `tla/TraceMapping.tla`.
+/// of `tla/membership/TraceMapping.tla`.
 [<RequireQualifiedAccess>]
 module TraceExtras =
 
@@ -110,7 +110,7 @@ module TraceExtras =
         | MessageKind.ItemRequest -> "items"
         | other -> other.ToString().ToLowerInvariant()
 
-    /// The events about records and incarnations that are not among the notes of `tla/Swim.tla`.
+    /// The events about records and incarnations that are not among the notes of `tla/membership/Swim.tla`.
     let changesOf (name: 'Id -> ModelId) (effects: Effect<'Id> seq) : (string * ModelId * int) list =
         let changeOf (event: SwimEvent<'Id>) : (string * MemberRecord<'Id>) option =
             match event.Kind with

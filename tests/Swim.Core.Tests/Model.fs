@@ -111,9 +111,8 @@ let named (name: string) =
     | Some found -> found
     | None -> failwith $"tla/models has no model {name}"
 
-/// The modules, each with its text.
-let modules =
-    Map [ for file in files "tla" "*.tla" -> file.Replace(".tla", ""), read $"tla/{file}" ]
+/// The modules, each with its text, but for the one that tests the engines.
+let modules = sources "tla" ".tla" |> Map |> Map.remove "Capture"
 
 /// The operators that the module itself defines.
 let operators (name: string) =

@@ -149,7 +149,7 @@ module private Inputs =
         | LeaseEvent.Hurried
         | LeaseEvent.Answered _ -> "Nudge", Number 0L
 
-/// Writes the steps of one lease at one member as a trace for tla/LeaseTrace.tla. Its times are exact, so no step is judged by a rounded one.
+/// Writes the steps of one lease at one member as a trace for tla/leases/LeaseTrace.tla. Its times are exact, so no step is judged by a rounded one.
 [<Sealed>]
 type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Action<string>) =
 

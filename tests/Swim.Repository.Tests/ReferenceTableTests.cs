@@ -80,7 +80,7 @@ public sealed class ReferenceTableTests
     [Fact]
     public void The_page_on_the_model_has_every_module() =>
         AssertSame(
-            from file in Directory.GetFiles(RepositoryFiles.PathOf("tla"), "*.tla")
+            from file in RepositoryFiles.Files("tla", ".tla")
             select Path.GetFileNameWithoutExtension(file),
             Rows("tla/README.md", "module").SelectMany(row => Find(@"`(\w+)`", row["module"]))
         );

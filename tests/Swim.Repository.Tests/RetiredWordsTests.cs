@@ -42,7 +42,7 @@ public sealed class RetiredWordsTests
         [
             "README.md",
             "Swim.Core/src/Rules/Protocol.fs",
-            "tla/Swim.tla",
+            "tla/membership/Swim.tla",
             "tla/check",
             ".ci/run",
         ];

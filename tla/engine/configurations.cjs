@@ -6,6 +6,7 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { CannotRun } = require("./cannot-run.cjs");
+const { moduleFiles } = require("./modules.cjs");
 
 const HOME = path.join(path.dirname(__dirname), "models");
 const KINDS = ["safety", "liveness", "must-fail", "twins", "walks", "engines", "transitions", "traces"];
@@ -93,4 +94,22 @@ function writeConfigurations(folder) {
   return readModels().map((model) => writeConfiguration(path.join(folder, model.kind), model));
 }
 
-module.exports = { readCheckedModels, readModels, writeConfiguration, writeConfigurations };
+/// The configurations that are kept beside their modules, so that TLC runs them without this tool: the text of each, by its path.
+function keptConfigurations() {
+  const modules = moduleFiles();
+  const kept = readModels().filter((model) => model.file);
+  const pathOf = (model) => path.join(path.dirname(modules.get(model.module)), model.file);
+  return new Map(kept.map((model) => [pathOf(model), headOf(model) + configurationText(model)]));
+}
+
+function headOf(model) {
+  const option = model.file === `${model.module}.cfg` ? "" : `-config ${model.file} `;
+  const result = model.expect === "pass" ? `finds no error in ${model.states} distinct states` : `reports that ${model.property} is violated`;
+  return [
+    `\\* The model ${model.model} of tla/models. After a change there, run: tla/check --update-configurations`,
+    `\\* java -jar tla2tools.jar ${option}${model.module}.tla ${result}.`,
+    "",
+  ].join("\n");
+}
+
+module.exports = { keptConfigurations, readCheckedModels, readModels, writeConfiguration, writeConfigurations };

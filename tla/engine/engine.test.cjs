@@ -4,10 +4,12 @@
 
 const assert = require("node:assert");
 const { spawnSync } = require("node:child_process");
+const fs = require("node:fs");
 const path = require("node:path");
 const { test } = require("node:test");
 const { CannotRun } = require("./cannot-run.cjs");
-const { readModels } = require("./configurations.cjs");
+const { keptConfigurations, readModels } = require("./configurations.cjs");
+const { moduleFiles } = require("./modules.cjs");
 const { readOutput } = require("./tlc-output.cjs");
 const { globalsOf, uniqueNames } = require("./unique-names.cjs");
 
@@ -113,4 +115,28 @@ test("a model without a rule has the constants of its twin but for that rule", (
   const { Fix: all, ...others } = model("MCTwinR12_1");
   assert.deepStrictEqual(rest, others);
   assert.deepStrictEqual(all.filter((each) => !Fix.includes(each)), ["R12.1"]);
+});
+
+test("the configurations beside the modules are those of their models; tla/check --update-configurations mends them", () => {
+  const folders = new Set([...moduleFiles().values()].map((file) => path.dirname(file)));
+  const files = [...folders].flatMap((folder) => fs.readdirSync(folder).map((name) => path.join(folder, name)));
+  const textOf = (file) => fs.readFileSync(file, "utf8").replaceAll("\r", "");
+  const found = new Map(files.filter((file) => file.endsWith(".cfg")).map((file) => [file, textOf(file)]));
+  assert.deepStrictEqual(found, keptConfigurations());
+});
+
+test("each module that can be explored completely has a configuration, and what it extends is in its folder", () => {
+  const files = moduleFiles();
+  const explored = readModels().filter((model) => model.expect === "pass" && !model.walks && model.kind !== "engines");
+  const requireBeside = (module) => {
+    const extended = /^EXTENDS (.*)$/m.exec(fs.readFileSync(files.get(module), "utf8"))[1].trim().split(", ");
+    for (const name of extended.filter((each) => files.has(each))) {
+      assert.strictEqual(path.dirname(files.get(name)), path.dirname(files.get(module)), `${module} extends ${name}`);
+      requireBeside(name);
+    }
+  };
+  for (const module of new Set(explored.map((model) => model.module))) {
+    assert.ok(fs.existsSync(files.get(module).replace(/tla$/, "cfg")), `${module} has no configuration`);
+    requireBeside(module);
+  }
 });

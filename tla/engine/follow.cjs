@@ -26,7 +26,7 @@ const { Refused } = require("./trace-lines.cjs");
  * @returns {Promise<Answer[]>}
  */
 function answersOf(model, datas, { engine, jar }, name) {
-  return withModules(model, async (/** @type {string} */ folder) => {
+  return withModules(async (/** @type {string} */ folder) => {
     const cfgs = datas.map(({ constants, written }, index) => {
       const sized = { ...model, constants: { ...model.constants, ...constants } };
       return writeConfiguration(path.join(folder, `trace${index}`), sized, written);

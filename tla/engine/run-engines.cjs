@@ -8,6 +8,7 @@ const os = require("node:os");
 const path = require("node:path");
 const { CannotRun } = require("./cannot-run.cjs");
 const { writeConfiguration } = require("./configurations.cjs");
+const { moduleFiles } = require("./modules.cjs");
 const { readOutput, statesIn } = require("./tlc-output.cjs");
 
 const HOME = path.dirname(__dirname);
@@ -32,17 +33,11 @@ function run(program, args, cwd, name, watch) {
   });
 }
 
-const folderOf = (model) => path.join(HOME, path.dirname(model.module));
-const moduleOf = (model) => path.basename(model.module);
-
-/// A folder with the modules beside that of the model, for as long as `action` runs.
-async function withModules(model, action) {
-  const from = folderOf(model);
+/// A folder with copies of all modules, for as long as `action` runs.
+async function withModules(action) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "swim-tla-"));
   try {
-    for (const file of fs.readdirSync(from).filter((each) => each.endsWith(".tla"))) {
-      fs.copyFileSync(path.join(from, file), path.join(folder, file));
-    }
+    for (const file of moduleFiles().values()) fs.copyFileSync(file, path.join(folder, path.basename(file)));
     return await action(folder);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
@@ -58,7 +53,7 @@ function walkOptions({ walks }) {
 /// Has TLC check the model, whose modules and configuration are in `folder`.
 async function runTlc(jar, folder, model, cfg, name) {
   const args = ["-XX:+UseParallelGC", "-cp", jar, "tlc2.TLC", "-workers", "1", "-metadir", path.join(folder, "states"),
-    ...walkOptions(model), "-config", cfg, moduleOf(model)]; // prettier-ignore
+    ...walkOptions(model), "-config", cfg, model.module]; // prettier-ignore
   const progress = (text) => `, ${statesIn(text)?.toLocaleString("en") ?? "-"} states`;
   const ran = await run("java", args, folder, name, progress);
   return { ...readOutput(ran, model), seconds: ran.seconds, output: ran.output };
@@ -68,7 +63,7 @@ async function runTlc(jar, folder, model, cfg, name) {
 async function runTlaChecker(folder, model, cfgs, name) {
   const worker = path.join(__dirname, "tla-checker.mjs");
   const written = model.asWritten ? ["--as-written"] : [];
-  const args = [worker, ...written, folder, moduleOf(model), ...cfgs];
+  const args = [worker, ...written, folder, model.module, ...cfgs];
   const ran = await run(process.execPath, args, HOME, name, () => "");
   let answers;
   try {

@@ -3,7 +3,7 @@ using Swim.LeaseModel;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R22.1 to R22.5: holds the step of a lease against <c>tla/LeaseMember.tla</c>, in both directions.</summary>
+/// <summary>R22.1 to R22.5: holds the step of a lease against <c>tla/leases/LeaseMember.tla</c>, in both directions.</summary>
 public sealed class LeaseModelTests
 {
     [Fact]
