@@ -7,6 +7,11 @@ namespace Swim;
 /// else. If decoding throws, the packet is rejected as <see cref="SwimError.Decode"/>. The packet's framing
 /// (magic number, version, checksum, counts and lengths) is the same for every codec. Corresponds to foca's
 /// <c>Codec</c>.
+/// <para>
+/// <see cref="SwimIdentityCodec{TIdentity}"/> is a ready codec for an identity of your own. If you write a whole
+/// codec, it must keep every field of <see cref="PacketHeader{TIdentity}"/> and
+/// <see cref="MemberRecord{TIdentity}"/> with its full range, which <see cref="SwimCodecCheck"/> tests.
+/// </para>
 /// </remarks>
 /// <typeparam name="TIdentity">The type of the members' identities.</typeparam>
 public interface ICodec<TIdentity>

@@ -55,6 +55,43 @@ module Rules =
             AcceptsBroadcasts = (fun _ -> true)
         }
 
+    // These are the sizes of the default codec for IPv4 addresses, with the frame of the packet.
+    let private numberedSizes =
+        let identity = 15
+
+        { new ISizes<int * int> with
+            member _.HeaderSize header =
+                let named = if header.NamesMember then identity else 0
+                let probeNumber = if header.HasProbeNumber then 4 else 0
+                10 + 2 * identity + named + probeNumber
+
+            member _.MemberSize record = 3 + identity + (if isNull record.Accuser then 0 else identity)
+        }
+
+    let private numberedIdentities =
+        let above (address: int, generation: int) =
+            if generation = System.Int32.MaxValue then
+                ValueNone
+            else
+                ValueSome(address, generation + 1)
+
+        { new IIdentityOperations<int * int> with
+            member _.SameIdentity(left, right) = fst left = fst right && snd left = snd right
+            member _.SameAddress(left, right) = fst left = fst right
+            member _.AddressHash identity = fst identity
+
+            member _.Fingerprint identity =
+                (uint64 (uint32 (fst identity)) <<< 32) ||| uint64 (uint32 (snd identity))
+
+            member _.Renew identity = above identity
+            member _.RenewAbove(_, rival) = above rival
+            member _.WinsAddressConflict(identity, other) = snd identity > snd other
+        }
+
+    /// Creates ready parameters for tests and experiments, in which an identity is a pair of numbers: an
+    /// address and a generation. The higher generation wins, and an identity renews itself by adding one.
+    let numbered (config: SwimConfig) : Rules<int * int> = create config numberedIdentities numberedSizes
+
     // R10.2
     /// Returns a copy of the rules with another configuration, or the error `InvalidConfig` if a running
     /// member cannot switch to it.
