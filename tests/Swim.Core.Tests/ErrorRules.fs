@@ -6,9 +6,10 @@ open Expecto
 open Swim
 open Swim.Core
 
-let private refusal name (core: CheckedMember) event error =
+let private refusal name (create: unit -> CheckedMember) event error =
     testCase name
     <| fun () ->
+        let core = create ()
         let before = Digest.ofState core.State
         Expect.equal (core.Step event) [ Report error ] "reported, and nothing else"
         Expect.equal (Digest.ofState core.State) before "the state is as it was"
@@ -20,7 +21,9 @@ let private departed () =
 
 let private broadcastOf length = BroadcastAccepted(TopicKey("t", 1), Given.payload length)
 
-let private smallPackets = Given.coreWith { Given.simple with MaxPacketSize = 128 } Given.me
+let private knowingOne () = Given.knowingAlive [ 2 ]
+
+let private smallPackets () = Given.coreWith { Given.simple with MaxPacketSize = 128 } Given.me
 
 /// A core whose headers exceed the packet.
 let private hugeHeaders () =
@@ -47,33 +50,33 @@ let tests =
 
             refusal
                 "R11 MalformedPacket: a broadcast without content"
-                (Given.knowingAlive [ 2 ])
+                knowingOne
                 (broadcastOf 0)
                 SwimError.MalformedPacket
 
             refusal
                 "R11 SameIdentity: changing to the same identity"
-                (Given.knowingAlive [ 2 ])
+                knowingOne
                 (ChangeIdentity Given.me)
                 SwimError.SameIdentity
 
             refusal
                 "R11 NotConnected: announcing after leaving"
-                (departed ())
+                departed
                 (AnnounceTo(Given.peer 2))
                 SwimError.NotConnected
 
-            refusal "R11 NotConnected: gossiping after leaving" (departed ()) GossipNow SwimError.NotConnected
+            refusal "R11 NotConnected: gossiping after leaving" departed GossipNow SwimError.NotConnected
 
             refusal
                 "R11 NotConnected: broadcasting after leaving"
-                (departed ())
+                departed
                 BroadcastNow
                 SwimError.NotConnected
 
             refusal
                 "R11 Encode: a header that exceeds the packet"
-                (hugeHeaders ())
+                hugeHeaders
                 (AnnounceTo(Given.peer 9))
                 SwimError.Encode
 
