@@ -149,7 +149,7 @@ items:
         href: docs/help/exit-codes.md
   - name: Embed it
     items:
-      - name: Your own transport
+      - name: Your own transport, identity and broadcasts
         href: docs/embedding.md
       - name: .NET and Rust in one cluster
         href: docs/interop.md

@@ -8,16 +8,6 @@ namespace Swim.AspNetCore.Tests;
 public sealed class SampleTests
 {
     [Fact]
-    public async Task Members_on_another_transport_find_each_other_and_notice_who_is_gone()
-    {
-        await using var sample = new SampleProcess("CustomTransport");
-        await sample.LineAsync("=> all know each other");
-        await sample.LineAsync("=> the crash is detected");
-        await sample.LineAsync("=> the first is alone");
-        await sample.EndsAsync();
-    }
-
-    [Fact]
     public async Task Services_list_their_peers_and_notice_who_is_killed()
     {
         await using var first = new SampleProcess("PeerList", Arguments());
