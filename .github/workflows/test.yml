@@ -82,4 +82,12 @@ jobs:
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 21
+      - name: Get TLC, with which .ci/run checks the quick models and the traces, or fail
+        run: tla/check --find-tlc
+      - name: Run TLC directly, as the README does
+        run: java -jar "$(tla/check --find-tlc)" tla/membership/SwimRefutable.tla
       - run: .ci/run ${{ inputs.full && '--full' || '' }}

@@ -78,6 +78,13 @@ public sealed class ReferenceTableTests
     }
 
     [Fact]
+    public void The_page_on_correctness_has_every_invariant() =>
+        AssertSame(
+            Core.Checks.invariants<int>().Select(invariant => invariant.Name),
+            Rows("docs/correctness.md", "invariants").SelectMany(row => Find(@"`(\w+)`", row["invariants"]))
+        );
+
+    [Fact]
     public void The_page_on_the_model_has_every_module() =>
         AssertSame(
             from file in RepositoryFiles.Files("tla", ".tla")

@@ -6,7 +6,7 @@ namespace Swim.TestKit;
 
 /// <summary>
 /// Plays runs that a random seed determines. SWIM_SEED=n plays that one, SWIM_SEEDS=n those up to n, and SWIM_FUZZ_SECONDS=n further ones
-/// until the test has taken that long.
+/// until the test has taken that long. SWIM_SEED_OFFSET=n adds n to each of these seeds, except that of SWIM_SEED.
 /// </summary>
 public static class RandomRuns
 {
@@ -48,11 +48,12 @@ public static class RandomRuns
         var elapsed = Stopwatch.StartNew();
         var seconds = Variable("SWIM_FUZZ_SECONDS") ?? 0;
         var end = Variable("SWIM_SEEDS") ?? last;
+        var offset = Variable("SWIM_SEED_OFFSET") ?? 0;
         var randomSeed = first;
 
         while (randomSeed <= end || elapsed.Elapsed.TotalSeconds < seconds)
         {
-            yield return randomSeed++;
+            yield return offset + randomSeed++;
         }
 
         if (seconds > 0)
