@@ -67,7 +67,7 @@ public sealed partial class DocumentationTests
     [Fact]
     public void The_readme_and_getting_started_have_the_same_program() =>
         Assert.Equal(
-            Assert.Single(Fence().Matches(RepositoryFiles.Read("README.md"))).Value,
+            Assert.Single(Fence().Matches(ServiceOfReadme())).Value,
             Fence().Match(RepositoryFiles.Read("docs", "getting-started.md")).Value
         );
 
@@ -75,13 +75,22 @@ public sealed partial class DocumentationTests
     [Fact]
     public void The_readme_and_getting_started_have_the_same_commands()
     {
-        var service = RepositoryFiles.Read("README.md").Split("## A service")[1];
-        var blocks = Regex.Matches(service, "```(sh|console)\n.*?```", RegexOptions.Singleline);
+        var blocks = Regex.Matches(ServiceOfReadme(), "```(sh|console)\n.*?```", RegexOptions.Singleline);
         var guide = RepositoryFiles.Read("docs", "getting-started.md");
 
         Assert.NotEmpty(blocks);
         Assert.All(blocks, block => Assert.Contains(block.Value, guide, StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("Swim.Core/README.md")]
+    [InlineData("Swim.CSharp/README.md")]
+    [InlineData("Swim.Host/README.md")]
+    [InlineData("docs/embedding.md")]
+    public void The_readme_links_to_the_library_before_its_first_section(string page) =>
+        Assert.Contains($"]({page})", RepositoryFiles.Read("README.md").Split("\n## ")[0]);
+
+    private static string ServiceOfReadme() => RepositoryFiles.Read("README.md").Split("## A service")[1];
 
     private static IEnumerable<string> BrokenLinks(string page)
     {
