@@ -20,10 +20,20 @@ public sealed class BehaviourTests
     [Fact, Trait("Tier", "Long")]
     public Task Jobs_that_worked_before_they_had_leases_work_today() => PlayAsync("jobs");
 
-    private static async Task PlayAsync(string table)
+    [Fact, Trait("Tier", "Long")]
+    public Task Web_applications_refuse_and_serve_today_as_they_did_with_a_release() =>
+        PlayAsync(
+            "web",
+            [
+                .. Release.From(Release.V698).Select(release => release.WithOwnLibraries),
+                Release.Of(Release.V698).WithLibrariesOfToday,
+            ]
+        );
+
+    private static async Task PlayAsync(string table, IReadOnlyList<ReleasedProgram>? programs = null)
     {
         var wrong = await Task.WhenAll(
-            ReleasedProgram.All.Select(program => WrongOutcomesAsync(program, table))
+            (programs ?? ReleasedProgram.All).Select(program => WrongOutcomesAsync(program, table))
         );
         Offenders.AssertNone(wrong.SelectMany(lines => lines));
     }
