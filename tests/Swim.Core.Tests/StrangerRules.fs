@@ -46,6 +46,19 @@ let private tableTests =
 
             Expect.equal (known core) [ 2; 3; 40 ] "only the last stranger"
 
+        testCase "R18.4 a step may displace a stranger and then free the place by a renewal"
+        <| fun () ->
+            let config = { Given.notifying with MaxMembers = 2 }
+            let core = Given.heardBy Given.renewableMe config [ Given.alive 2; Given.alive 3 ]
+            let next = Given.newer Given.renewableMe
+            let rumor = [ MemberRecord.suspect next 0us ]
+
+            core.Step(Given.fromTo Given.renewableMe rumor (Given.peer 2) Message.turnUndead)
+            |> ignore
+
+            Expect.equal core.State.Identity next "the renewed identity"
+            Expect.hasLength (known core) 1 "one stranger was displaced"
+
         testCase "R18.4 a table full of members that answered takes no other"
         <| fun () ->
             let core = roomFor 2 [ Given.alive 2; Given.alive 3 ]

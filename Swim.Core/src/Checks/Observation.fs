@@ -37,6 +37,12 @@ module internal Observation =
     let same (seen: Observation<'Id>) (left: 'Id) (right: 'Id) =
         seen.Rules.Identities.SameIdentity(left, right)
 
+    /// R18.4: whether the table may have been full during the step. Taking a new identity removes the record of that
+    /// identity, so such a step can fill the table and still end with a free place.
+    let mayHaveBeenFull (seen: Observation<'Id>) : bool =
+        let freed = if same seen seen.Before.Identity seen.After.Identity then 0 else 1
+        seen.After.Members.Count + freed >= seen.Rules.Config.MaxMembers
+
     /// Whether Down is final in this cluster (R12.8), or can be refuted (R13).
     let downIsFinal (seen: Observation<'Id>) = seen.Rules.Config.DownIsFinal
 

@@ -24,7 +24,7 @@ module internal ReceiveChecks =
 
     /// R18.4: whether members may have been displaced by others in the middle of the step, or not have been taken.
     let private isFull (seen: Observation<'Id>) =
-        seen.After.Members.Count >= seen.Rules.Config.MaxMembers
+        Observation.mayHaveBeenFull seen
         || max seen.After.Introductions seen.After.Recommendations >= State.MaxIntroductions
 
     /// The packet that this step received. None while a reply was pending: then the core finishes that first. None if there

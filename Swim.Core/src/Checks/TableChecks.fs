@@ -61,7 +61,7 @@ module TableChecks =
             && (identities.SameAddress(record.Identity, seen.Before.Identity)
                 || identities.SameAddress(record.Identity, seen.After.Identity))
 
-        seen.After.Members.Count >= seen.Rules.Config.MaxMembers
+        Observation.mayHaveBeenFull seen
         || Observation.forAllRecords seen.Before.Members (fun before ->
             match MemberTable.tryFind identities before.Identity seen.After.Members with
             | ValueSome after when Observation.same seen before.Identity after.Identity ->
