@@ -58,7 +58,7 @@ public sealed class OwnCodecTests
     public void The_check_names_the_one_mistake_of_a_codec(string mistake, string expected) =>
         Assert.Contains(
             expected,
-            Assert.Single(SwimCodecCheck.FindFaults(new MistakenCodec(mistake), Named))
+            Assert.Single(SwimCodecCheck.FindFaults(new MistakenCodec(mistake), Named[..2]))
         );
 
     [Fact]
@@ -81,6 +81,15 @@ public sealed class OwnCodecTests
             "identities",
             () => SwimCodecCheck.FindFaults(Ready, Named[0], Named[0])
         );
+
+    [Fact]
+    public void A_function_that_closes_its_writer_harms_no_other_codec()
+    {
+        var closing = new SwimIdentityCodec<NamedIdentity>((writer, _) => writer.Dispose(), _ => Named[0]);
+
+        Assert.Contains("throws ObjectDisposedException", SwimCodecCheck.FindFaults(closing, Named)[0]);
+        Assert.Empty(SwimCodecCheck.FindFaults(Ready, Named));
+    }
 
     [Fact]
     public void The_ready_codec_has_fixed_bytes()

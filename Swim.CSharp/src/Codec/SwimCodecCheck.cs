@@ -20,7 +20,7 @@ public static class SwimCodecCheck
     /// <param name="identities">At least two different identities. Include your shortest and your longest.</param>
     /// <typeparam name="TIdentity">The type of the members' identities.</typeparam>
     /// <returns>The faults; empty if the codec has none.</returns>
-    /// <exception cref="ArgumentException">There are fewer than two different identities.</exception>
+    /// <exception cref="ArgumentException">There are fewer than two different identities, or one is null.</exception>
     public static IReadOnlyList<string> FindFaults<TIdentity>(
         ICodec<TIdentity> codec,
         params IEnumerable<TIdentity> identities
@@ -30,10 +30,10 @@ public static class SwimCodecCheck
         ArgumentNullException.ThrowIfNull(identities);
         TIdentity[] all = [.. identities.Distinct()];
 
-        if (all.Length < 2)
+        if (all.Length < 2 || all.Any(identity => identity is null))
         {
             throw new ArgumentException(
-                "Give at least two different identities, so that the check can tell the fields apart.",
+                "Give at least two different identities that are not null, so that the check can tell the fields apart.",
                 nameof(identities)
             );
         }
@@ -92,7 +92,7 @@ public static class SwimCodecCheck
         from incarnation in Incarnations
         from number in shape.HasProbeNumber ? ProbeNumbers : [0]
         from health in shape.HasHealth ? (byte[])[0, 1, 7] : [0]
-        let named = shape.NamesMember ? all[(first + 2) % all.Length] : default!
+        from named in shape.NamesMember ? all : [default!]
         select new PacketHeader<TIdentity>(
             shape.Source,
             incarnation,

@@ -7,8 +7,8 @@ namespace Swim;
 /// member records.
 /// </summary>
 /// <remarks>
-/// It corresponds to foca's bincode and postcard codecs. Each identity is preceded by its length in two bytes, so it should be short: a packet
-/// has up to three in its header, and one or two in each record. Any thread may use the codec.
+/// It corresponds to foca's bincode and postcard codecs. An identity should be short, because a packet of
+/// <see cref="SwimConfig.MaxPacketSize"/> bytes must have room for three in its header and two in a record, each with two bytes for its length. Any thread may use the codec.
 /// </remarks>
 /// <typeparam name="TIdentity">The type of the members' identities.</typeparam>
 public sealed class SwimIdentityCodec<TIdentity> : ICodec<TIdentity>
@@ -16,7 +16,7 @@ public sealed class SwimIdentityCodec<TIdentity> : ICodec<TIdentity>
     private readonly RecordLayout<TIdentity, IdentityBytes> _layout;
 
     /// <summary>Creates a codec from the two functions for an identity.</summary>
-    /// <param name="write">Writes an identity, in at most 16,000 bytes. Equal identities must give equal bytes at all members.</param>
+    /// <param name="write">Writes an identity, and leaves the writer open. Equal identities must give equal bytes at all members.</param>
     /// <param name="read">
     /// Reads what <paramref name="write"/> has written. It gets bytes from the network. The packet is refused if it throws, or if it returns an
     /// identity that would be written differently.
@@ -103,7 +103,12 @@ public sealed class SwimIdentityCodec<TIdentity> : ICodec<TIdentity>
         /// <summary>The bytes are valid until this thread writes the next identity.</summary>
         private ReadOnlySpan<byte> BytesOf(TIdentity identity)
         {
-            _writer ??= new BinaryWriter(new MemoryStream());
+            // The function of another codec may have closed the stream.
+            if (_writer is not { BaseStream.CanWrite: true })
+            {
+                _writer = new BinaryWriter(new MemoryStream());
+            }
+
             var stream = (MemoryStream)_writer.BaseStream;
             stream.SetLength(0);
             write(_writer, identity);
