@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -99,7 +100,11 @@ public static class SwimDatabaseWitnessExtensions
             if (!member.IsTestHost)
             {
                 var table = services.GetRequiredKeyedService<WitnessDatabase>(builder.Name);
-                page.Keeper = MemberWitness.Attach(member, table, MemberLogs.LoggerOf(services));
+                page.Keeper = MemberWitness.Attach(
+                    member,
+                    table,
+                    services.GetRequiredService<ILogger<SwimNode>>()
+                );
             }
         }
     }

@@ -128,13 +128,7 @@ public static class PartitioningBuilderExtensions
             );
         }
 
-        AddRunner(
-            builder,
-            job,
-            own,
-            provider => WorkOf<TJob>(provider, builder.Name, job.Name),
-            LoggerOf<TJob>
-        );
+        AddRunner<TJob>(builder, job, own, provider => WorkOf<TJob>(provider, builder.Name, job.Name));
         return builder;
     }
 
@@ -208,14 +202,11 @@ public static class PartitioningBuilderExtensions
         );
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);
-        AddRunner(
+        AddRunner<IClusterLeader>(
             builder,
             JobIdentity.OfLeader(name),
             own,
-            provider => Leader(provider).RunAsync,
-            provider =>
-                provider.GetService<ILoggerFactory>()?.CreateLogger(ClusterLeader.LogCategory)
-                ?? NullLogger.Instance
+            provider => Leader(provider).RunAsync
         );
         return builder;
 
@@ -256,12 +247,11 @@ public static class PartitioningBuilderExtensions
         static JobsHealthCheck CheckOf(IMemberContext member) => new(member, member.Clock);
     }
 
-    private static void AddRunner(
+    private static void AddRunner<TCategory>(
         ISwimBuilder builder,
         JobIdentity job,
         ClusterJobOptions options,
-        Func<IServiceProvider, Func<CancellationToken, Task>> work,
-        Func<IServiceProvider, ILogger> logger
+        Func<IServiceProvider, Func<CancellationToken, Task>> work
     )
     {
         RegisteredJobs.Of(builder).Add(job);
@@ -274,7 +264,7 @@ public static class PartitioningBuilderExtensions
                 work(provider),
                 member.IsTestHost ? options.ForTestHost() : options,
                 member.Clock,
-                logger(provider)
+                provider.GetService<ILogger<TCategory>>() ?? NullLogger<TCategory>.Instance
             )
             {
                 // A job that does not end is waited for as long as the host waits for its services.
@@ -284,10 +274,6 @@ public static class PartitioningBuilderExtensions
             JobRunner.Attach(member, setup);
         }
     }
-
-    /// <summary>A job logs under the name of its class, which is the application's.</summary>
-    private static ILogger LoggerOf<TJob>(IServiceProvider services) =>
-        services.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance;
 
     private static ClusterOwnership Ownership(IServiceProvider services, string name) =>
         services.GetRequiredKeyedService<ClusterOwnership>(name);
@@ -300,7 +286,7 @@ public static class PartitioningBuilderExtensions
     )
         where TJob : class, IClusterJob
     {
-        var logger = LoggerOf<TJob>(services);
+        var logger = services.GetService<ILogger<TJob>>() ?? NullLogger<TJob>.Instance;
         var member = services.GetMemberContext(cluster);
         return stop =>
             ApplicationCode.RunInScopeAsync(

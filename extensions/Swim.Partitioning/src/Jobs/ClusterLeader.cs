@@ -7,9 +7,6 @@ namespace Swim.Partitioning;
 /// <param name="member">The member.</param>
 internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) : IClusterLeader
 {
-    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
-    public const string LogCategory = "Swim.Partitioning.IClusterLeader";
-
     private readonly Lock _lock = new();
     private TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Term? _term;

@@ -8,9 +8,6 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The metrics and the log of the rate limiters. Neither names keys, which are often addresses or users.</summary>
 internal sealed partial class LimitTelemetry
 {
-    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
-    public const string LogCategory = "Swim.Web.SwimRateLimit";
-
     private const long LogPeriod = TimeSpan.TicksPerMinute;
 
     private readonly IExtensionEffects _effects;

@@ -39,7 +39,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
     private NamedLimits Attach(IServiceProvider services)
     {
         var member = services.GetMemberContext(Cluster);
-        var logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(LimitTelemetry.LogCategory);
+        var logger = services.GetRequiredService<ILogger<SwimRateLimit>>();
         var driver = RateLimitExtension.Attach(member, Options.Checked(), logger);
         driver.When(
             member.Started,
