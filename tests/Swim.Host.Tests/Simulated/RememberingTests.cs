@@ -56,6 +56,22 @@ public sealed class RememberingTests
         Assert.Equal((1, 1), (File(one).Members.Count, one.Logged(TestLog.MembersNotSaved)));
     }
 
+    [Fact]
+    public void The_hint_about_a_full_disk_ends_also_if_the_failed_change_was_undone()
+    {
+        var all = _cluster.Form(3, _options);
+        _cluster.Within(10, () => File(all[0]).Members.Count == 2);
+        all[0].IsDiskFull = true;
+        all[2].Stop();
+        _cluster.Within(30, () => all[0].Hint(SwimHintKind.NotSaved) is not null);
+        all[2].Start();
+        _cluster.Within(10, () => all[0].Member.Snapshot.Members.Count == 2);
+
+        all[0].IsDiskFull = false;
+
+        _cluster.Within(30, () => all[0].Hint(SwimHintKind.NotSaved) is null);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(30)]

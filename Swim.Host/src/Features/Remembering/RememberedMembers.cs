@@ -38,7 +38,10 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
             active.Count > 0 ? active : [.. before.Where(endPoint => !IsGone(NodeIdentity.Unknown(endPoint)))]
         );
 
-        if (!_isSaving && (file.Generation != saved?.Generation || !file.Members.SequenceEqual(before)))
+        var hasChanged = file.Generation != saved?.Generation || !file.Members.SequenceEqual(before);
+
+        // A failed write is repeated even if its change has been undone, because only a successful write ends the hint.
+        if (!_isSaving && (_hasFailed || hasChanged))
         {
             _isSaving = true;
             member.Begin(new SaveFile(path, file.Lines), (_, fault) => Saved(file, fault));
