@@ -77,6 +77,7 @@ public sealed class BacklogBudgetTests : HubFarm
     public async Task By_default_a_sender_waits_for_clients_only_while_they_keep_reading()
     {
         var server = await StartWithClockAsync();
+        await HoldAsync(server, "healthy");
         var first = await HoldAsync(server, "first");
         var second = await HoldAsync(server, "second");
         Assert.All(Send(server, "first", 25, Mebibyte), send => Assert.True(send.IsCompleted));
@@ -105,6 +106,7 @@ public sealed class BacklogBudgetTests : HubFarm
     public async Task By_default_stalled_clients_delay_no_send_and_make_room_for_one_that_reads()
     {
         var server = await StartWithClockAsync();
+        var healthy = await HoldAsync(server, "healthy");
         List<HeldConnection> stalled = [];
 
         for (var number = 0; number < 12; number++)
@@ -115,7 +117,6 @@ public sealed class BacklogBudgetTests : HubFarm
             _clock.Advance(TimeSpan.FromSeconds(1));
         }
 
-        var healthy = await HoldAsync(server, "healthy");
         Assert.All(Send(server, "healthy", 30, Mebibyte), send => Assert.True(send.IsCompleted));
 
         Assert.False(healthy.IsAborted);
@@ -124,9 +125,43 @@ public sealed class BacklogBudgetTests : HubFarm
     }
 
     [Fact]
+    public async Task By_default_a_sender_waits_for_slow_clients_as_long_as_that_delays_no_other()
+    {
+        var server = await StartWithClockAsync();
+        await server.Manager.OnDisconnectedAsync(await HoldAsync(server, "gone")).Within("the client leaves");
+        await HoldAsync(server, "first");
+        await HoldAsync(server, "second");
+        Assert.All(Send(server, "first", 25, Mebibyte), send => Assert.True(send.IsCompleted));
+        Send(server, "second", 1);
+
+        _clock.Advance(TimeSpan.FromSeconds(2));
+        var last = Send(server, "second", 25, Mebibyte)[^1];
+
+        Assert.False(last.IsCompleted);
+        await AdvanceUntilAsync(HoldAsync(server, "healthy"));
+        await AdvanceUntilAsync(last);
+    }
+
+    [Fact]
+    public async Task By_default_stalled_clients_do_not_delay_the_clients_of_another_instance()
+    {
+        var server = await StartAsync();
+        var other = await StartAsync(server);
+        await HoldAsync(server, "first");
+        await HoldAsync(server, "second");
+        var healthy = await HoldAsync(other, "second");
+        Assert.All(Send(server, "first", 25, Mebibyte), send => Assert.True(send.IsCompleted));
+
+        var reading = healthy.ReadAsync(20);
+
+        await Task.WhenAll([reading, .. Send(server, "second", 20, Mebibyte)]).Within("the sends");
+    }
+
+    [Fact]
     public async Task With_a_budget_that_the_application_has_set_a_sender_waits_for_stalled_clients_too()
     {
         var server = await StartWithClockAsync(options => options.MaxTotalBacklogBytes = Budget);
+        await HoldAsync(server, "healthy");
         await HoldAsync(server, "stalled");
         Assert.All(Send(server, "stalled", 4), send => Assert.True(send.IsCompleted));
 

@@ -24,9 +24,12 @@ internal sealed class SharedMessage : SerializedHubMessage
 
 /// <summary>
 /// Bounds the memory that the backlogs of all clients of this instance take together. Beyond half of the limit, a sender at this instance
-/// waits for the slow receivers of its message, as it does without a backplane. A wait for a client that has stalled would only delay the
-/// others, so its backlog does not count for that. Other senders cannot be slowed, so at the limit clients are disconnected. Any thread may
-/// use it.
+/// waits for the slow receivers of its message, as it does without a backplane. Other senders cannot be slowed, so at the limit clients
+/// are disconnected. Any thread may use it.
+/// <para>
+/// A wait for a client that has stalled delays all others, so its backlog does not count for the wait. But the buffers of a socket also make a
+/// client that reads slowly look stalled for seconds. So every backlog counts while there is no other client that the wait would delay.
+/// </para>
 /// </summary>
 internal sealed class ClientBacklogs(
     SwimSignalROptions options,
@@ -47,8 +50,12 @@ internal sealed class ClientBacklogs(
     private readonly TimeSpan _stallTime = options.StallTime;
     private TaskCompletionSource? _room;
     private long _bytes;
+    private int _clients;
 
-    // The sum of the backlogs that have not stalled. It counts a shared message once for each of them.
+    // Whether the latest message that has found the backlogs crowded also goes to another instance.
+    private bool _servesOtherInstances;
+
+    // The sum of the backlogs that are not ignored. It counts a shared message once for each of them.
     private long _movingBytes;
 
     public int MaxClientBytes { get; } = options.MaxClientBacklogBytes;
@@ -56,6 +63,10 @@ internal sealed class ClientBacklogs(
     public long Bytes => Volatile.Read(ref _bytes);
 
     private bool IsCrowded => Math.Min(Bytes, Volatile.Read(ref _movingBytes)) > _limit / 2;
+
+    public void Connected() => Interlocked.Increment(ref _clients);
+
+    public void Closed() => Interlocked.Decrement(ref _clients);
 
     /// <summary>A message has entered the backlog of a connection.</summary>
     public void Hold(LocalConnection connection, SharedMessage message)
@@ -68,7 +79,7 @@ internal sealed class ClientBacklogs(
                 _lagging.Add(connection, lag);
             }
 
-            Update(lag, lag.Bytes + FullCostOf(message), lag.IsStalled);
+            Update(lag, lag.Bytes + FullCostOf(message), lag.IsIgnored);
             _bytes += CostOfPlace(message);
             message.Holders++;
         }
@@ -83,7 +94,7 @@ internal sealed class ClientBacklogs(
             _bytes -= CostOfPlace(message);
             var lag = _lagging[connection];
             lag.MovedAt = clock.GetTimestamp();
-            Update(lag, lag.Bytes - FullCostOf(message), isStalled: false);
+            Update(lag, lag.Bytes - FullCostOf(message), isIgnored: false);
 
             if (wasLast)
             {
@@ -100,7 +111,7 @@ internal sealed class ClientBacklogs(
     }
 
     /// <summary>Completes when the sender of a message may send the next: when there is room, or no backlog has this one.</summary>
-    public Task WaitForRoomAsync(SharedMessage message)
+    public Task WaitForRoomAsync(SharedMessage message, bool goesToOtherInstances)
     {
         if (!IsCrowded)
         {
@@ -109,6 +120,8 @@ internal sealed class ClientBacklogs(
 
         lock (_lock)
         {
+            _servesOtherInstances = goesToOtherInstances;
+
             // While senders wait, the watch keeps the marks up to date.
             if (_room is null)
             {
@@ -146,11 +159,11 @@ internal sealed class ClientBacklogs(
 
         lock (_lock)
         {
-            MarkStalls();
+            var now = clock.GetTimestamp();
             lagging =
             [
                 .. from one in _lagging
-                orderby one.Value.IsStalled descending, one.Value.Bytes descending
+                orderby HasStalled(one.Value, now) descending, one.Value.Bytes descending
                 select one.Key,
             ];
         }
@@ -189,20 +202,23 @@ internal sealed class ClientBacklogs(
     private void MarkStalls()
     {
         var now = clock.GetTimestamp();
+        var delaysOthers = _servesOtherInstances || Volatile.Read(ref _clients) > _lagging.Count;
 
         foreach (var lag in _lagging.Values)
         {
-            Update(lag, lag.Bytes, isStalled: clock.GetElapsedTime(lag.MovedAt, now) >= _stallTime);
+            Update(lag, lag.Bytes, isIgnored: delaysOthers && HasStalled(lag, now));
         }
 
         EndWaitIfRoom();
     }
 
-    private void Update(Lag lag, long bytes, bool isStalled)
+    private bool HasStalled(Lag lag, long now) => clock.GetElapsedTime(lag.MovedAt, now) >= _stallTime;
+
+    private void Update(Lag lag, long bytes, bool isIgnored)
     {
-        _movingBytes += (isStalled ? 0 : bytes) - (lag.IsStalled ? 0 : lag.Bytes);
+        _movingBytes += (isIgnored ? 0 : bytes) - (lag.IsIgnored ? 0 : lag.Bytes);
         lag.Bytes = bytes;
-        lag.IsStalled = isStalled;
+        lag.IsIgnored = isIgnored;
     }
 
     private void EndWaitIfRoom()
@@ -222,6 +238,7 @@ internal sealed class ClientBacklogs(
         /// <summary>When it began, or when its transport last took a message.</summary>
         public long MovedAt { get; set; }
 
-        public bool IsStalled { get; set; }
+        /// <summary>Whether senders do not wait for it, because its client has stalled and the wait would delay others.</summary>
+        public bool IsIgnored { get; set; }
     }
 }

@@ -34,6 +34,7 @@ internal sealed class HubBackplane
     public async Task ConnectAsync(LocalHub hub, HubConnectionContext context)
     {
         var connection = new LocalConnection(context, Backlogs, _telemetry);
+        Backlogs.Connected();
         context.Features.Set(connection);
         var version = hub.Add(connection);
         await WaitUntilReadyAsync().ConfigureAwait(false);

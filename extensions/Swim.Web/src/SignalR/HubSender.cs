@@ -63,7 +63,9 @@ internal sealed class HubSender(
         var targets = TargetsOf(address, isTrusted);
         var delivery = address with { Forms = Serialize(message, protocols, IsInUse) };
         var sent = SendToPeers(delivery, targets);
-        var room = hub.Deliver(delivery) is { } local ? backlogs.WaitForRoomAsync(local) : Task.CompletedTask;
+        var room = hub.Deliver(delivery) is { } local
+            ? backlogs.WaitForRoomAsync(local, targets.Count > 0)
+            : Task.CompletedTask;
         return room.IsCompleted ? sent : Task.WhenAll(sent, room);
 
         bool IsInUse(IHubProtocol protocol)

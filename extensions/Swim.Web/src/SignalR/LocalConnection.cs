@@ -86,7 +86,13 @@ internal sealed class LocalConnection(
     {
         lock (_lock)
         {
+            if (_isClosed)
+            {
+                return;
+            }
+
             _isClosed = true;
+            backlogs.Closed();
 
             while (_backlog is { Count: > 0 })
             {

@@ -37,8 +37,8 @@ public sealed class SwimSignalROptions
     /// <remarks>
     /// A message for several clients counts once. Beyond half of this limit, a send at this instance waits for
     /// its slow receivers. At the limit, the clients that are furthest behind are disconnected. While this is
-    /// null, no send waits for a client that has read nothing for a second, and such clients are disconnected
-    /// first.
+    /// null, a client whose socket has taken no message for a second does not delay other clients, and is
+    /// disconnected first.
     /// </remarks>
     public long? MaxTotalBacklogBytes { get; set; }
 
