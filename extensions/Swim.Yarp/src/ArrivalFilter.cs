@@ -56,6 +56,12 @@ internal sealed class ArrivalFilter(
             return;
         }
 
+        if (context.Features.Get<ClientConnection>() is { MayForward: true })
+        {
+            await HandleClientAsync(context, next).ConfigureAwait(false);
+            return;
+        }
+
         context.Features.Set(hop);
         CountedHeader.Read(context, hop, signer);
         _affinity?.Accept(context);
@@ -69,6 +75,7 @@ internal sealed class ArrivalFilter(
         {
             var connection = ClientConnection.Take(context.Request, hop, signer);
             await Substitute.ApplyAsync(context, hop, connection).ConfigureAwait(false);
+            context.Features.Set(connection);
             return true;
         }
         catch (Exception exception) when (exception is JsonException or CryptographicException)
@@ -101,7 +108,8 @@ internal sealed class ArrivalFilter(
             telemetry.LeftPipeline(context, diversion.HasPassedMiddleware);
         }
 
-        await Forwarder.ForwardAsync(context, diversion.Request, destination).ConfigureAwait(false);
+        var outside = new OutsidePipeline(diversion.Request, next, diversion.Endpoint);
+        await ForwardAsync(context, outside, destination).ConfigureAwait(false);
     }
 
     private Task SendHomeAsync(HttpContext context, RequestDelegate next, Destination home)
@@ -111,8 +119,19 @@ internal sealed class ArrivalFilter(
             return Task.CompletedTask;
         }
 
-        return options.Value.ForwardAfterMiddleware == true
-            ? new Diversion(context, next) { Home = home }.RunAsync()
-            : Forwarder.ForwardAsync(context, new ArrivedRequest(context), home);
+        if (options.Value.ForwardAfterMiddleware == true)
+        {
+            return new Diversion(context, next) { Home = home }.RunAsync();
+        }
+
+        // A hub ignores a preflight, but another endpoint may take requests of any method.
+        var outside = new OutsidePipeline(new(context), next, home.IsOfHub ? null : Endpoints.Unrouted);
+        return ForwardAsync(context, outside, home);
+    }
+
+    private Task ForwardAsync(HttpContext context, OutsidePipeline outside, Destination destination)
+    {
+        context.Features.Set(outside);
+        return Forwarder.ForwardAsync(context, outside.Request, destination);
     }
 }

@@ -54,16 +54,36 @@ internal sealed class ArrivedRequest(HttpContext context)
         return headers;
     }
 
+    /// <summary>The request with which a browser would ask whether it may send this one.</summary>
+    public HttpRequestFeature AsPreflight()
+    {
+        var headers = CopyHeaders();
+        headers.AccessControlRequestMethod = Method;
+        headers.ContentLength = null;
+        headers.ContentType = default;
+
+        return new()
+        {
+            Method = HttpMethods.Options,
+            Protocol = Protocol,
+            Scheme = Scheme,
+            PathBase = _url.Base.Value ?? "",
+            Path = _url.Path.Value ?? "",
+            QueryString = _url.Query.Value ?? "",
+            RawTarget = Target ?? "",
+            Headers = headers,
+        };
+    }
+
     /// <summary>Describes the client's connection for an owner.</summary>
     /// <param name="local">The owner's counterpart of <see cref="Local"/>.</param>
-    /// <param name="hasPassedMiddleware">Whether the middleware of this instance has admitted the request.</param>
-    public ClientConnection ConnectionFor(IPEndPoint? local, bool hasPassedMiddleware) =>
+    public ClientConnection ConnectionAt(IPEndPoint? local) =>
         new(
             context.Connection.Id ?? "",
             local?.ToString(),
             context.Features.Get<ITlsHandshakeFeature>() is { } tls ? ClientHandshake.Of(tls) : null,
             _tls?.ClientCertificate?.RawData ?? [],
-            hasPassedMiddleware
+            ConnectionItems.Describe(context.Features.Get<IConnectionItemsFeature>())
         );
 
     /// <summary>Undoes what middleware has changed of the parts that YARP reads.</summary>
@@ -75,18 +95,5 @@ internal sealed class ArrivedRequest(HttpContext context)
         request.Scheme = Scheme;
         request.Headers.Clear();
         Array.ForEach(_headers, request.Headers.Add);
-    }
-
-    /// <summary>Also undoes routing and the rewriting of URLs and addresses, so that the request can enter the pipeline again.</summary>
-    public void Rewind()
-    {
-        var request = context.Request;
-        Restore();
-        (request.PathBase, request.Path, request.QueryString) = _url;
-        context.Connection.RemoteIpAddress = ClientAddress;
-        context.Connection.RemotePort = ClientPort;
-        context.SetEndpoint(null);
-        request.RouteValues = [];
-        Body?.Rewind();
     }
 }

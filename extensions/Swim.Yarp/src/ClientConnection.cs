@@ -10,19 +10,23 @@ namespace Swim.Yarp;
 /// authorize the request by the connection between the two instances, which usually has more rights.
 /// </summary>
 /// <param name="Id">The id of the client's connection.</param>
-/// <param name="Local">The address and port at which the client would have reached the owner; null for a Unix socket.</param>
+/// <param name="Local">The address and port at which the client would have reached the owner, or else those that it did reach; null for a Unix socket.</param>
 /// <param name="Tls">The handshake; null if the client used no TLS.</param>
 /// <param name="Certificate">The client's certificate; empty if it showed none.</param>
-/// <param name="HasPassedMiddleware">Whether the middleware of the first instance has admitted the request.</param>
+/// <param name="Items">The simple values that connection middleware has stored; null if there are none.</param>
 internal sealed record ClientConnection(
     string Id,
     string? Local,
     ClientHandshake? Tls,
     byte[] Certificate,
-    bool HasPassedMiddleware
+    Dictionary<string, string>? Items
 )
 {
     private static readonly SignedHeader Header = new("Swim-Connection");
+
+    /// <summary>Whether an instance has sent the request to itself, to treat it once more as one of a client.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayForward { get; init; }
 
     [JsonIgnore]
     public IPEndPoint? LocalEndPoint => IPEndPoint.TryParse(Local ?? "", out var local) ? local : null;

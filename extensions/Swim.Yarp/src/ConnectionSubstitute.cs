@@ -12,13 +12,12 @@ namespace Swim.Yarp;
 /// Shows the owner's middleware the client's connection in place of the one from the first instance, so that a forwarded request has exactly
 /// the rights of its client. It sets features of the request and never changes those of the connection, which requests of many clients share.
 /// </summary>
-internal sealed class ConnectionSubstitute(
-    IServiceProvider services,
-    HopClient client,
-    ForwardingTelemetry telemetry
-)
+internal sealed class ConnectionSubstitute(IServiceProvider services, ForwardingTelemetry telemetry)
 {
     private readonly IMemberContext _member = services.GetMemberContext(ForwardingCluster.Of(services).Name);
+
+    // It runs the application's ConfigureHandler, which an instance that only receives requests does not need.
+    private HopClient Client => field ??= services.GetRequiredService<HopClient>();
 
     /// <param name="context">A forwarded request.</param>
     /// <param name="hop">Its header, whose signature is right.</param>
@@ -29,7 +28,7 @@ internal sealed class ConnectionSubstitute(
         context.Request.Scheme = hop.Scheme;
         context.Connection.RemoteIpAddress = hop.Client?.Address;
         context.Connection.RemotePort = hop.Client?.Port ?? 0;
-        IsolateItems(context.Features, keepsValues: connection?.HasPassedMiddleware ?? true);
+        context.Features.Set<IConnectionItemsFeature>(new ConnectionItems(connection?.Items));
 
         if (connection is null)
         {
@@ -56,25 +55,9 @@ internal sealed class ConnectionSubstitute(
     }
 
     /// <summary>
-    /// Windows authentication keeps a login in the items of its connection, where the next client's request would find it. The values that
-    /// connection middleware has put there describe the first instance, so they stay only if that instance has checked the client's own.
-    /// </summary>
-    private static void IsolateItems(IFeatureCollection features, bool keepsValues)
-    {
-        if (features.Get<IConnectionItemsFeature>() is { } shared)
-        {
-            var items = keepsValues ? new Dictionary<object, object?>(shared.Items) : [];
-            features.Set<IConnectionItemsFeature>(new RequestItems { Items = items });
-        }
-    }
-
-    /// <summary>
     /// A certificate is public, so the sender must prove that it is an instance before it may name one. A signed hop proves that only if
-    /// tickets need the cluster's key. Otherwise the sender must show the same certificate with which this instance forwards.
-    /// <para>
-    /// Without either proof, a client that the first instance's middleware has admitted with its certificate appears with the sender's, as in
-    /// earlier releases. That gives the sender no right that its own requests lack.
-    /// </para>
+    /// tickets need the cluster's key. Otherwise the sender must show the same certificate with which this instance forwards. Without either
+    /// proof, the request has no certificate.
     /// </summary>
     private async ValueTask<X509Certificate2?> CertificateOfAsync(
         HttpContext context,
@@ -90,10 +73,10 @@ internal sealed class ConnectionSubstitute(
         {
             var ofSender = await SendersCertificateAsync(context).ConfigureAwait(false);
 
-            if (ofSender is null || !client.Shows(ofSender, context.Request))
+            if (ofSender is null || !Client.Shows(ofSender, context.Request))
             {
                 telemetry.CertificateIgnored();
-                return connection.HasPassedMiddleware ? ofSender : null;
+                return null;
             }
         }
 
@@ -107,9 +90,4 @@ internal sealed class ConnectionSubstitute(
         context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }
             ? context.Connection.GetClientCertificateAsync(context.RequestAborted)
             : Task.FromResult(context.Connection.ClientCertificate);
-
-    private sealed class RequestItems : IConnectionItemsFeature
-    {
-        public required IDictionary<object, object?> Items { get; set; }
-    }
 }

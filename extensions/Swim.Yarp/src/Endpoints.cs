@@ -7,6 +7,9 @@ namespace Swim.Yarp;
 /// <summary>What the policies that replace endpoints have in common.</summary>
 internal static class Endpoints
 {
+    /// <summary>Stands for the endpoint of a request that names its instance, and is therefore forwarded before routing.</summary>
+    public static Endpoint Unrouted { get; } = new(null, null, "the state of a client");
+
     /// <summary>An endpoint with the same route and name.</summary>
     public static Endpoint With(
         this Endpoint endpoint,

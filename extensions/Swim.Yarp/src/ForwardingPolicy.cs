@@ -27,7 +27,7 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
     public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) =>
         ContainsDynamicEndpoints(endpoints) || endpoints.Any(OwnerKey.IsOn);
 
-    public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
+    public async Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
     {
         for (var i = 0; i < candidates.Count; i++)
         {
@@ -47,11 +47,9 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
             var isForAnother =
                 replacement.RouteValue is { } name
                 && OwnerKey.In(values, name) is { } key
-                && Gate.IsForAnother(httpContext, key);
+                && await Gate.IsForAnotherAsync(httpContext, key).ConfigureAwait(false);
             candidates.ReplaceEndpoint(i, isForAnother ? replacement.Diverting : replacement.Gated, values);
         }
-
-        return Task.CompletedTask;
     }
 
     /// <summary>
@@ -95,7 +93,7 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
         Task Divert(HttpContext context) =>
             context
                 .Features.GetRequiredFeature<Diversion>()
-                .BeginAsync(new Destination.Owner(key.Select(context)!.Value));
+                .BeginAsync(new Destination.Owner(key.Select(context)!.Value), endpoint);
     }
 
     /// <summary>Some endpoints of a group may lack its route value, such as the one that lists all carts. If all do, it is a mistake.</summary>

@@ -61,9 +61,6 @@ internal sealed partial class ForwardingTelemetry
     ];
     private static readonly string[] Reasons = ["no_owner", "no_ticket", "not_owner", "unreachable"];
 
-    // A request that names its instance is forwarded before routing.
-    private static readonly Endpoint Unrouted = new(null, null, "the state of a client");
-
     private readonly ILogger _logger;
     private readonly Instruments _instruments;
     private readonly MemberTags[] _outcomes;
@@ -140,7 +137,7 @@ internal sealed partial class ForwardingTelemetry
     private static bool IsFirstTime(ref bool hasHappened) =>
         !hasHappened && !Interlocked.Exchange(ref hasHappened, true);
 
-    private static Endpoint EndpointOf(HttpContext context) => context.GetEndpoint() ?? Unrouted;
+    private static Endpoint EndpointOf(HttpContext context) => context.GetEndpoint() ?? Endpoints.Unrouted;
 
     [LoggerMessage(
         5,
@@ -193,7 +190,7 @@ internal sealed partial class ForwardingTelemetry
     [LoggerMessage(
         9,
         LogLevel.Warning,
-        "A forwarded request does not get its client's certificate, because the cluster does not require a key, and any process could therefore name one. Set Swim:KeysFile"
+        "A forwarded request arrives without its client's certificate, because the cluster does not require a key, and any process could therefore name one. Set Swim:KeysFile"
     )]
     private partial void LogCertificateIgnored();
 

@@ -66,7 +66,7 @@ internal sealed class HopClient : IDisposable
         [
             .. listed.Cast<X509Certificate>(),
             _tls.ClientCertificateContext?.TargetCertificate,
-            _tls.LocalCertificateSelectionCallback?.Invoke(this, request.Host.Host, listed, null, []),
+            SelectCertificate(request.Host.Host, listed),
         ];
 
         // Equals would compare only the issuer and the serial number, which a self-signed certificate can copy.
@@ -108,6 +108,23 @@ internal sealed class HopClient : IDisposable
     }
 
     public void Dispose() => _invoker.Dispose();
+
+    /// <summary>Asks the application's callback as a handshake does before the server has said anything.</summary>
+    private X509Certificate? SelectCertificate(string host, X509CertificateCollection listed)
+    {
+        using var sender = new SslStream(new MemoryStream());
+
+        try
+        {
+            return _tls.LocalCertificateSelectionCallback?.Invoke(sender, host, listed, null, []);
+        }
+#pragma warning disable CA1031 // A callback that needs a real handshake only leaves the sender without a proof.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return null;
+        }
+    }
 
     /// <summary>The owner gets the client's version of HTTP. Only an address of the options may lead to a listener that lacks it.</summary>
     private ForwarderRequestConfig ConfigOf(ArrivedRequest arrived, string address)

@@ -27,7 +27,7 @@ internal sealed record HopRequest(
     /// <summary>Whether it would keep this instance from stopping, because only the application at its other end closes it.</summary>
     public bool IsEndless => IsWebSocket || IsOfHub;
 
-    /// <summary>Makes the body ready to be sent from its start.</summary>
+    /// <summary>Makes the body ready for the first attempt.</summary>
     /// <exception cref="InvalidOperationException">The application has consumed the body.</exception>
     public async ValueTask PrepareBodyAsync()
     {
@@ -43,8 +43,7 @@ internal sealed record HopRequest(
             }
 
             Body = await ForwardedBody.PrepareAsync(recorded, Arrived.ContentLength).ConfigureAwait(false);
+            Body.TryRewind();
         }
-
-        Body?.TryRewind();
     }
 }

@@ -22,9 +22,12 @@ internal sealed record OwnAnswer(int Status, string? Text, string? RetryAfter = 
 
     public async Task WriteAsync(HttpContext context)
     {
-        if (context.Features.Get<Diversion>() is { } diversion)
+        if (
+            context.Request.Headers.Origin.Count > 0
+            && context.Features.Get<OutsidePipeline>() is { } outside
+        )
         {
-            await diversion.AddCorsHeadersAsync().ConfigureAwait(false);
+            await CorsPreflight.AddHeadersAsync(context, outside).ConfigureAwait(false);
         }
 
         context.Response.StatusCode = Status;

@@ -84,11 +84,11 @@ internal sealed partial class OwnListeners(
     /// <summary>The addresses and ports of this instance's listeners, for its tickets.</summary>
     public string[] EndPoints() => [.. Addresses.Select(address => $"{EndPointOf(address)}")];
 
-    /// <summary>The address and port at which a client would have reached an owner, if it had chosen it instead of this instance.</summary>
+    /// <summary>The address and port at which a client would have reached an owner, if it had chosen it instead of this instance; null if that is unclear.</summary>
     /// <param name="arrival">The address and port at which the client has reached this instance.</param>
     /// <param name="ofOwner">The listeners in the owner's ticket.</param>
     /// <param name="owner">The address of the owner's member.</param>
-    public IPEndPoint CounterpartOf(IPEndPoint arrival, string[] ofOwner, IPAddress owner) =>
+    public IPEndPoint? CounterpartOf(IPEndPoint arrival, string[] ofOwner, IPAddress owner) =>
         new ServerEndPoints(
             [.. Addresses.Select(EndPointOf)],
             _cluster.Identity.EndPoint.Address

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Swim.Partitioning;
 
@@ -11,8 +12,6 @@ namespace Swim.Yarp;
 /// </summary>
 internal sealed class OwnerGate(
     IServiceProvider services,
-    RequestForwarder forwarder,
-    HopClient client,
     RetryWaits waits,
     ForwardingTelemetry telemetry,
     IOptions<OwnerForwardingOptions> options
@@ -23,32 +22,33 @@ internal sealed class OwnerGate(
 
     private readonly IOwnership _ownership = ForwardingCluster.Get<IOwnership>(services);
 
-    private bool ForwardsFromEndpoint => options.Value.ForwardAfterMiddleware == true;
+    // These run the application's ConfigureHandler, which an instance that forwards nothing does not need.
+    private RequestForwarder Forwarder => field ??= services.GetRequiredService<RequestForwarder>();
+    private HopClient Client => field ??= services.GetRequiredService<HopClient>();
 
     /// <summary>
-    /// Whether routing can give a request back at once, before the rest of the middleware has seen it. An instance with a certificate of its
-    /// own never does that, because only its middleware can ask the client for a certificate after the handshake, and because an owner that
-    /// cannot trust the client's certificate relies on that middleware.
+    /// Whether routing can give a request back at once, before the rest of the middleware has seen it.
+    /// <para>
+    /// By default, an instance with a certificate of its own does not, because only its middleware can ask the client for a certificate after
+    /// the handshake. No instance does if the owner could not judge the request by the client's connection.
+    /// </para>
     /// </summary>
-    public bool IsForAnother(HttpContext context, KeyHash key) =>
-        !ForwardsFromEndpoint
-        && !client.HasCertificate
-        && context.Features.Get<Diversion>() is { IsSecondPass: false }
+    public async ValueTask<bool> IsForAnotherAsync(HttpContext context, KeyHash key) =>
+        context.Features.Get<Diversion>() is { } diversion
         && !context.Items.ContainsKey(FirstEndpoint)
         && !Endpoints.IsErrorPage(context)
         && _ownership.Current is var map
-        && map.OwnerOf(key) is not null
-        && !map.IsMine(key);
+        && map.OwnerOf(key) is { } owner
+        && !map.IsMine(key)
+        && !(options.Value.ForwardAfterMiddleware ?? Client.HasCertificate)
+        && await Forwarder.CanJudgeAsync(owner, diversion.Request).ConfigureAwait(false);
 
     /// <summary>Runs in place of the endpoint, after all middleware.</summary>
     public Task HandleAsync(HttpContext context, KeyHash? key, RequestDelegate local)
     {
-        var diversion = context.Features.Get<Diversion>();
-
-        if (diversion is { IsSecondPass: true } && !Endpoints.IsErrorPage(context))
+        if (CorsPreflight.Is(context))
         {
-            diversion.HasPassedMiddleware = true;
-            return diversion.BeginAsync(diversion.Destination!);
+            return Task.CompletedTask;
         }
 
         if (key is not { } hash || IsRoutedAgain(context, local))
@@ -119,14 +119,14 @@ internal sealed class OwnerGate(
     /// <summary>Returns false if this instance has become the owner meanwhile.</summary>
     private async Task<bool> TryForwardAsync(HttpContext context, Destination destination)
     {
-        if (ForwardsFromEndpoint)
+        if (options.Value.ForwardAfterMiddleware == true)
         {
-            return await forwarder.TryForwardFromEndpointAsync(context, destination).ConfigureAwait(false);
+            return await Forwarder.TryForwardFromEndpointAsync(context, destination).ConfigureAwait(false);
         }
 
         var diversion = context.Features.GetRequiredFeature<Diversion>();
         diversion.HasPassedMiddleware = true;
-        await diversion.BeginAsync(destination).ConfigureAwait(false);
+        await diversion.BeginAsync(destination, context.GetEndpoint()).ConfigureAwait(false);
         return true;
     }
 }

@@ -63,7 +63,7 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
         }
     }
 
-    // An attempt to forward the request has recorded more than middleware has read, or the request has entered the pipeline again.
+    // An attempt to forward the request has recorded more than middleware has read.
     private bool HasUntakenRecord => _taken < Record?.Length;
 
     // Before routing it is not known. Middleware that then reads much of a body without keeping it answers the request itself.
@@ -90,9 +90,6 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
 
     /// <summary>The request runs here, so nothing more is recorded.</summary>
     public void Release() => _isReleased = true;
-
-    /// <summary>Lets middleware read the body from its start again.</summary>
-    public void Rewind() => _taken = 0;
 
     /// <summary>Reads and records the rest.</summary>
     public Task RecordAllAsync() => Recorder().DrainAsync(context.RequestAborted);

@@ -34,6 +34,18 @@ internal sealed class RequestForwarder(
 
     private NodeIdentity Self => _member.View.Snapshot!.Identity;
 
+    /// <summary>
+    /// Whether an owner is known to read a <see cref="ClientConnection"/>, and to have a counterpart of the listener at which a request has
+    /// arrived. The first request for an owner waits for its ticket.
+    /// </summary>
+    public async ValueTask<bool> CanJudgeAsync(NodeIdentity owner, ArrivedRequest arrived)
+    {
+        var asking = directory.Get(owner).GetTicketAsync();
+        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asking is { IsCompletedSuccessfully: true, Result: { EndPoints: not null } ticket }
+            && (arrived.Local is null || CounterpartOf(arrived, owner, ticket) is not null);
+    }
+
     /// <summary>Forwards a request that is outside the application's pipeline.</summary>
     public Task ForwardAsync(HttpContext context, ArrivedRequest arrived, Destination destination) =>
         TryForwardAsync(new(context, arrived, destination.IsOfHub, IsInPipeline: false), destination);
@@ -157,11 +169,7 @@ internal sealed class RequestForwarder(
     {
         if (identity == Self)
         {
-            var own = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "") with
-            {
-                EndPoints = [],
-            };
-            return await SendAsync(request, identity, owner: null, own).ConfigureAwait(false);
+            return await SendToSelfAsync(request, mayForward: false).ConfigureAwait(false);
         }
 
         var owner = directory.Get(identity);
@@ -201,24 +209,38 @@ internal sealed class RequestForwarder(
             };
         }
 
-        // An owner of an earlier release would judge the request by this instance's connection, so the middleware here must judge the client's.
+        // The key has moved to an owner of an earlier release, for which this instance's middleware must check the request after all.
         if (
             ticket.EndPoints is null
-            && request.Context.Features.Get<Diversion>() is { HasPassedMiddleware: false } diversion
-            && !await diversion.TryPassMiddlewareAsync().ConfigureAwait(false)
+            && request.Context.Features.Get<Diversion>() is { HasPassedMiddleware: false }
         )
         {
-            return null;
+            return await SendToSelfAsync(request, mayForward: true).ConfigureAwait(false);
         }
 
-        return await SendAsync(request, identity, owner, ticket).ConfigureAwait(false);
+        return await SendAsync(
+                request,
+                identity,
+                owner,
+                ticket,
+                ConnectionFor(request.Arrived, identity, ticket)
+            )
+            .ConfigureAwait(false);
+    }
+
+    private Task<Obstacle?> SendToSelfAsync(HopRequest request, bool mayForward)
+    {
+        var ticket = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "");
+        var connection = request.Arrived.ConnectionAt(request.Arrived.Local) with { MayForward = mayForward };
+        return SendAsync(request, Self, owner: null, ticket, connection);
     }
 
     private async Task<Obstacle?> SendAsync(
         HopRequest request,
         NodeIdentity identity,
         RemoteOwner? owner,
-        HopTicket ticket
+        HopTicket ticket,
+        ClientConnection? connection
     )
     {
         var context = request.Context;
@@ -240,7 +262,7 @@ internal sealed class RequestForwarder(
         }
 
         await request.PrepareBodyAsync().ConfigureAwait(false);
-        var attempt = new HopAttempt(ticket, request, ConnectionFor(request, identity, ticket));
+        var attempt = new HopAttempt(ticket, request, connection);
         var error = await client.SendAsync(address, attempt, owner?.Gone ?? default).ConfigureAwait(false);
         var cause = context.GetForwarderErrorFeature()?.Exception;
 
@@ -279,22 +301,15 @@ internal sealed class RequestForwarder(
         return null;
     }
 
-    private ClientConnection? ConnectionFor(HopRequest request, NodeIdentity owner, HopTicket ticket)
-    {
-        if (ticket.EndPoints is null)
-        {
-            return null;
-        }
-
-        var arrived = request.Arrived;
-        var local = arrived.Local is null
+    private ClientConnection? ConnectionFor(ArrivedRequest arrived, NodeIdentity owner, HopTicket ticket) =>
+        ticket.EndPoints is null
             ? null
-            : listeners.CounterpartOf(arrived.Local, ticket.EndPoints, owner.EndPoint.Address);
-        return arrived.ConnectionFor(
-            local,
-            request.Context.Features.Get<Diversion>() is { HasPassedMiddleware: true }
-        );
-    }
+            : arrived.ConnectionAt(CounterpartOf(arrived, owner, ticket) ?? arrived.Local);
+
+    private IPEndPoint? CounterpartOf(ArrivedRequest arrived, NodeIdentity owner, HopTicket ticket) =>
+        arrived.Local is { } local
+            ? listeners.CounterpartOf(local, ticket.EndPoints!, owner.EndPoint.Address)
+            : null;
 
     /// <summary>
     /// The owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be

@@ -17,9 +17,6 @@ internal sealed class ResponseGate(IFeatureCollection features)
 
     // It is null while the gate is open.
     private IHttpResponseBodyFeature? _discarding;
-    private Stack<(Func<object, Task> Callback, object State)>? _starting;
-
-    public bool IsClosed => _discarding is not null;
 
     public int StatusCode
     {
@@ -69,21 +66,8 @@ internal sealed class ResponseGate(IFeatureCollection features)
         features.Set(_body);
     }
 
-    /// <summary>Runs the <c>OnStarting</c> callbacks that a closed gate keeps from the server, in the server's order.</summary>
-    public async Task RunDroppedCallbacksAsync()
-    {
-        while (_starting?.TryPop(out var next) == true)
-        {
-            await next.Callback(next.State).ConfigureAwait(false);
-        }
-    }
-
-    public void OnStarting(Func<object, Task> callback, object state)
-    {
-        _response.OnStarting(given => IsClosed ? Task.CompletedTask : callback(given), state);
-        _starting ??= [];
-        _starting.Push((callback, state));
-    }
+    public void OnStarting(Func<object, Task> callback, object state) =>
+        _response.OnStarting(given => _discarding is null ? callback(given) : Task.CompletedTask, state);
 
     public void OnCompleted(Func<object, Task> callback, object state) =>
         _response.OnCompleted(callback, state);

@@ -10,10 +10,9 @@ internal sealed record ServerEndPoints(IPEndPoint[] Listeners, IPAddress Member)
 {
     /// <summary>
     /// Translates the local end of a client's connection to this server into that of another server, because applications allow some
-    /// requests only at a certain port or address. The port keeps its number if the other server has it, and is otherwise the one at the same
-    /// position. What has no counterpart stays as it is, so a request never appears at an internal address that its client could not reach.
+    /// requests only at a certain port or address. Returns null if the listeners do not correspond, because a guess could name an internal one.
     /// </summary>
-    public IPEndPoint CounterpartOf(IPEndPoint arrival, ServerEndPoints other)
+    public IPEndPoint? CounterpartOf(IPEndPoint arrival, ServerEndPoints other)
     {
         var isMapped = arrival.Address.IsIPv4MappedToIPv6;
         var address = isMapped ? arrival.Address.MapToIPv4() : arrival.Address;
@@ -21,15 +20,10 @@ internal sealed record ServerEndPoints(IPEndPoint[] Listeners, IPAddress Member)
             Listeners,
             own => own.Port == arrival.Port && (IsAny(own.Address) || own.Address.Equals(address))
         );
-        var atPosition = other.Listeners.ElementAtOrDefault(position);
-        var listener =
-            atPosition?.Port == arrival.Port
-                ? atPosition
-                : Array.Find(other.Listeners, one => one.Port == arrival.Port) ?? atPosition;
 
-        if (listener is not { Port: > 0 })
+        if (position < 0 || ListenerFor(position, other) is not { Port: > 0 } listener)
         {
-            return arrival;
+            return null;
         }
 
         if (!IsAny(listener.Address))
@@ -37,6 +31,7 @@ internal sealed record ServerEndPoints(IPEndPoint[] Listeners, IPAddress Member)
             return listener;
         }
 
+        // A client that came to another interface than the member's, such as a public one, must not appear at the other member's address.
         var counterpart = address.Equals(Member) ? other.Member : address;
         var needsMapping = isMapped && counterpart.AddressFamily == AddressFamily.InterNetwork;
         return new(needsMapping ? counterpart.MapToIPv6() : counterpart, listener.Port);
@@ -44,4 +39,24 @@ internal sealed record ServerEndPoints(IPEndPoint[] Listeners, IPAddress Member)
 
     private static bool IsAny(IPAddress address) =>
         address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+
+    /// <summary>
+    /// Instances on one machine have other ports in the same order, and instances on several have the same ports in any order. If one has
+    /// gained a listener, as in a deployment, only a port that both have for all addresses corresponds.
+    /// </summary>
+    private IPEndPoint? ListenerFor(int position, ServerEndPoints other)
+    {
+        var own = Listeners[position];
+        var namesake = Array.FindAll(other.Listeners, one => one.Port == own.Port) is [var only]
+            ? only
+            : null;
+
+        if (Listeners.Length != other.Listeners.Length)
+        {
+            return namesake is not null && IsAny(own.Address) && IsAny(namesake.Address) ? namesake : null;
+        }
+
+        var hasSamePorts = Listeners.All(one => other.Listeners.Any(theirs => theirs.Port == one.Port));
+        return (hasSamePorts ? namesake : null) ?? other.Listeners[position];
+    }
 }

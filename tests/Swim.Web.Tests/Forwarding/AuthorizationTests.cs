@@ -23,6 +23,7 @@ public sealed class AuthorizationTests : IDisposable
     [InlineData(true, InstanceCertificate.None, null)]
     [InlineData(true, InstanceCertificate.OnePerInstance, null)]
     [InlineData(false, InstanceCertificate.Shared, null)]
+    [InlineData(false, InstanceCertificate.Shared, false)]
     [InlineData(true, InstanceCertificate.Shared, true)]
     public async Task Each_rule_gives_a_forwarded_request_the_answer_of_a_direct_one(
         bool hasClusterKey,
@@ -53,6 +54,8 @@ public sealed class AuthorizationTests : IDisposable
             ("port", new() { Listener = 1 }, "401 "),
             ("port", new() { Listener = 0 }, "401 "),
             ("port", new() { Headers = [ForgedConnection(app)] }, "401 "),
+            ("items", new() { Listener = 2 }, "200 b True 2 internal"),
+            ("items", new() { Listener = 1 }, "200 b False 1 public"),
             ("tls", new(), "200 b"),
             ("tls", new() { Listener = 0 }, "401 "),
             ("host", new() { Host = "admin.example" }, "200 b"),
@@ -88,16 +91,12 @@ public sealed class AuthorizationTests : IDisposable
         await app.StartAsync();
         var customer = new Visitor { Certificate = _customer };
 
-        foreach (var way in Keys)
+        foreach (var way in Ways)
         {
-            await CompareAsync(app, way, "certificate", customer, "200 b");
-            await CompareAsync(app, way, "certificate", new(), "401 ");
-            await CompareAsync(app, way, "certificate", new() { Certificate = _stranger }, "401 ");
             await CompareAsync(app, way, "subject", new(), "200 b ");
-            Assert.Equal("200 b CN=instance", await app.AskAsync(app.Entry, way, "subject", customer));
+            Assert.Equal("200 b ", await app.AskAsync(app.Entry, way, "subject", customer));
         }
 
-        Assert.Equal("200 b ", await app.AskAsync(app.Entry, "affinity", "subject", customer));
         Assert.Contains("Swim:KeysFile", Assert.Single(await app.Owner.LoggedAsync(9)));
     }
 
@@ -126,7 +125,7 @@ public sealed class AuthorizationTests : IDisposable
 
     /// <summary>The header with which an instance would say that its client came to the internal port.</summary>
     private static string ForgedConnection(GuardedApplication app) =>
-        $$"""Swim-Connection: {"Id":"1","Local":"{{new Uri(app.Owner.App.Urls.Last()).Authority}}","Tls":null,"Certificate":"","HasPassedMiddleware":true} 00ff""";
+        $$"""Swim-Connection: {"Id":"1","Local":"{{new Uri(app.Owner.App.Urls.Last()).Authority}}","Tls":null,"Certificate":"","Items":null} 00ff""";
 
     private static async Task CompareAsync(
         GuardedApplication app,

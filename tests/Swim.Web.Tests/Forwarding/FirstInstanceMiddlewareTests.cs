@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -5,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Swim.Web.Tests.Forwarding.Support;
@@ -132,34 +134,46 @@ public sealed class FirstInstanceMiddlewareTests
     }
 
     [Theory]
-    [InlineData("right", 5)]
-    [InlineData("right", 100_000)]
-    [InlineData("wrong", 5)]
+    [InlineData("right", 5, false)]
+    [InlineData("right", 100_000, false)]
+    [InlineData("wrong", 5, false)]
+    [InlineData("right", 5, true)]
+    [InlineData("right", 100_000, true)]
+    [InlineData("wrong", 5, true)]
     public async Task The_middleware_checks_a_request_for_an_owner_of_an_earlier_release(
         string key,
-        int length
+        int length,
+        bool movesThere
     )
     {
+        using var closed = new ClosedPort();
         await using var shards = WithGuardAtFirst(setting: null, readsBody: true);
-        var entry = await shards.StartAsync();
-        var owner = await shards.StartAsync(
+        var (entry, current) = await shards.StartPairAsync();
+        current.Services.GetRequiredService<IOptions<OwnerForwardingOptions>>().Value.Address = closed.Url;
+        var earlier = await shards.StartAsync(
             forwards: false,
             swim => swim.AddMessageHandler(HopTicket.CallName, IssueAsync)
         );
-        await shards.AssignAsync(owner, entry, owner);
+        await shards.AssignAsync(movesThere ? current : earlier, entry);
         var text = new string('x', length);
 
-        var answer = await shards
-            .PostAsync(entry, $"/carts/7?key={key}", new StringContent(text))
-            .TextAsync();
+        var answer = shards.PostAsync(entry, $"/carts/7?key={key}", new StringContent(text)).TextAsync();
 
-        Assert.Equal(key == "right" ? $"200 b:{text}" : "403 ", answer);
+        if (movesThere)
+        {
+            await entry.RetriesAsync("unreachable");
+            await shards.AssignAsync(earlier, entry);
+        }
+
+        Assert.Equal(key == "right" ? $"200 c:{text}" : "403 ", await answer);
 
         // The ticket has no end points, and the server takes the request without looking at its signature.
         static ValueTask IssueAsync(IServiceProvider services, SwimMessage call, CancellationToken stop)
         {
-            var server = services.GetRequiredService<IServer>();
-            var addresses = server.Features.Get<IServerAddressesFeature>()!.Addresses;
+            var addresses = services
+                .GetRequiredService<IServer>()
+                .Features.Get<IServerAddressesFeature>()!
+                .Addresses;
             var application = services.GetRequiredService<IHostEnvironment>().ApplicationName;
             call.Reply(
                 new HopTicket(1, new byte[32], [.. addresses], application),
@@ -167,6 +181,42 @@ public sealed class FirstInstanceMiddlewareTests
             );
             return ValueTask.CompletedTask;
         }
+    }
+
+    [Fact]
+    public async Task The_middleware_checks_a_request_whose_listener_has_no_counterpart_at_the_owner()
+    {
+        await using var shards = WithGuardAtFirst(setting: null);
+        var entry = await shards.StartAsync();
+        var owner = await shards.StartAsync(add: swim =>
+            swim.Services.Configure<KestrelServerOptions>(ListenTwice)
+        );
+        await shards.AssignAsync(owner, entry, owner);
+
+        Assert.Equal("403 ", await shards.PostAsync(entry, "/carts/7?key=wrong").TextAsync());
+        Assert.Equal("200 b:", await shards.PostAsync(entry, "/carts/7?key=right").TextAsync());
+
+        static void ListenTwice(KestrelServerOptions kestrel)
+        {
+            kestrel.Listen(IPAddress.Loopback, 0);
+            kestrel.Listen(IPAddress.Loopback, 0);
+        }
+    }
+
+    [Fact]
+    public async Task An_instance_that_forwards_nothing_does_not_configure_its_handler()
+    {
+        await using var shards = new Shards
+        {
+            Configure = (_, swim) =>
+                swim.AddOwnerForwarding(options =>
+                    options.ConfigureHandler = _ => throw new FileNotFoundException()
+                ),
+        };
+        var only = await shards.StartAsync();
+        await shards.AssignAsync(only, only);
+
+        Assert.Equal("a:", await shards.GetAsync(only, "/echo/7"));
     }
 
     [Theory]
@@ -180,23 +230,26 @@ public sealed class FirstInstanceMiddlewareTests
             Configure = (builder, swim) =>
             {
                 builder.Services.AddCors();
-                swim.AddOwnerForwarding(options =>
+                swim.AddInstanceAffinity(options =>
                     (options.ForwardAfterMiddleware, options.RetryTimeout) = (setting, TimeSpan.Zero)
                 );
             },
             Map = (app, shard) =>
             {
-                app.UsePathBase("/shop").UseRouting();
+                app.Use(AddCorrelationId).UsePathBase("/shop").UseRouting();
                 app.UseCors(policy =>
                     policy.WithOrigins("http://front", "http://other").WithExposedHeaders("Retry-After")
                 );
                 app.MapPost("/callback/{id}", shard.EchoAsync).ForwardToOwner(_ => "7");
+                app.Map("/plain", shard.EchoAsync);
             },
         };
         var (entry, owner) = await shards.StartPairAsync();
         owner.Services.GetRequiredService<IOptions<OwnerForwardingOptions>>().Value.Address = closed.Url;
 
-        foreach (var path in (string[])["/shop/echo/7", "/shop/callback/7"])
+        var token = owner.Services.GetRequiredService<InstanceToken>().Text;
+
+        foreach (var path in (string[])["/shop/echo/7", "/shop/callback/7", $"/shop/plain?id=swim.{token}.7"])
         {
             Assert.Equal("503 http://front Retry-After Origin 1", await HeadAsync(path, "http://front"));
             Assert.Equal("503    1", await HeadAsync(path, "http://stranger"));
@@ -254,6 +307,7 @@ public sealed class FirstInstanceMiddlewareTests
             },
             Map = (app, shard) =>
             {
+                app.Use(AddCorrelationId).UseRouting();
                 app.Use((context, next) => GuardAsync(shard, context, next, readsBody));
                 app.MapPost("/plain", shard.EchoAsync);
                 app.MapPost("/carts/{id}", shard.EchoAsync).WithMetadata(new ForwardToOwnerAttribute("id"));
@@ -264,6 +318,13 @@ public sealed class FirstInstanceMiddlewareTests
                 }
             },
         };
+
+    /// <summary>Like much middleware, it throws if one context passes it twice.</summary>
+    private static Task AddCorrelationId(HttpContext context, RequestDelegate next)
+    {
+        context.Items.Add("correlation", Guid.NewGuid());
+        return next(context);
+    }
 
     private static async Task GuardAsync(
         Shard shard,

@@ -56,7 +56,13 @@ public sealed class HopFuzzTests
                 var random = new Random(randomSeed);
                 var ticket = _issuer.Issue([], "shop");
                 var hop = Hop.Sign(ticket, "GET", _request);
-                var signed = new ClientConnection("1", "10.0.0.1:80", ClientHandshake.None, [1, 2], false);
+                var signed = new ClientConnection(
+                    "1",
+                    "10.0.0.1:80",
+                    ClientHandshake.None,
+                    [1, 2],
+                    new() { ["zone"] = "sa" }
+                );
                 using var message = new HttpRequestMessage();
                 signed.Write(message, hop, ticket.Signer);
                 var (name, values) = message.Headers.Single();

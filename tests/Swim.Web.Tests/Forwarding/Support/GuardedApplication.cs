@@ -117,6 +117,12 @@ internal sealed class GuardedApplication : IAsyncDisposable
         _shared.Dispose();
     }
 
+    private static string ItemsOf(HttpContext context)
+    {
+        var items = context.Features.Get<IConnectionItemsFeature>()!.Items;
+        return $"{(bool)items["is internal"]!} {(int)items["position"]!} {(string)items["zone"]!}";
+    }
+
     private static bool IsKnown(X509Certificate2? certificate) =>
         certificate?.Subject is "CN=customer" or "CN=instance";
 
@@ -204,8 +210,8 @@ internal sealed class GuardedApplication : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Listen(IPAddress.Loopback, 0);
-            kestrel.Listen(IPAddress.Loopback, 0, UseHttps);
-            kestrel.Listen(IPAddress.Loopback, 0, UseHttps);
+            kestrel.Listen(IPAddress.Loopback, 0, listen => UseHttps(listen, 1));
+            kestrel.Listen(IPAddress.Loopback, 0, listen => UseHttps(listen, InternalListener));
         });
         builder.Services.AddSingleton<IDataProtectionProvider>(_protection);
         builder.Services.AddAntiforgery(options => options.Cookie.Name = "antiforgery");
@@ -214,8 +220,17 @@ internal sealed class GuardedApplication : IAsyncDisposable
             .Services.AddAuthorizationBuilder()
             .SetFallbackPolicy(PolicyOf(context => context.User.Identity?.Name == "ann"));
 
-        void UseHttps(ListenOptions listen)
+        void UseHttps(ListenOptions listen, int position)
         {
+            listen.Use(next =>
+                connection =>
+                {
+                    connection.Items["is internal"] = position == InternalListener;
+                    connection.Items["position"] = position;
+                    connection.Items["zone"] = position == InternalListener ? "internal" : "public";
+                    return next(connection);
+                }
+            );
             listen.Protocols = HttpProtocols.Http1;
             listen.UseHttps(
                 _server,
@@ -259,6 +274,7 @@ internal sealed class GuardedApplication : IAsyncDisposable
                 context.Features.Get<ITlsHandshakeFeature>() is { Protocol: > SslProtocols.None }
             )
         );
+        group.MapGet("/items", (HttpContext context) => $"{shard.Name} {ItemsOf(context)}").AllowAnonymous();
         group.MapGet("/fallback", () => shard.Name);
         group.MapGet("/host", () => shard.Name).RequireHost("admin.example").AllowAnonymous();
         group.MapGet("/api-key", () => shard.Name).AllowAnonymous();
