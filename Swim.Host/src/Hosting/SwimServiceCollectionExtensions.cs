@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -145,11 +144,9 @@ public static class SwimServiceCollectionExtensions
     /// <summary>Logs what <c>VersionCheck.cs</c> has found. It uses no queue, because the next hosted service may end the process.</summary>
     private static void LogOutdatedPackages(IServiceProvider services)
     {
-        if (
-            AppContext.GetData("Swim.OutdatedPackages") is string[] problems
-            && services.GetService<ILoggerFactory>()?.CreateLogger<SwimNode>() is { } logger
-        )
+        if (AppContext.GetData("Swim.OutdatedPackages") is string[] problems)
         {
+            var logger = MemberLogs.LoggerOf(services);
             Array.ForEach(problems, problem => Log.OutdatedPackage(logger, problem));
         }
     }
