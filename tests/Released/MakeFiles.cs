@@ -19,6 +19,14 @@ using Swim.Foca;
 using Swim.Host;
 using Swim.Partitioning;
 
+// The steps below poll for what they wait for, so this deadline ends the program if one of them never finishes.
+using var deadline = new Timer(
+    _ => Environment.FailFast("The files were not written within five minutes."),
+    null,
+    TimeSpan.FromMinutes(5),
+    Timeout.InfiniteTimeSpan
+);
+
 var folder = args[0];
 Directory.CreateDirectory(folder);
 using var keys = new FileKeyProvider(Path.Combine(folder, "keys"));
