@@ -11,7 +11,7 @@ namespace Swim;
 /// </summary>
 file static class VersionCheck
 {
-    // The messages so far, as an array of strings. All libraries share it, and the host logs it.
+    // Under this key, AppContext holds an array of the warnings that any Swim library has reported. Swim.Host logs them at its start.
     private const string MessagesKey = "Swim.OutdatedPackages";
 
     private static readonly string[] Coupled =

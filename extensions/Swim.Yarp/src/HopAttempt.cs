@@ -109,7 +109,7 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientCon
 
         if (request.IsInPipeline)
         {
-            // The same middleware has run at both instances, and YARP would append the owner's headers to those of this one.
+            // Middleware may have set a response header at both instances. The local value is removed, because YARP would append the owner's to it.
             foreach (
                 var (name, _) in proxyResponse.Headers.NonValidated.Concat(
                     proxyResponse.Content.Headers.NonValidated

@@ -20,7 +20,7 @@ public sealed class AffinityTokenTests : IAsyncLifetime
     private Shard _home = null!;
     private Shard _other = null!;
 
-    /// <summary>The token of the home instance, as the other one knows it from the tag.</summary>
+    /// <summary>The affinity token of the home instance, which the other instance reads from the tag <c>swim:affinity</c>.</summary>
     private string Token => _other.Cluster.GetMetadata(_home.Cluster.Identity).Tags["swim:affinity"];
 
     public async ValueTask InitializeAsync()

@@ -24,8 +24,8 @@ internal sealed class SharedMessage : SerializedHubMessage
 
 /// <summary>
 /// Bounds the memory that the backlogs of all clients of this instance take together. Beyond half of the limit, a sender at this instance
-/// waits for the slow receivers of its message, as it does without a backplane. Other senders cannot be slowed, so at the limit clients
-/// are disconnected. Any thread may use it.
+/// waits for the slow receivers of its message, which is also what SignalR does without a backplane. Senders at other instances cannot be
+/// slowed, so clients are disconnected at the limit. Any thread may use it.
 /// <para>
 /// A wait for a client that has stalled delays all others, so its backlog does not count for the wait. But the buffers of a socket also make a
 /// client that reads slowly look stalled for seconds. So every backlog counts while there is no other client that the wait would delay.
