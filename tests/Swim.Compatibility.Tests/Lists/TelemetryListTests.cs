@@ -74,6 +74,9 @@ public sealed class TelemetryListTests
         var seed = SeedAddress.Parse(first.LocalEndPoint.ToString());
         await using var second = SwimNode.Start(Options with { Seeds = [seed] });
         await second.WaitUntilActiveAsync(Deadline.Token).Within("it joins");
+
+        // The span ends on the thread pool, so it can still be open when the wait has returned.
+        await Deadline.UntilAsync(() => lines.Contains("Swim swim.join"), () => "the span of the join ends");
         await second.LeaveAsync(Deadline.Token);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
             first.LeaveAsync(new CancellationToken(canceled: true))
