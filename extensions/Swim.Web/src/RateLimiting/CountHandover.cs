@@ -79,19 +79,23 @@ internal sealed class CountHandover(
             effects.Member.StateOf(member) is { Standing: Standing.Active, HasEnded: false };
     }
 
-    /// <summary>Counts permits that another instance has reported or handed over.</summary>
+    /// <summary>Counts permits that another instance has reported.</summary>
     public void Add(IEnumerable<PermitUse> usages)
     {
         foreach (var usage in usages)
         {
             counts.Add(usage, Now);
-            _hasForeignCounts |= roster.OwnerOf(usage.Key) != Self;
+            PassOnIfForeign(usage.Key);
         }
     }
 
     public void Receive(NodeIdentity sender, Handover handover)
     {
-        Add(handover.Counts);
+        foreach (var usage in handover.Counts)
+        {
+            counts.Import(usage, Now);
+            PassOnIfForeign(usage.Key);
+        }
 
         if (!roster.Peers.ContainsKey(sender))
         {
@@ -170,6 +174,9 @@ internal sealed class CountHandover(
             moved();
         }
     }
+
+    /// <summary>The sender may not have known of the latest change. The next <see cref="Advance"/> then gives the count to its owner.</summary>
+    private void PassOnIfForeign(LimitKey key) => _hasForeignCounts |= roster.OwnerOf(key) != Self;
 
     private void ChooseRole()
     {

@@ -48,6 +48,12 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>The permits of a concurrency limiter that the application has not released.</summary>
     public int Held { get; set; }
 
+    /// <summary>The permits that calls under way ask for. An owner may have granted them already.</summary>
+    public long PermitsUnderWay { get; set; }
+
+    /// <summary>Whether the last report of held permits has included <see cref="PermitsUnderWay"/>.</summary>
+    public bool IsReportProvisional { get; set; }
+
     /// <summary>The number of questions to the owner that have no answer yet.</summary>
     public int OpenQuestions { get; set; }
 

@@ -24,6 +24,14 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
         count.Add(usage, now);
     }
 
+    /// <summary>Counts permits that another instance has given up.</summary>
+    public void Import(PermitUse usage, long now)
+    {
+        var count = CountOf(usage.Key, usage.Rule, now);
+        count.UsedAt(now);
+        count.Import(usage, now);
+    }
+
     /// <summary>Removes the counts that belong to another instance, and returns them by their owners.</summary>
     public Dictionary<LimitPeer, List<PermitUse>> GiveUp(Func<LimitKey, LimitPeer?> otherOwnerOf, long now)
     {

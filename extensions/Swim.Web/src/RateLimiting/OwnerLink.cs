@@ -61,6 +61,9 @@ internal sealed class OwnerLink(
         }
     }
 
+    private static void NoteReturned(PermitQuestion question) =>
+        question.Key.PermitsUnderWay -= question.Take.Permits;
+
     private void SendNext()
     {
         if (!IsIdle)
@@ -96,6 +99,7 @@ internal sealed class OwnerLink(
     private void Send(List<PermitUse> reports, List<PermitQuestion> questions)
     {
         var batch = new PermitBatch(reports, questions.ConvertAll(question => question.Take));
+        questions.ForEach(question => question.Key.PermitsUnderWay += question.Take.Permits);
         _sentAt = effects.Now.Ticks;
         effects.Call(owner, LimitCodec.Write(batch), CallTimeout, end => End(end, questions));
     }
@@ -108,6 +112,7 @@ internal sealed class OwnerLink(
 
         if (HasFailed)
         {
+            questions.ForEach(NoteReturned);
             questions.AddRange(_questions);
             _questions.Clear();
             _sentAt = null;
@@ -120,6 +125,7 @@ internal sealed class OwnerLink(
 
         for (var i = 0; i < questions.Count; i++)
         {
+            NoteReturned(questions[i]);
             user.Answered(questions[i], answers![i], sentAt);
         }
 

@@ -27,7 +27,10 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
     /// <summary>Counts permits whether they fit or not.</summary>
     public abstract void Add(PermitUse usage, long now);
 
-    /// <summary>Returns what another count must add to be the same.</summary>
+    /// <summary>Counts permits that another count has exported.</summary>
+    public virtual void Import(PermitUse usage, long now) => Add(usage, now);
+
+    /// <summary>Returns what another count must import to be the same.</summary>
     public abstract IEnumerable<PermitUse> Export(long now);
 
     public virtual double WorthAt(long now)
@@ -188,7 +191,7 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
     public const long LotTime = TimeSpan.TicksPerSecond;
 
     // A holder of no permits is kept too, so that an older number from the previous owner does not replace its report.
-    private readonly List<(ulong Holder, int Permits, long ReportedAt)> _holders = new(1);
+    private readonly List<Holding> _holders = new(1);
 
     public override long UsedAt(long now)
     {
@@ -212,24 +215,26 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
     public override double WorthAt(long now) =>
         Math.Max(base.WorthAt(now), _holders.Count > 0 ? double.Epsilon : 0);
 
-    public override void Add(PermitUse usage, long now)
-    {
-        var report = (usage.Holder, usage.Permits, ReportedAt: now - usage.Age);
+    public override void Add(PermitUse usage, long now) =>
+        Keep(new Holding(usage.Holder, usage.Permits, now - usage.Age, IsDirect: true));
 
-        if (PlaceOf(usage.Holder) is not (>= 0 and var place))
+    /// <summary>
+    /// An age lacks the time that its messages were under way, so it cannot tell which of two numbers is newer. A number from a former owner
+    /// therefore replaces an earlier one of that kind, but never the holder's own report or a grant of this instance.
+    /// </summary>
+    public override void Import(PermitUse usage, long now)
+    {
+        var isKnownDirectly = PlaceOf(usage.Holder) is >= 0 and var place && _holders[place].IsDirect;
+
+        if (!isKnownDirectly)
         {
-            _holders.Add(report);
-        }
-        else if (_holders[place].ReportedAt <= report.ReportedAt)
-        {
-            _holders[place] = report;
+            Keep(new Holding(usage.Holder, usage.Permits, now - usage.Age, IsDirect: false));
         }
     }
 
+    /// <summary>It includes the holders of no permits, because their last release may have come here after their earlier number had left.</summary>
     public override IEnumerable<PermitUse> Export(long now) =>
-        _holders
-            .Where(one => one.Permits > 0)
-            .Select(one => new PermitUse(Key, Rule, one.Permits, now - one.ReportedAt, one.Holder));
+        _holders.Select(one => new PermitUse(Key, Rule, one.Permits, now - one.ReportedAt, one.Holder));
 
     public void Release(ulong holder) => _holders.RemoveAll(one => one.Holder == holder);
 
@@ -244,4 +249,18 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
     protected override long RestOfPeriod(long now) => LotTime;
 
     private int PlaceOf(ulong holder) => _holders.FindIndex(one => one.Holder == holder);
+
+    private void Keep(Holding holding)
+    {
+        if (PlaceOf(holding.Holder) is not (>= 0 and var place))
+        {
+            _holders.Add(holding);
+        }
+        else
+        {
+            _holders[place] = holding;
+        }
+    }
+
+    private readonly record struct Holding(ulong Holder, int Permits, long ReportedAt, bool IsDirect);
 }

@@ -96,9 +96,22 @@ internal sealed class PermitDesk : ILinkUser
 
     PermitUse? ILinkUser.TakeReport(LocalKey key) => Reports.Take(key);
 
-    void ILinkUser.Lost(PermitQuestion question) => Route(question);
+    void ILinkUser.Lost(PermitQuestion question)
+    {
+        Reports.Correct(question.Key);
+        Route(question);
+    }
 
-    public void Answered(PermitQuestion question, Answer answer, long sentAt)
+    void ILinkUser.Answered(PermitQuestion question, Answer answer, long sentAt)
+    {
+        TakeAnswer(question, answer, sentAt);
+        Reports.Correct(question.Key);
+    }
+
+    public OwnerLink LinkTo(LimitPeer owner) =>
+        owner.Link ??= new(_effects, owner.Identity, _ownerTimeout, this);
+
+    private void TakeAnswer(PermitQuestion question, Answer answer, long sentAt)
     {
         if (answer.Verdict == Verdict.NotOwner)
         {
@@ -133,9 +146,6 @@ internal sealed class PermitDesk : ILinkUser
             _queues.ServeAfter(request);
         }
     }
-
-    public OwnerLink LinkTo(LimitPeer owner) =>
-        owner.Link ??= new(_effects, owner.Identity, _ownerTimeout, this);
 
     private void Decide(PermitRequest request)
     {
@@ -238,7 +248,7 @@ internal sealed class PermitDesk : ILinkUser
 
         if (_roster.Counts(key.Key))
         {
-            Answered(question, _counts.Decide(question.Take, _roster.Self.Id, Now), Now);
+            TakeAnswer(question, _counts.Decide(question.Take, _roster.Self.Id, Now), Now);
         }
         else if (IsOwnerSilent(key))
         {

@@ -56,6 +56,16 @@ internal sealed class UsageReports(
         }
     }
 
+    /// <summary>A question has its answer or has failed. If a report has counted its permits as held, the owner gets the true number.</summary>
+    public void Correct(LocalKey key)
+    {
+        if (key.IsReportProvisional)
+        {
+            key.IsReportProvisional = false;
+            Report(key);
+        }
+    }
+
     /// <summary>Returns what the owner must know of a key, which counts as reported from now on.</summary>
     public PermitUse? Take(LocalKey key)
     {
@@ -63,7 +73,11 @@ internal sealed class UsageReports(
         {
             // A key that has left its table may have a successor there, whose permits are the ones that count.
             var current = key.Limit.Keys.Find(key.Key) ?? key;
-            var held = (int)Math.Min(int.MaxValue, current.Held + current.LotAt(Now));
+
+            // No call to the receiver is under way now, but a former owner may have granted permits whose answer has yet to come.
+            var possible = current.Held + current.LotAt(Now) + current.PermitsUnderWay;
+            var held = (int)Math.Min(int.MaxValue, possible);
+            current.IsReportProvisional = current.PermitsUnderWay > 0;
 
             if (held == 0 || current != key)
             {
