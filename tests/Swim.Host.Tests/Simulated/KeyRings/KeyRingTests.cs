@@ -1,3 +1,4 @@
+using Swim.Simulation;
 using Swim.Web.DataProtection;
 using static Swim.Host.Tests.Simulated.VirtualKeyRing;
 
@@ -28,6 +29,20 @@ public sealed class KeyRingTests
         Assert.Equal(calls, one.Calls);
         Assert.True(one.IsIdle);
         Assert.False(WarnsAtStop(one));
+    }
+
+    [Fact]
+    public void One_exchange_carries_a_ring_that_needs_more_than_ten_calls()
+    {
+        // A real instance would begin exchanges of its own, which would carry the rest.
+        var (one, theirs) = BesideOneThatOnlyAnswers();
+        KeyRingEntry[] keys = [.. Enumerable.Range(0, 100).Select(_ => Key(Guid.NewGuid(), size: 60_000))];
+        theirs.Add(keys);
+
+        Await(one.LookFor(Guid.NewGuid()));
+
+        Assert.Equal(keys.Length, one.Replica.KeyCount);
+        Assert.Empty(one.Problems);
     }
 
     [Fact]
@@ -233,6 +248,29 @@ public sealed class KeyRingTests
         Assert.False(WarnsAtStop(tool));
         Assert.False(tool.HasLogged(KeysEnd));
         Assert.Equal(1, one.Replica.KeyCount);
+    }
+
+    [Fact]
+    public void An_instance_that_stops_passes_on_a_key_that_its_last_exchange_has_brought()
+    {
+        var (one, theirs) = BesideOneThatOnlyAnswers();
+        var source = _cluster.Machines[^1];
+        var heir = Start(one.Machine);
+        _cluster.Run(3);
+        var id = Guid.NewGuid();
+        theirs.Add([Key(id)]);
+
+        // The heir can get the key only from the stopping instance, which gets it after the heir has confirmed its ring.
+        var delay = TimeSpan.FromMilliseconds(10);
+        var slow = new Quality(Latency.NewUniform(delay, delay), 0, null, 0, 0, TimeSpan.Zero, 0);
+        _cluster.Network.SetLink(one.Machine.Number, heir.Machine.Number, slow);
+        _cluster.Network.Cut([heir.Machine.Number], [source.Number]);
+        source.Process.Pause(0.1);
+        one.Store.Add(Keys(1));
+        one.Process.DisposeNode();
+        _cluster.Within(5, () => !one.Process.IsRunning);
+
+        Assert.True(heir.Replica.Knows(id));
     }
 
     [Fact]

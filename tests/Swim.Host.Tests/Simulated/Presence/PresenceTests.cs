@@ -99,6 +99,34 @@ public sealed class PresenceTests
     }
 
     [Fact]
+    public void R28_3_A_lost_batch_is_repaired_as_soon_as_the_next_one_shows_the_loss()
+    {
+        var all = VirtualPresence.Form(_cluster, 2);
+
+        // The second loss comes too soon after the first for the periodic request to repair it.
+        foreach (var user in (string[])["ann", "bob"])
+        {
+            all[0].Api.Track(user);
+            all[0].LoseBatch();
+            all[0].Api.Track($"friend of {user}");
+
+            _cluster.Within(0.1, () => all[1].Find(user) is not null);
+        }
+    }
+
+    [Fact]
+    public void R28_3_A_request_for_pages_that_gets_no_answer_is_repeated_within_three_seconds()
+    {
+        var asker = VirtualPresence.Form(_cluster, 1)[0];
+        var silent = _cluster.Start(null, asker.Machine).Messages.Subscribe(asker.Api.Driver.Topic.Name);
+        _cluster.Within(5, () => Requests() == 1);
+
+        _cluster.Within(3, () => Requests() == 2);
+
+        int Requests() => silent.Read.Count(message => PresenceCodec.Read(message.Payload) is SlotRequest);
+    }
+
+    [Fact]
     public void R28_4_A_user_who_reconnects_in_a_rolling_restart_is_never_offline()
     {
         var serving = VirtualPresence.Form(_cluster, 3).ToList();
