@@ -20,6 +20,7 @@ internal sealed class PermitDesk : ILinkUser
     private readonly Queue<PermitQuestion> _byDeadline = [];
     private readonly PermitQueues _queues;
     private List<PermitQuestion> _stalled = [];
+    private List<PermitQuestion> _lastQuestions = [];
     private bool _isStopped;
 
     public PermitDesk(
@@ -40,6 +41,9 @@ internal sealed class PermitDesk : ILinkUser
     }
 
     public UsageReports Reports { get; }
+
+    /// <summary>Whether a question that was open at <see cref="Finish"/> still waits for its answer.</summary>
+    public bool AwaitsLastAnswers => _lastQuestions.Exists(question => question.IsOpen);
 
     private long Now => _effects.Now.Ticks;
 
@@ -85,6 +89,12 @@ internal sealed class PermitDesk : ILinkUser
         CloseOverdue(Now);
         _queues.Tick();
     }
+
+    /// <summary>
+    /// R27.3: the stop waits for the open questions, because the share would grant them beyond the limit. It does not wait for later ones, because
+    /// steady requests would then hold it up.
+    /// </summary>
+    public void Finish() => _lastQuestions = [.. _byDeadline.Where(question => question.IsOpen)];
 
     /// <summary>No tick follows, so nothing may wait any longer. The last requests of the host are decided by the share.</summary>
     public void Stop()

@@ -49,7 +49,7 @@ internal sealed class RateLimitExtension : Extension
     /// <summary>The number of instances with rate limits that this one knows, including itself.</summary>
     public int Instances => _roster.Instances;
 
-    public override bool HasUnfinishedWork => _handover.IsStillAsked;
+    public override bool HasUnfinishedWork => _handover.IsStillAsked || Desk.AwaitsLastAnswers;
 
     public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.Patience);
 
@@ -178,6 +178,7 @@ internal sealed class RateLimitExtension : Extension
 
     public override void Finish(Ending ending)
     {
+        Desk.Finish();
         _handover.End();
         PlanUpkeep();
     }

@@ -36,6 +36,22 @@ public sealed class HandoverTests : LimitedCluster
     }
 
     [Fact]
+    public void R27_3_An_instance_that_stops_waits_for_the_answers_to_its_open_requests()
+    {
+        var key = All[0].OwnedKey(Five, All);
+        Assert.Equal(5, Granted(5, Five, key, All[0]));
+        All[0].Process.Pause(0.03);
+
+        // The second request waits for the call of the first, so its answer comes after the confirmation of the guest.
+        All[1].Acquire(Once, All[0].OwnedKey(Once, All));
+        var second = All[1].Acquire(Five, key);
+        All[1].Process.Stop();
+
+        Assert.False(IsGranted(second));
+        Cluster.Within(0.1, () => !All[1].Process.IsRunning);
+    }
+
+    [Fact]
     public void R27_5_More_releases_than_one_call_holds_all_reach_their_owners_at_once()
     {
         var one = LimitRule.OfConcurrency(1);
