@@ -50,6 +50,9 @@ public sealed class DoorTests
         "ContentReader",
         "NetworkSet",
         "TextFile",
+        // They start threads and queue work in a way that outlasts a shortage.
+        "Pool",
+        "ThreadStarter",
     ];
 
     [Fact]

@@ -65,6 +65,9 @@ internal abstract class Extension(IExtensionEffects effects)
     /// <summary>How long the member waits for that work; null for its <c>LeaveTimeout</c>. After one such wait in vain, it waits no more.</summary>
     public virtual TimeSpan? FinishTime => null;
 
+    /// <summary>What the health check calls it when it has failed; null for the name of its topic or its class.</summary>
+    public virtual string? PartName => null;
+
     protected IExtensionEffects Effects => effects;
 
     protected IMemberContext Member => effects.Member;

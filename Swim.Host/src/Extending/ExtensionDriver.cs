@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Swim.Host;
 
 /// <summary>What a member asks of the drivers of its extensions. Any thread may call it.</summary>
@@ -16,28 +14,6 @@ internal interface IExtensionDriver
 
     void Stop();
 }
-
-/// <summary>What a driver gets from its member.</summary>
-/// <param name="Member">The context.</param>
-/// <param name="Scheduler">Runs the code of the application.</param>
-/// <param name="Thread">Runs the turns that no caller takes itself. An extension with a topic has its own, so that no other can delay it.</param>
-/// <param name="FileThread">Waits for the disk.</param>
-/// <param name="Clock">The time of the extension.</param>
-/// <param name="Logger">The log of the member.</param>
-/// <param name="Topic">The use of the topic; null for none.</param>
-/// <param name="Subscribe">Subscribes to that topic, with a callback that wakes the driver.</param>
-/// <param name="Detach">Makes the member forget the driver.</param>
-internal sealed record DriverSetup(
-    IMemberContext Member,
-    IScheduler Scheduler,
-    IOwnThread Thread,
-    IOwnThread FileThread,
-    TimeProvider Clock,
-    ILogger Logger,
-    TopicUse? Topic,
-    Func<TopicUse, Action, ITopicReader> Subscribe,
-    Action<IExtensionDriver> Detach
-);
 
 /// <summary>
 /// Drives an <see cref="Extension"/>, in production and in the virtual cluster alike. Callers, the timer and one worker take turns under one
@@ -68,6 +44,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     private bool _wasReady;
     private bool _isStopped;
     private bool _isOverdue;
+    private bool _hasFailed;
 
     public ExtensionDriver(DriverSetup setup, Func<IExtensionEffects, T> create)
     {
@@ -88,6 +65,8 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
             _topic?.Dispose();
             throw;
         }
+
+        setup.Failures.Remove(PartName);
     }
 
     /// <summary>The extension, for the few members of it that say that any thread may use them without a turn.</summary>
@@ -104,6 +83,10 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     MemberView IExtensionEffects.View => _view ??= Member.View;
 
     public ITopic Topic => _topic ?? throw new InvalidOperationException("The extension has no topic.");
+
+    private string Name => _setup.Topic?.Name ?? typeof(T).Name;
+
+    private string PartName => _extension.PartName ?? Name;
 
     // Several ends of a host can wait at once, and none waits any longer when the time of one is up.
     private bool IsWaitOver => _isStopped || _isOverdue || !_extension.HasUnfinishedWork;
@@ -338,12 +321,21 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     /// <summary>An exception on a thread of the member would end the process. It can come from the application, for example from a listener of a metric.</summary>
     private void Fail(Exception exception)
     {
+        // Callbacks still arrive after the stop, and each may throw again.
+        if (_hasFailed)
+        {
+            return;
+        }
+
+        _hasFailed = true;
+        _setup.Failures.Add(PartName, exception);
+
         // Otherwise the other members would wait for answers that never come.
         _topic?.Dispose();
 
         if (!_extension.Failed(exception))
         {
-            Log.ExtensionFailed(_setup.Logger, exception, _setup.Topic?.Name ?? typeof(T).Name);
+            Log.ExtensionFailed(_setup.Logger, exception, Name);
         }
 
         Stop();

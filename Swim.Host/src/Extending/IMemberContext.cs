@@ -68,6 +68,9 @@ internal interface IMemberContext
     )
         where T : Extension;
 
+    /// <summary>R20.16: has the health check fail if this task, which is to run as long as the member, ends with an exception.</summary>
+    void Watch(string part, Task running);
+
     /// <summary>Calls an extension of another member, although this member need not have it.</summary>
     Task<ReadOnlyMemory<byte>> CallAsync(
         NodeIdentity to,

@@ -6,13 +6,16 @@ namespace Swim.Host;
 internal interface IMemberHealthCheck : IHealthCheck;
 
 /// <summary>
-/// The health of a member, by its connection (R4.1), its seeds and the number of active members.
+/// The health of a member, by its parts (R20.16), its connection (R4.1), its seeds and the number of active members.
 /// Its hints are details: they do not change
 /// the status, as a restart, or other members in its place, would not help. Members that do not answer a roll call count as
 /// gone before all of them are declared Down, which takes long in a large cluster (R14.7).
 /// </summary>
 internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
 {
+    // A member can have thousands of jobs, which one cause may end together.
+    private const int MaxNamed = 10;
+
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context,
         CancellationToken cancellationToken = default
@@ -48,9 +51,12 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
             data["hints"] = hints.Select(hint => hint.ToString()).ToArray();
         }
 
-        if (node.Completion.IsFaulted)
+        if (node.Context.Failures.All is [_, ..] failures)
         {
-            return new HealthCheckResult(failure, "failed", node.Completion.Exception, data);
+            var parts = Array.ConvertAll(failures, failed => PrintableText.Of(failed.Key));
+            data["failed"] = parts;
+            var exceptions = new AggregateException(failures.Select(failed => failed.Value));
+            return new HealthCheckResult(failure, $"failed: {Listed(parts)}", exceptions, data);
         }
 
         if (service.IsDraining)
@@ -68,6 +74,9 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
         {
             ConnectionState.Defunct when snapshot.HasLeft => new(failure, "left the cluster", null, data),
             ConnectionState.Defunct => new(failure, "declared down by the cluster", null, data),
+            _ when ThreadStarter.Shared.Waiting is [_, ..] threads => Degraded(
+                $"the system refuses threads: {Listed(threads)}{hint}"
+            ),
             _ when count < minimumMembers => Degraded($"{count} of at least {minimumMembers} members{hint}"),
             _ when node.IsUnanswered || node.IsJoining => Degraded(
                 $"no seed has let this member in yet{hint}"
@@ -77,6 +86,11 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
 
         HealthCheckResult Degraded(string text) => HealthCheckResult.Degraded(text, data: data);
     }
+
+    private static string Listed(string[] names) =>
+        names.Length <= MaxNamed
+            ? string.Join(", ", names)
+            : $"{string.Join(", ", names[..MaxNamed])} and {names.Length - MaxNamed} more";
 
     private int CountOtherInstances(SwimSnapshot<NodeIdentity> snapshot)
     {

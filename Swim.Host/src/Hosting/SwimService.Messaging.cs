@@ -22,9 +22,14 @@ internal sealed partial class SwimService
     }
 
     private void RunHandlers() =>
-        _handlers = Task.WhenAll(
-            _handled.Select(one => one.Subscription.RunAsync(one.Handler, _handlersCancelled.Token))
-        );
+        _handlers = Task.WhenAll(_handled.Select(one => RunHandler(one.Subscription, one.Handler)));
+
+    private Task RunHandler(NodeSubscription subscription, ScopedHandler handler)
+    {
+        var running = subscription.RunAsync(handler, _handlersCancelled.Token);
+        Context.Watch($"handler {handler.Name}", running);
+        return running;
+    }
 
     /// <summary>Lets the handlers finish what the member has received, for as long as leaving may take, and then cancels them.</summary>
     private async Task StopHandlersAsync()

@@ -20,7 +20,7 @@ internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
 
         foreach (var reader in _readers)
         {
-            reader.Offer(item);
+            Pool.Guard(static offer => offer.reader.Offer(offer.item), (reader, item));
         }
     }
 

@@ -55,6 +55,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         HostStart = hostStart ?? new HostStart(() => setup.Logger);
         Meter = new MemberMeter(setup.Meters, setup.NodeName);
         Messenger = new NodeMessenger(setup, Meter, HostStart);
+        Messenger.Driver.Failed = exception => Failures.Add("messenger", exception);
         Checks = new CheckBoard(
             _scheduler.Queue(setup.Logger),
             (id, text) => SetHint(SwimHintKind.CheckFailed, id, text)
@@ -67,6 +68,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     public CheckBoard Checks { get; }
 
     public NodeMessenger Messenger { get; }
+
+    public FailedParts Failures { get; } = new();
 
     /// <summary>The thread of all extensions without a topic, of which there may be thousands.</summary>
     public IOwnThread SharedThread { get; }
@@ -204,6 +207,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
             _fileThread,
             clock ?? Clock,
             Messenger.Logger,
+            Failures,
             topic,
             (use, wake) => new NodeTopic(this, Messenger, use, wake),
             _extensions.Remove
@@ -226,6 +230,14 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
         return driver;
     }
+
+    public void Watch(string part, Task running) =>
+        _ = running.ContinueWith(
+            ended => NoteFailure(part, ended.Exception!.GetBaseException()),
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
 
     public PeerState StateOf(NodeIdentity process) =>
         new(View.Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
@@ -279,6 +291,18 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
             : Task.FromException(
                 new ObjectDisposedException(nameof(ISwimCluster), "The member does not run.")
             );
+
+    /// <summary>A member that fails to start, stops or has lost its loop ends these tasks too, which is no failure of theirs.</summary>
+    private void NoteFailure(string part, Exception exception)
+    {
+        var isKnown = Array.Exists(Failures.All, failure => failure.Value == exception);
+
+        if (_attached is not null && !_isStopped && !isKnown)
+        {
+            Failures.Add(part, exception);
+            Log.ExtensionFailed(Messenger.Logger, exception, part);
+        }
+    }
 
     /// <summary>A member without extensions is not followed at all.</summary>
     private void Introduce(IExtensionDriver driver)

@@ -21,7 +21,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
 
         if (occurred.Kind == SwimEventKind.Active)
         {
-            _active.TrySetResult();
+            Pool.Guard(static active => active.TrySetResult(), _active);
         }
     }
 

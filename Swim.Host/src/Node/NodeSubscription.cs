@@ -20,7 +20,11 @@ internal sealed class NodeSubscription : ISwimSubscription
         _messenger = messenger;
         _replySender = Reply;
         using var turn = messenger.Driver.Enter();
-        _subscriber = turn.Messenger.Subscribe(name, owner, wake ?? (() => _arrival?.TrySetResult()));
+        _subscriber = turn.Messenger.Subscribe(
+            name,
+            owner,
+            wake ?? (() => Pool.Guard(static arrival => arrival?.TrySetResult(), _arrival))
+        );
     }
 
     public bool IsReady => _subscriber.Ready.Task is { IsCompletedSuccessfully: true, Result: null };

@@ -30,7 +30,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             BindEndPoint = bind,
             Logger = new NamingLog(options.Logger ?? new QueuedLog(options.CreateLogger())),
         };
-        _recording = new RecordingFiles(options);
+        _recording = new RecordingFiles(options) { Delayed = Notice };
         var clock = new MemberClock(options.TimeProvider.GetUtcNow());
         var telemetry = new NodeTelemetry(options.MeterFactory, options.NodeName, clock);
         _loop = new NodeLoop(options, telemetry);
@@ -52,7 +52,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 _recording.Open,
                 _readers,
                 _readers.Publish,
-                () => _readers.Joined.TrySetResult(),
+                () => Pool.Guard(static joined => joined.TrySetResult(), _readers.Joined),
                 messenger.Post
             );
             _parts = new AssembledMember(options, world, create);
@@ -297,11 +297,14 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private void Failed(Exception reason)
+    private void Failed(string part, Exception reason)
     {
+        Context.Failures.Add(part, reason);
         _readers.End(reason);
         Context.Messenger.Scheduler.Post(() => _ = Context.EndAsync(isOrderly: false, new(canceled: true)));
     }
+
+    private void Notice(Finding finding) => _loop.Post(() => Member.Notice(finding));
 
     private void OnKeysChanged(object? sender, EventArgs e) => _loop.Post(_parts.Keys.ProviderChanged);
 

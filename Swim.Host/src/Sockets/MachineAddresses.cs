@@ -17,6 +17,7 @@ internal static class MachineAddresses
     ];
 
     /// <summary>The addresses of all interfaces. Where a sandbox hides those, the routes still tell some.</summary>
+    /// <exception cref="SwimStartException">The process has no handle left, so a list would lack addresses that the machine has.</exception>
     public static IReadOnlyList<OwnAddress> List(IEnumerable<IPAddress> seeds)
     {
         var (toSeeds, byDefault) = (Sources(seeds.Take(MaxSeeds)), Sources(Elsewhere));
@@ -67,8 +68,17 @@ internal static class MachineAddresses
     }
 
     /// <summary>Whether this machine has the address, which it does not behind NAT.</summary>
-    public static bool Has(IPAddress address) =>
-        LocalAddress(address, socket => socket.Bind(new IPEndPoint(address, 0))) is not null;
+    public static bool Has(IPAddress address)
+    {
+        try
+        {
+            return LocalAddress(address, socket => socket.Bind(new IPEndPoint(address, 0))) is not null;
+        }
+        catch (SwimStartException)
+        {
+            return false;
+        }
+    }
 
     private static IPAddress First(SwimNodeOptions options, bool hasSeeds)
     {
@@ -122,6 +132,7 @@ internal static class MachineAddresses
         catch (Exception exception)
             when (exception is NetworkInformationException || TextFile.IsFault(exception))
         {
+            ThrowIfShortage(exception);
             return [];
         }
     }
@@ -144,9 +155,18 @@ internal static class MachineAddresses
                 ? address
                 : null;
         }
-        catch (SocketException)
+        catch (SocketException exception)
         {
+            ThrowIfShortage(exception);
             return null;
+        }
+    }
+
+    private static void ThrowIfShortage(Exception exception)
+    {
+        if (Shortage.IsOfHandlesOrDisk(exception))
+        {
+            throw new SwimStartException($"Cannot open a socket: {exception.Message}", exception);
         }
     }
 }

@@ -39,6 +39,9 @@ internal sealed class MessengerDriver : IMessengerEffects
         _messenger = new Messenger(options, this, telemetry, logger, clock.GetUtcNow());
     }
 
+    /// <summary>Is called when an exception ends the messenger.</summary>
+    public Action<Exception>? Failed { get; set; }
+
     /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
     public void Attach(
         Dialer dial,
@@ -150,6 +153,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         catch (Exception exception)
         {
             // Its state may be half changed, so it must not continue as if its promises held.
+            Failed?.Invoke(exception);
             Log.MessengerFailed(_logger, exception);
             RunGuarded(messenger => messenger.Close());
         }

@@ -20,6 +20,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     // How often in a row late timers yield to packets. Without a limit a flood would stop the timers.
     private const int MaxDeferrals = 256;
 
+    private const string LoopPart = "loop";
+
     private readonly SwimNodeOptions _options;
     private readonly long _startedAt;
     private readonly Alarm _alarm;
@@ -29,6 +31,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private HostedMember _member = null!;
     private Func<Moment>? _readNow;
     private UInt128 _advertised;
+    private string _failedPart = LoopPart;
 
     // When the loop was woken first since it last looked.
     private long _wokenAt = MemberClock.Never;
@@ -60,8 +63,12 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     private Moment Now => new(Ticks, _options.TimeProvider.GetUtcNow());
 
-    public void Start(HostedMember member, Action<Exception> failed)
+    /// <param name="member">The member.</param>
+    /// <param name="failed">Is called on the loop when an exception ends it, with the name of the part that has thrown.</param>
+    public void Start(HostedMember member, Action<string, Exception> failed)
     {
+        ThreadStarter.Shared.Prepare();
+        LateAssemblies.Load();
         _member = member;
         member.Telemetry.Observe(
             () => member.Snapshot,
@@ -79,11 +86,11 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
                 member.Networks,
                 sender => Post(() => member.Notice(new Finding.Outsider(sender, OutsiderRole.Sender)))
             );
-            _ = StartThread("Swim streams", Streams.Run);
+            _ = StartThread("Swim streams", "listener", Streams.Run);
         }
 
-        _ = StartThread("Swim receiver", () => Packets.Receive(Wake));
-        Completion = StartThread("Swim loop", () => Run(failed));
+        _ = StartThread("Swim receiver", "receiver", () => Packets.Receive(Wake));
+        Completion = StartThread("Swim loop", LoopPart, () => Run(failed));
     }
 
     /// <summary>Has the loop do something that is not expected to fail.</summary>
@@ -116,13 +123,14 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
             try
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                result.SetResult(
-                    _member.IsStopped ? throw new ObjectDisposedException(nameof(SwimNode)) : operation()
-                );
+                var value = _member.IsStopped
+                    ? throw new ObjectDisposedException(nameof(SwimNode))
+                    : operation();
+                Pool.Guard(result.SetResult, value);
             }
             catch (Exception exception)
             {
-                result.SetException(exception);
+                Pool.Guard(result.SetException, exception);
             }
         }
     }
@@ -172,7 +180,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
             return;
         }
 
-        var running = Task.Run(async () =>
+        // Task.Run would drop the errand if the pool were refused a thread.
+        var beginning = new Task<Task>(async () =>
         {
             try
             {
@@ -186,14 +195,16 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
                 Post(() => ended(exception));
             }
         });
+        Pool.Post(() => beginning.RunSynchronously(TaskScheduler.Default));
 
         if (errand is ReadSeeds)
         {
+            var running = beginning.Unwrap();
             Providers = Providers.IsCompleted ? running : Task.WhenAll(Providers, running);
         }
     }
 
-    private Task StartThread(string name, Action work)
+    private Task StartThread(string name, string part, Action work)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(Run) { Name = name, IsBackground = true }.Start();
@@ -210,7 +221,11 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
             catch (Exception exception)
             {
                 // A node that lost one of its threads must not seem well.
-                Post(ExceptionDispatchInfo.Capture(exception).Throw);
+                Post(() =>
+                {
+                    _failedPart = part;
+                    ExceptionDispatchInfo.Throw(exception);
+                });
                 ended.SetException(exception);
             }
         }
@@ -226,7 +241,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         _alarm.Wake();
     }
 
-    private void Run(Action<Exception> failed)
+    private void Run(Action<string, Exception> failed)
     {
         try
         {
@@ -240,7 +255,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         }
         catch (Exception exception)
         {
-            failed(exception);
+            failed(_failedPart, exception);
             Log.LoopFailed(_member.Logger, exception, _member.Instance.Identity);
             throw;
         }

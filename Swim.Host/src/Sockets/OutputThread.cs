@@ -30,7 +30,7 @@ internal sealed class OutputThread(string name, int capacity)
             if (!_isRunning)
             {
                 _isRunning = true;
-                new Thread(Run) { Name = name, IsBackground = true }.Start();
+                ThreadStarter.Shared.Start(name, Run);
             }
 
             if (_waiting.Count == 1 && patience > TimeSpan.Zero)
@@ -49,8 +49,10 @@ internal sealed class OutputThread(string name, int capacity)
 
         lock (_waiting)
         {
-            return _waiting.Count > 0 && TryPost(done.SetResult, size: 0) ? done.Task : Task.CompletedTask;
+            return _waiting.Count > 0 && TryPost(End, size: 0) ? done.Task : Task.CompletedTask;
         }
+
+        void End() => Pool.Guard(static done => done.SetResult(), done);
     }
 
     private void Run()

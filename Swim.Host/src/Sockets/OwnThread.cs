@@ -65,8 +65,7 @@ internal class OwnThread(string name) : IOwnThread
                 Wake();
                 break;
             case Activity.Ended:
-                // The thread must not keep the trace or the scopes of the caller that happened to need it first.
-                new Thread(Run) { Name = name, IsBackground = true }.UnsafeStart();
+                ThreadStarter.Shared.Start(name, Run);
                 break;
         }
     }

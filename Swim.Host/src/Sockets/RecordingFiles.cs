@@ -6,7 +6,7 @@ namespace Swim.Host;
 
 /// <summary>
 /// The files of a recording: the current one, and with a bound the previous one. Each has half of the bound. A thread of their own
-/// writes them, and a fault there ends the recording at its next step.
+/// writes them. It waits for the end of a shortage (R20.15), and any other fault ends the recording at its next step.
 /// </summary>
 internal sealed class RecordingFiles(SwimNodeOptions options)
 {
@@ -15,10 +15,17 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
     // On a disk that is well, a step is in the file before its packets are sent.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(5);
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
+
     private readonly OutputThread _output = new("Swim recording", MaxWaitingBytes);
     private readonly string _path = options.RecordingPath!;
     private Stream _file = Stream.Null;
     private volatile Exception? _fault;
+    private volatile Exception? _shortage;
+    private volatile bool _isEnding;
+
+    /// <summary>Is called on the writing thread when a shortage begins to delay the recording, and when it has ended.</summary>
+    public Action<Finding.Problem>? Delayed { get; init; }
 
     /// <exception cref="IOException">The file cannot be made; the message says what to do.</exception>
     public RecordingWriter<NodeIdentity> Open(RecordingOptions about)
@@ -41,7 +48,12 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
         return new RecordingWriter<NodeIdentity>(new Sink(this), NodeIdentityCodec.Instance, about, rotation);
     }
 
-    public Task FlushAsync() => _output.FlushAsync();
+    /// <summary>Completes when all is written. A member that stops does not wait for the end of a shortage.</summary>
+    public Task FlushAsync()
+    {
+        _isEnding = true;
+        return _output.FlushAsync();
+    }
 
     /// <summary>The recording of a process that crashed is the one that is wanted. Within a bound it becomes the previous file.</summary>
     private void KeepEarlier()
@@ -72,6 +84,12 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
             }
         }
 
+        // A process that started on a full disk has recorded nothing, which must not replace the recording before it.
+        if (isBounded && File.Exists(_path) && new FileInfo(TextFile.Target(_path)).Length == 0)
+        {
+            File.Delete(_path);
+        }
+
         if (File.Exists(_path))
         {
             File.Move(_path, kept, overwrite: isBounded);
@@ -82,14 +100,8 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
     /// <summary>At any time the disk has no more than the bound, and what was just recorded is in one of the two files.</summary>
     private Sink Next()
     {
-        Post(
-            0,
-            () =>
-            {
-                File.Move(_path, $"{_path}.1", overwrite: true);
-                _file = options.CreateRecording(_path);
-            }
-        );
+        Post(0, () => File.Move(_path, $"{_path}.1", overwrite: true));
+        Post(0, () => _file = options.CreateRecording(_path));
         return new Sink(this);
     }
 
@@ -97,19 +109,49 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
     {
         if (_fault is not null || !_output.TryPost(Write, bytes, Patience))
         {
-            throw new IOException(_fault?.Message ?? "The disk is too slow.", _fault);
+            var cause = _fault ?? _shortage;
+            throw new IOException(cause?.Message ?? "The disk is too slow.", cause);
         }
 
         void Write()
         {
-            try
+            while (_fault is null && !TryWrite(write))
             {
-                (_fault is null ? write : null)?.Invoke();
+                Thread.Sleep(RetryPause);
             }
-            catch (Exception exception)
-            {
-                _fault = exception;
-            }
+        }
+    }
+
+    /// <summary>A file keeps its position when a write fails, so the next attempt replaces the part that was written.</summary>
+    private bool TryWrite(Action write)
+    {
+        try
+        {
+            write();
+            NoteShortage(null);
+            return true;
+        }
+        catch (Exception exception) when (Shortage.IsOfHandlesOrDisk(exception) && !_isEnding)
+        {
+            NoteShortage(exception);
+            return false;
+        }
+        catch (Exception exception)
+        {
+            _fault = exception;
+            return true;
+        }
+    }
+
+    private void NoteShortage(Exception? shortage)
+    {
+        if (shortage is null != _shortage is null)
+        {
+            _shortage = shortage;
+            var text = shortage is null
+                ? null
+                : $"The recording waits in memory, and ends if that takes more than {MaxWaitingBytes >> 20} MiB. {shortage.Message}";
+            Delayed?.Invoke(new Finding.Problem(SwimHintKind.NotSaved, "recording waits", text));
         }
     }
 

@@ -28,6 +28,9 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
     // How often it looks for work if the process has no handle left for a socket that wakes it.
     private const int UnwakeableMilliseconds = 10;
 
+    // How often it tries to open that socket meanwhile.
+    private const int OpenWakeMilliseconds = 1000;
+
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMicroseconds(50);
 
     private readonly Dictionary<Socket, IServedSocket> _served = [];
@@ -35,15 +38,12 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
     private readonly List<Socket> _writing = [];
     private readonly List<Socket> _failed = [];
     private volatile Socket? _wake;
+    private long _openWakeAt;
     private bool _hasSlept;
 
     protected override bool HasOtherDuties => _served.Count > 0;
 
-    public void Add(Socket socket, IServedSocket served)
-    {
-        _served.Add(socket, served);
-        _wake ??= WakeSocket.TryOpen();
-    }
+    public void Add(Socket socket, IServedSocket served) => _served.Add(socket, served);
 
     public void Close(Socket socket)
     {
@@ -68,6 +68,7 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
         _hasSlept = false;
         var hasRead = _reading.Exists(socket => socket != _wake);
         Serve();
+        OpenWake();
 
         // What was read often causes a write a moment later, such as a reply. Waking this thread for it would take longer than that moment.
         for (var began = TimeProvider.System.GetTimestamp(); hasRead && !HasWork; Thread.Yield())
@@ -99,6 +100,15 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
         catch (ObjectDisposedException)
         {
             // The thread has closed it, so it is awake.
+        }
+    }
+
+    private void OpenWake()
+    {
+        if (_wake is null && _served.Count > 0 && Environment.TickCount64 >= _openWakeAt)
+        {
+            _wake = WakeSocket.TryOpen();
+            _openWakeAt = _wake is null ? Environment.TickCount64 + OpenWakeMilliseconds : 0;
         }
     }
 

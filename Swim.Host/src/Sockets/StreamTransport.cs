@@ -350,9 +350,11 @@ internal sealed class StreamTransport(
             Refused?.Invoke(NodeIdentity.Unknown(link.Remote));
         }
 
-        // A member that resets a connection has too many, and can be reached. Another is logged as seldom as it is tried.
+        // A member that resets a connection has too many, and can be reached. So can one for which this process had no handle (R20.15).
+        // Another is logged as seldom as it is tried.
         if (
-            error is not (SocketError.Success or SocketError.ConnectionReset)
+            error
+                is not (SocketError.Success or SocketError.ConnectionReset or SocketError.TooManyOpenSockets)
             && link.Expected is { } member
             && _unreachable.Add(member)
         )

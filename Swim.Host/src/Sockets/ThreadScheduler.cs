@@ -9,8 +9,7 @@ internal sealed class ThreadScheduler : IScheduler
 
     public TimeProvider Clock => TimeProvider.System;
 
-    public void Post(Action work) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);
+    public void Post(Action work) => Pool.Post(work);
 
     public IOwnThread CreateThread(string name) => new OwnThread(name);
 

@@ -41,7 +41,11 @@ internal sealed partial class ReadinessService(
             stopping,
             logger
         ));
-        Array.ForEach(_checks, check => _ = check.RunAsync(driver.Shared.Wake, stopping.Token));
+
+        foreach (var check in _checks)
+        {
+            _member.Watch($"readiness {check.Name}", check.RunAsync(driver.Shared.Wake, stopping.Token));
+        }
 
         // The real clock limits the wait, because the start of a test host with a fake clock would never end.
         await Task.WhenAll(_checks.Select(check => check.FirstResult))

@@ -43,7 +43,8 @@ internal sealed class ServiceDirectory : IDisposable
         _follower = new ServiceFollower(_table, logger);
         Misses = new MissedServices(_table, logger);
         _waitForStart = new(() => _started.Task.WaitAsync(MaxWaitForStart, _clock));
-        _ = WatchAsync();
+        var watching = WatchAsync();
+        cluster.FindContext()?.Watch("service discovery", watching);
         _settling = SettleAsync();
     }
 

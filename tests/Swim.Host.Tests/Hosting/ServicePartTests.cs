@@ -107,7 +107,7 @@ public sealed class ServicePartTests : NodeTests
         await Assert.ThrowsAsync<InvalidOperationException>(() => node.Completion.Within("the loop fails"));
 
         var health = await host.HealthAsync();
-        Assert.Equal((HealthStatus.Unhealthy, "failed"), (health.Status, health.Description));
+        Assert.Equal((HealthStatus.Unhealthy, "failed: loop"), (health.Status, health.Description));
     }
 
     [Fact]

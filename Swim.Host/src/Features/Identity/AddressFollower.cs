@@ -58,8 +58,21 @@ internal sealed class AddressFollower(HostedMember member, IPEndPoint local) : F
         if (!_isListing)
         {
             (_isListing, _nextAt) = (true, member.Clock.After(Period));
-            member.Begin(new ListAddresses(_seeds), (all, _) => Choose(all ?? []));
+            member.Begin(new ListAddresses(_seeds), Listed);
         }
+    }
+
+    /// <summary>R20.15: a list that could not be made does not say that an address is gone.</summary>
+    private void Listed(IReadOnlyList<OwnAddress>? all, Exception? fault)
+    {
+        if (fault is SwimStartException)
+        {
+            _isListing = false;
+            DueAt = _nextAt;
+            return;
+        }
+
+        Choose(all ?? []);
     }
 
     private void Choose(IReadOnlyList<OwnAddress> all)

@@ -42,6 +42,7 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
 
         // Some drivers block in their asynchronous methods.
         _running = Task.Run(() => RunAsync(node, nodeOptions));
+        node.Context.Watch("database seeds", _running);
     }
 
     public async ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken)

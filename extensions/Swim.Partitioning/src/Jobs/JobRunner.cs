@@ -55,6 +55,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     public override TimeSpan? FinishTime => _setup.FinishTime;
 
+    public override string PartName => $"job {Job.Name}";
+
     protected override bool IsBusy => _work.IsRunning || _saver.IsBusy;
 
     protected override bool IsReleasing => _writes > 0 || Lease?.IsReleasing == true;

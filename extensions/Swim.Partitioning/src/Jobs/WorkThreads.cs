@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Swim.Host;
 
 namespace Swim.Partitioning;
 
@@ -9,12 +10,18 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class WorkThreads : INotifyCompletion
 {
+    private const string Name = "Swim work";
+
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(20);
 
     private readonly Queue<Action> _waiting = [];
 
     // The threads that are about to take work. There is at least one while work waits.
     private int _free;
+
+    // Whether the one free thread has yet to be allowed by the system, and whether a thread of the pool stands in for it.
+    private bool _isRefused;
+    private bool _usesPool;
 
     public static WorkThreads Shared { get; } = new();
 
@@ -33,6 +40,7 @@ internal sealed class WorkThreads : INotifyCompletion
         }
 
         KeepOneFree();
+        UsePoolIfRefused();
     }
 
     private void KeepOneFree()
@@ -47,15 +55,53 @@ internal sealed class WorkThreads : INotifyCompletion
             _free++;
         }
 
-        try
+        if (!ThreadStarter.Shared.TryStart(Name, Serve))
         {
-            new Thread(Serve) { IsBackground = true, Name = "Swim work" }.UnsafeStart();
+            Volatile.Write(ref _isRefused, true);
+            ThreadStarter.Shared.Start(Name, ServeLate);
         }
-        catch (OutOfMemoryException)
+    }
+
+    /// <summary>R20.15: the pool may have a thread to spare. Work that blocks must not take all of them, so only one is used.</summary>
+    private void UsePoolIfRefused()
+    {
+        lock (_waiting)
         {
-            // The system allows no further thread, but the pool may have one to spare.
-            ThreadPool.UnsafeQueueUserWorkItem(_ => Serve(), null);
+            if (!_isRefused || _usesPool)
+            {
+                return;
+            }
+
+            _usesPool = true;
         }
+
+        Pool.Post(ServeOnPool);
+    }
+
+    private void ServeOnPool()
+    {
+        while (true)
+        {
+            Action? work;
+
+            lock (_waiting)
+            {
+                _usesPool = _waiting.TryDequeue(out work);
+            }
+
+            if (work is null)
+            {
+                return;
+            }
+
+            work();
+        }
+    }
+
+    private void ServeLate()
+    {
+        Volatile.Write(ref _isRefused, false);
+        Serve();
     }
 
     private void Serve()

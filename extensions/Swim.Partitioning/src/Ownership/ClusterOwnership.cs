@@ -121,7 +121,11 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         End();
     }
 
-    internal void Start() => _following = FollowAsync(_disposed.Token);
+    internal void Start()
+    {
+        _following = FollowAsync(_disposed.Token);
+        _cluster.FindContext()?.Watch("ownership", _following);
+    }
 
     /// <summary>A member learns of the others before their tags, and in between it would choose only itself and own every key.</summary>
     private bool KnowsOwners() =>

@@ -44,6 +44,8 @@ internal sealed class WorkerRunner : LeasedExtension
     /// <summary>A worker that does not end is waited for as long as the host waits for its services.</summary>
     public override TimeSpan? FinishTime => Timeout.InfiniteTimeSpan;
 
+    public override string PartName => $"workers {_world.Setup.Name}";
+
     protected override bool IsBusy => _report.Running > 0;
 
     protected override bool IsReleasing => Leases.Any(lease => lease.IsReleasing);

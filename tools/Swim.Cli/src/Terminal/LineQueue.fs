@@ -5,6 +5,8 @@ open System.Collections.Generic
 open System.IO
 open System.Text
 open System.Threading
+open System.Threading.Tasks
+open Swim.Host
 
 /// A writer that never waits and never fails. A thread of its own passes each text to `write`, which takes bytes from an offset
 /// on and returns how many it wrote: none if it failed, and then it is asked again. Beyond `maxBytes` the oldest texts are
@@ -20,7 +22,7 @@ type LineQueue(write: byte[] -> int -> int, lost: int64 -> string, maxBytes: int
     let mutable waitingBytes: int = 0
     let mutable dropped: int64 = 0L
     let mutable isClosed: bool = false
-    let mutable writer: Thread option = None
+    let mutable writer: Task option = None
 
     let dequeue () : byte[] =
         waitingBytes <- waitingBytes - waiting.Peek().Length
@@ -69,11 +71,14 @@ type LineQueue(write: byte[] -> int -> int, lost: int64 -> string, maxBytes: int
             Monitor.Pulse waiting
 
             if writer.IsNone then
-                let thread =
-                    Thread((fun () -> drain queue.NewLine), IsBackground = true, Name = "Swim output")
+                let drained = TaskCompletionSource()
+                writer <- Some drained.Task
 
-                thread.Start()
-                writer <- Some thread)
+                let work () : unit =
+                    drain queue.NewLine
+                    drained.SetResult()
+
+                ThreadStarter.Shared.Start("Swim output", Action work))
 
     override queue.Write(letter: char) : unit = queue.Write(string letter)
 
@@ -87,4 +92,4 @@ type LineQueue(write: byte[] -> int -> int, lost: int64 -> string, maxBytes: int
             isClosed <- true
             Monitor.Pulse waiting
             writer)
-        |> Option.iter (fun thread -> thread.Join patience |> ignore)
+        |> Option.iter (fun drained -> drained.Wait patience |> ignore)

@@ -1,0 +1,27 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>What a driver gets from its member.</summary>
+/// <param name="Member">The context.</param>
+/// <param name="Scheduler">Runs the code of the application.</param>
+/// <param name="Thread">Runs the turns that no caller takes itself. An extension with a topic has its own, so that no other can delay it.</param>
+/// <param name="FileThread">Waits for the disk.</param>
+/// <param name="Clock">The time of the extension.</param>
+/// <param name="Logger">The log of the member.</param>
+/// <param name="Failures">Is told when an exception ends the extension.</param>
+/// <param name="Topic">The use of the topic; null for none.</param>
+/// <param name="Subscribe">Subscribes to that topic, with a callback that wakes the driver.</param>
+/// <param name="Detach">Makes the member forget the driver.</param>
+internal sealed record DriverSetup(
+    IMemberContext Member,
+    IScheduler Scheduler,
+    IOwnThread Thread,
+    IOwnThread FileThread,
+    TimeProvider Clock,
+    ILogger Logger,
+    FailedParts Failures,
+    TopicUse? Topic,
+    Func<TopicUse, Action, ITopicReader> Subscribe,
+    Action<IExtensionDriver> Detach
+);

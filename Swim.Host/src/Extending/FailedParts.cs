@@ -1,0 +1,19 @@
+using System.Collections.Concurrent;
+
+namespace Swim.Host;
+
+/// <summary>R20.16: the parts of a member that an exception has ended, for its health check. Any thread may use it.</summary>
+internal sealed class FailedParts
+{
+    private readonly ConcurrentDictionary<string, Exception> _failures = [];
+
+    /// <summary>The names of the parts with their exceptions, in the order of the names.</summary>
+    public KeyValuePair<string, Exception>[] All =>
+        [.. _failures.ToArray().OrderBy(failure => failure.Key, StringComparer.Ordinal)];
+
+    /// <summary>Notes the end of a part. Its first exception is kept, because later ones usually follow from that.</summary>
+    public void Add(string part, Exception exception) => _failures.TryAdd(part, exception);
+
+    /// <summary>Forgets the end of a part that has begun again, as a job does when the application calls it again.</summary>
+    public void Remove(string part) => _failures.TryRemove(part, out _);
+}

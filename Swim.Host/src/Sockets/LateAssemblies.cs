@@ -1,0 +1,24 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R20.15: loads the assemblies that a member would otherwise first need while it runs. Loading takes a file descriptor, and .NET never tries
+/// an assembly again that it could not load.
+/// </summary>
+internal static class LateAssemblies
+{
+    public static void Load()
+    {
+        Type[] types =
+        [
+            // System.Text.Json needs the first two.
+            typeof(System.IO.Pipelines.PipeWriter),
+            typeof(System.Text.RegularExpressions.Regex),
+            typeof(System.Diagnostics.StackTrace),
+            typeof(System.IO.Compression.DeflateStream),
+            typeof(System.Linq.AsyncEnumerable),
+            typeof(System.Net.Dns),
+            typeof(DnsClient.LookupClient),
+        ];
+        GC.KeepAlive(types);
+    }
+}

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+
+namespace Swim.Host.Tests.Loop;
+
+/// <summary>Stands in for a system that refuses threads from some time on. The test must not share its process meanwhile.</summary>
+internal sealed class RefusedThreads : IDisposable
+{
+    private readonly ThreadStarter _before = ThreadStarter.Shared;
+    private readonly ConcurrentDictionary<string, int> _refusals = [];
+    private volatile bool _isShort;
+
+    public RefusedThreads() => ThreadStarter.Shared = new ThreadStarter(Launch);
+
+    public int CountOf(string name) => _refusals.GetValueOrDefault(name);
+
+    public void Begin()
+    {
+        ThreadStarter.Shared.Prepare();
+        _isShort = true;
+    }
+
+    public void End() => _isShort = false;
+
+    public Task RefusedAsync(string name, int times = 1) =>
+        Deadline.UntilAsync(() => CountOf(name) >= times, () => $"{name} is refused");
+
+    public void Dispose()
+    {
+        End();
+        ThreadStarter.Shared = _before;
+    }
+
+    private void Launch(Thread thread)
+    {
+        if (_isShort)
+        {
+            _refusals.AddOrUpdate(thread.Name!, 1, (_, count) => count + 1);
+#pragma warning disable CA2201 // The runtime throws just this.
+            throw new OutOfMemoryException();
+#pragma warning restore CA2201
+        }
+
+        thread.UnsafeStart();
+    }
+}

@@ -1,0 +1,142 @@
+using System.Diagnostics;
+
+namespace Swim.Host.Tests.Loop;
+
+/// <summary>R20.15: work whose thread the system refuses is done when the shortage has passed.</summary>
+[Collection(nameof(Alone))]
+public sealed class ThreadShortageTests : NodeTests
+{
+    [Fact]
+    public async Task A_refused_thread_is_tried_again_with_pauses_and_then_does_its_work_in_order()
+    {
+        using var system = new RefusedThreads();
+        var own = new OwnThread("test");
+        var done = new List<int>();
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        system.Begin();
+        var watch = Stopwatch.StartNew();
+
+        own.Post(() => done.Add(1));
+        own.Post(() => done.Add(2));
+        own.Post(ended.SetResult);
+        await system.RefusedAsync("test", times: 5);
+        Assert.InRange(watch.ElapsedMilliseconds, 200, long.MaxValue);
+        system.End();
+
+        await ended.Task.Within("the work is done");
+        Assert.Equal([1, 2], done);
+    }
+
+    [Fact]
+    public async Task A_log_without_a_thread_does_not_throw_and_writes_its_entries_later()
+    {
+        using var system = new RefusedThreads();
+        var written = new TestLog();
+        var log = new QueuedLog(written) { NeverWaits = true };
+        system.Begin();
+
+        Log.SeatWon(log);
+        Log.SeatWon(log);
+        system.End();
+
+        await log.FlushAsync().Within("the log is written");
+        Assert.Equal(2, written.Entries(77).Count);
+    }
+
+    [Fact]
+    public async Task A_call_that_begins_during_a_shortage_is_answered_after_it()
+    {
+        using var system = new RefusedThreads();
+        var caller = Cluster.Start();
+        var other = Cluster.Start(caller);
+        await caller.SeesAsync(other);
+        system.Begin();
+
+        using var subscription = other.Messenger.Subscribe("ask");
+        await using var calls = subscription.GetAsyncEnumerator(Deadline.Token);
+        var calling = caller.Messenger.CallAsync(
+            other.Identity,
+            "ask",
+            new byte[1],
+            Deadline.Generous,
+            Deadline.Token
+        );
+        await system.RefusedAsync("Swim messenger");
+        system.End();
+
+        Assert.True(await calls.MoveNextAsync().AsTask().Within("the call arrives"));
+        calls.Current.Reply("yes");
+        Assert.Equal("yes"u8.ToArray(), (await calling).ToArray());
+    }
+
+    [Fact]
+    public async Task A_member_is_degraded_while_it_waits_for_a_thread()
+    {
+        using var system = new RefusedThreads();
+        using var host = TestHost.Create(services =>
+        {
+            services.AddSwim(options => TestHost.Quicken(options));
+            services.AddHealthChecks().AddSwim();
+        });
+        await host.StartAsync(Deadline.Token);
+        system.Begin();
+
+        new OwnThread("Swim example").Post(() => { });
+
+        var health = await host.HealthAsync();
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Matches("^the system refuses threads: .*Swim example", health.Description);
+        system.End();
+        await Deadline.PollAsync(
+            async () => (await host.HealthAsync()).Status == HealthStatus.Healthy,
+            () => "it is healthy again"
+        );
+    }
+
+    [Fact]
+    public async Task Runs_begin_on_one_thread_of_the_pool_during_a_shortage_and_on_their_own_after_it()
+    {
+        using var system = new RefusedThreads();
+        var threads = new WorkThreads();
+        using var release = new ManualResetEventSlim();
+        var blocks = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        system.Begin();
+
+        Assert.True(await IsOnPoolAsync(() => { }).Within("a run begins"));
+        var first = IsOnPoolAsync(Block);
+        await blocks.Task.Within("the next run begins");
+        var second = IsOnPoolAsync(release.Set);
+        await system.RefusedAsync("Swim work", times: system.CountOf("Swim work") + 2);
+        system.End();
+
+        Assert.False(await second.Within("the last run begins"));
+        Assert.True(await first);
+
+        void Block()
+        {
+            blocks.SetResult();
+            release.Wait(Deadline.Token);
+        }
+
+        Task<bool> IsOnPoolAsync(Action work)
+        {
+            var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+            threads.OnCompleted(() =>
+            {
+                work();
+                result.SetResult(Thread.CurrentThread.IsThreadPoolThread);
+            });
+            return result.Task;
+        }
+    }
+
+    [Fact]
+    public void A_thread_that_the_pool_is_refused_throws_nothing_at_the_member()
+    {
+        Pool.Guard(exception => throw exception, new InsufficientMemoryException());
+
+        Assert.Throws<InvalidOperationException>(() =>
+            Pool.Guard(exception => throw exception, new InvalidOperationException())
+        );
+    }
+}
