@@ -18,10 +18,13 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
     public NodeIdentity? Place(KeyGroup group)
     {
         var members = group.Lease.Staying;
-        var lightest =
-            members.Length == 0 ? Self : GroupShares.Lightest(Loads(), group.Keys.Count == 0, members);
+        var lightest = members.Length == 0 ? Self : Lightest(group, members);
         return lightest == Self ? null : lightest;
     }
+
+    /// <summary>The one of these members, of which there is at least one, that is to get a group.</summary>
+    public NodeIdentity Lightest(KeyGroup group, NodeIdentity[] members) =>
+        GroupShares.Lightest(Loads(), group.Keys.Count == 0, members);
 
     public void Step()
     {
@@ -60,7 +63,9 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
 
         foreach (var (index, member) in GroupShares.Plan(Loads(), members))
         {
-            moving += groups[index].TryLeaveFor(member) ? groups[index].Keys.Count : 0;
+            // R22.15: a group that fails everywhere would otherwise begin another round of the members.
+            var group = groups[index];
+            moving += !group.Workers.KeepsFailing && group.TryLeaveFor(member) ? group.Keys.Count : 0;
         }
 
         if (moving > 0)

@@ -43,6 +43,16 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <summary>The keys of the other workers that have failed lately.</summary>
     public KeyNote[] Failing { get; private set; } = [];
 
+    /// <summary>R22.15: whether a worker has failed <c>HandOverAfterFailures</c> times in a row, and has not recovered yet.</summary>
+    public bool KeepsFailing => Array.Exists(Failing, note => note.Failures >= Options.HandOverAfterFailures);
+
+    /// <summary>Such a worker that waits for its next start; null if there is none. One that runs again may be about to recover.</summary>
+    public KeyNote? Exhausted =>
+        Array.Find(
+            Failing,
+            note => note.Failures >= Options.HandOverAfterFailures && _workers[note.Key].Run is null
+        );
+
     /// <summary>The number of workers that have returned.</summary>
     public int Finished { get; private set; }
 

@@ -11,6 +11,7 @@ internal sealed class KeyGroup
     private long? _number;
     private long _since;
     private Stage _stage;
+    private bool _isCompeting;
 
     // The member to which this one passes the lease, or has passed it.
     private NodeIdentity? _target;
@@ -60,6 +61,17 @@ internal sealed class KeyGroup
         IsHere ? self
         : Lease.LastHolder == self ? _target
         : Lease.LastHolder;
+
+    /// <summary>Has this member compete for the lease, or count as stopping for it.</summary>
+    public void Compete(bool competes)
+    {
+        if (competes != _isCompeting)
+        {
+            _isCompeting = competes;
+            (competes ? Lease.AddJob : (Action)Lease.RemoveJob)();
+            DueAt = 0;
+        }
+    }
 
     /// <summary>Begins to move the group, unless that member cannot take it.</summary>
     public bool TryLeaveFor(NodeIdentity member)

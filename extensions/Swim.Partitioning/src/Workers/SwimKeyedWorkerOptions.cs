@@ -35,6 +35,15 @@ public sealed class SwimKeyedWorkerOptions
     public TimeSpan MaxRestartDelay { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
+    /// The number of consecutive failures of a worker on one member after which another member takes it over; at
+    /// least 1. With null, the default, a worker that fails stays where it is.
+    /// </summary>
+    /// <remarks>
+    /// The other workers of its group of keys move with it. A worker that fails on all members stays on the last one.
+    /// </remarks>
+    public int? HandOverAfterFailures { get; set; }
+
+    /// <summary>
     /// Restricts the members that may run the workers, by their names and tags. By default it excludes none of those
     /// that have registered them.
     /// </summary>
@@ -113,6 +122,12 @@ public sealed class SwimKeyedWorkerOptions
             BalanceDelay
         );
         RequirePause(MaxRestartDelay, nameof(MaxRestartDelay));
+        Bounds.Require(
+            HandOverAfterFailures is null or >= 1,
+            nameof(HandOverAfterFailures),
+            "must be at least 1, or null",
+            HandOverAfterFailures
+        );
         OfJob.Checked();
         return (SwimKeyedWorkerOptions)MemberwiseClone();
     }

@@ -92,4 +92,11 @@ internal static partial class WorkerLog
         "All keys of the workers {Worker} share one object and its fields, because {Class} is registered as a singleton. Remove that registration, or use AddScoped"
     )]
     public static partial void IsSingleton(ILogger logger, string worker, string @class);
+
+    [LoggerMessage(
+        54,
+        LogLevel.Warning,
+        "The worker {Worker} for {Key} has failed {Failures} times in a row at this member, so another member takes it over. Further workers may follow"
+    )]
+    public static partial void HandsOver(ILogger logger, string worker, string key, int failures);
 }

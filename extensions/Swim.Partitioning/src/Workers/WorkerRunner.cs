@@ -18,10 +18,10 @@ internal sealed class WorkerRunner : LeasedExtension
     private volatile KeyGroup[] _groups = [];
     private volatile WorkerReport _report;
     private GroupBalancer? _balancer;
+    private GroupHandOvers? _handOvers;
     private ReaderLease? _readers;
     private string? _refusal;
     private bool _isOpen;
-    private bool _isCompeting;
     private bool _isTickPosted;
     private long _foundedAt = long.MinValue / 2;
 
@@ -100,6 +100,7 @@ internal sealed class WorkerRunner : LeasedExtension
             if (Now.Ticks >= group.DueAt)
             {
                 group.Step(_balancer!.Place);
+                _handOvers?.Follow(group);
             }
 
             Effects.WakeAt(group.DueAt);
@@ -158,6 +159,8 @@ internal sealed class WorkerRunner : LeasedExtension
         {
             _groups = [.. Enumerable.Range(0, KeyList.Groups).Select(Open)];
             _balancer = new GroupBalancer(_world, _groups);
+            var handsOver = _world.Setup.Options.HandOverAfterFailures is not null;
+            _handOvers = handsOver ? new GroupHandOvers(_world, _groups, _balancer) : null;
             var readers = OpenLease(KeyList.Groups);
             readers.Changed += _ => Effects.Post(TickSoon);
             _readers = new ReaderLease(_world, readers, _groups);
@@ -189,13 +192,10 @@ internal sealed class WorkerRunner : LeasedExtension
 
     private void Compete(bool competes)
     {
-        foreach (var group in competes == _isCompeting ? [] : _groups)
+        foreach (var group in _groups)
         {
-            (competes ? group.Lease.AddJob : (Action)group.Lease.RemoveJob)();
-            group.DueAt = 0;
+            group.Compete(competes && _handOvers?.StandsBackFrom(group) != true);
         }
-
-        _isCompeting = competes;
     }
 
     private void TakeKeys()

@@ -1,0 +1,146 @@
+namespace Swim.Partitioning;
+
+/// <summary>
+/// R22.15: moves the groups whose workers keep failing at this member, and stands back from them for a while. It does that by counting as
+/// stopping for their leases, so the others neither hand them back nor move them here for balance, whatever their release or their options.
+/// </summary>
+internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, GroupBalancer balancer)
+{
+    private const long FirstPause = 5 * TimeSpan.TicksPerMinute;
+    private const long MaxPause = 4 * TimeSpan.TicksPerHour;
+    private const long PauseMemory = TimeSpan.TicksPerDay;
+    private const long LogPause = TimeSpan.TicksPerMinute;
+
+    // A lease has no holder for a moment whenever it moves.
+    private const long MaxVacancy = 5 * TimeSpan.TicksPerSecond;
+
+    private readonly Dictionary<KeyGroup, History> _histories = groups.ToDictionary(
+        group => group,
+        _ => new History()
+    );
+
+    // The groups from which it stands back until the pause ends.
+    private readonly HashSet<KeyGroup> _avoided = [];
+    private long _pause;
+    private long _pauseEndsAt = long.MinValue / 2;
+    private long _logAt;
+
+    private long Now => world.Effects.Now.Ticks;
+
+    private NodeIdentity Self => world.Effects.View.Snapshot!.Identity;
+
+    /// <summary>Whether this member leaves a group to the others. A worker that fails is better than none, so one of them must hold it.</summary>
+    public bool StandsBackFrom(KeyGroup group)
+    {
+        var history = _histories[group];
+        history.VacantSince = group.Lease.IsHeld ? null : history.VacantSince ?? Now;
+        var until = Math.Min(_pauseEndsAt, history.VacantSince + MaxVacancy ?? long.MaxValue);
+
+        if (Now >= until || !_avoided.Contains(group) || group.Lease.Status.Number is not null)
+        {
+            return false;
+        }
+
+        world.Effects.WakeAt(until);
+        return true;
+    }
+
+    /// <summary>Is called after each step of a group.</summary>
+    public void Follow(KeyGroup group)
+    {
+        var history = _histories[group];
+        Remember(group, history);
+
+        if (!group.IsHere || group.Workers.Exhausted is not { } worker)
+        {
+            return;
+        }
+
+        var takers = Array.FindAll(
+            group.Lease.Staying,
+            member => !history.GaveUp.Contains(member) && group.Lease.MayMoveTo(member)
+        );
+
+        if (takers.Length > 0 && group.TryLeaveFor(balancer.Lightest(group, takers)))
+        {
+            StandBackFrom(group);
+            Log(worker);
+        }
+    }
+
+    /// <summary>A former holder that stands back has given the group up. One that has only moved it for balance can take it back.</summary>
+    private void Remember(KeyGroup group, History history)
+    {
+        if (Now - history.WellSince >= world.Setup.Options.MaxRestartDelay.Ticks)
+        {
+            history.Holders.Clear();
+            history.GaveUp.Clear();
+        }
+
+        var isFailing = group.Workers.Failing.Length > 0;
+        history.WellSince = group.IsHere && !isFailing ? history.WellSince ?? Now : null;
+
+        if (group.Lease.LastHolder is { } holder && holder != Self)
+        {
+            history.Holders.Add(holder);
+        }
+
+        history.Holders.IntersectWith(group.Lease.Candidates);
+        history.GaveUp.IntersectWith(history.Holders);
+
+        if (group.IsHere && isFailing)
+        {
+            history.GaveUp.UnionWith(history.Holders.Except(group.Lease.Staying));
+        }
+    }
+
+    private void StandBackFrom(KeyGroup group)
+    {
+        if (Now >= _pauseEndsAt)
+        {
+            _avoided.Clear();
+            _pause = Now - _pauseEndsAt < PauseMemory ? Math.Min(2 * _pause, MaxPause) : FirstPause;
+        }
+
+        _pauseEndsAt = Now + _pause;
+        _avoided.Add(group);
+
+        // The member would otherwise be the lightest, and be given one group after the other only to fail them too.
+        if (_avoided.Count < groups.Length && DoMostWorkersFail())
+        {
+            _avoided.UnionWith(groups);
+        }
+    }
+
+    private bool DoMostWorkersFail()
+    {
+        var held = Array.FindAll(groups, group => group.IsHeld);
+        return 2 * held.Sum(group => group.Workers.Failing.Length) > held.Sum(group => group.Keys.Count);
+    }
+
+    /// <summary>Many groups move at about the same time, and one entry says enough.</summary>
+    private void Log(KeyNote worker)
+    {
+        if (Now >= _logAt)
+        {
+            _logAt = Now + LogPause;
+            WorkerLog.HandsOver(world.Logger, world.Setup.Name, KeyList.TextOf(worker.Key), worker.Failures);
+        }
+    }
+
+    /// <summary>What this member has seen of a group since its workers last ran well here.</summary>
+    private sealed class History
+    {
+        /// <summary>The other candidates that have held it.</summary>
+        public HashSet<NodeIdentity> Holders { get; } = [];
+
+        /// <summary>Those of them that have given it up. It is not handed to them again, so its moves end.</summary>
+        public HashSet<NodeIdentity> GaveUp { get; } = [];
+
+        /// <summary>Since when it has been here without a failing worker.</summary>
+        public long? WellSince { get; set; }
+
+        /// <summary>Since when no holder has been known.</summary>
+        public long? VacantSince { get; set; }
+    }
+}
