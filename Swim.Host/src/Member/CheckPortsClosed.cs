@@ -6,4 +6,8 @@ namespace Swim.Host;
 /// <param name="EndPoints">The ports.</param>
 /// <param name="Source">The address to ask from, so that firewalls treat the question like the member's packets; null for any.</param>
 internal sealed record CheckPortsClosed(IReadOnlyList<IPEndPoint> EndPoints, IPAddress? Source = null)
-    : Errand<bool>;
+    : Errand<bool>
+{
+    /// <summary>How long the check waits for the answers.</summary>
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+}

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
@@ -9,10 +10,9 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class ClosedPorts
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
-
     private readonly SocketThread _thread;
     private readonly HashSet<Socket> _waiting = [];
+    private readonly ConcurrentDictionary<IPEndPoint, Socket> _asked = [];
     private readonly ITimer _timeout;
     private Action<object>? _ended;
 
@@ -29,12 +29,46 @@ internal sealed class ClosedPorts
     /// Gets true if the machine of each endpoint says that the port is closed, false if any is silent, and an
     /// <see cref="UnauthorizedAccessException"/> if a firewall of this machine forbids the check.
     /// </param>
-    public static void Check(CheckPortsClosed check, SocketThread thread, Action<object> ended) =>
-        thread.Post(() => new ClosedPorts(thread, ended).Begin(check));
+    public static ClosedPorts Check(CheckPortsClosed check, SocketThread thread, Action<object> ended)
+    {
+        var ports = new ClosedPorts(thread, ended);
+        thread.Post(() => ports.Begin(check));
+        return ports;
+    }
+
+    /// <summary>
+    /// Asks a port again, if it belongs to this check. The member calls this just before it sends a datagram of its own there.
+    /// <para>
+    /// After six errors, Linux sends a host only one a second, and that answers the first datagram that comes. The member's probes and
+    /// repeated segments would otherwise get them all, on a socket that never sees them.
+    /// </para>
+    /// </summary>
+    public void AskAgain(IPEndPoint endPoint)
+    {
+        if (!_asked.TryGetValue(endPoint, out var socket))
+        {
+            return;
+        }
+
+        try
+        {
+            // The system reports the answer to an earlier datagram as the failure of this one.
+            socket.Send(ReadOnlySpan<byte>.Empty, SocketFlags.None, out var error);
+
+            if (error is not (SocketError.Success or SocketError.WouldBlock))
+            {
+                _thread.Post(() => Take(socket, endPoint, error));
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The port has answered meanwhile, or the check has ended.
+        }
+    }
 
     private void Begin(CheckPortsClosed check)
     {
-        _timeout.Change(AnswerTimeout, Timeout.InfiniteTimeSpan);
+        _timeout.Change(CheckPortsClosed.AnswerTimeout, Timeout.InfiniteTimeSpan);
 
         foreach (var endPoint in check.EndPoints.TakeWhile(_ => _ended is not null))
         {
@@ -62,11 +96,18 @@ internal sealed class ClosedPorts
             socket.Connect(endPoint);
             socket.Blocking = false;
             socket.Send(ReadOnlySpan<byte>.Empty);
+            _asked[endPoint] = socket;
         }
         catch (SocketException exception)
         {
             Answered(socket, endPoint, exception.SocketErrorCode);
         }
+    }
+
+    private void Take(Socket socket, IPEndPoint endPoint, SocketError error)
+    {
+        Answered(socket, endPoint, error);
+        EndIfAllClosed();
     }
 
     private void Answered(Socket? socket, IPEndPoint endPoint, SocketError error)
@@ -123,8 +164,7 @@ internal sealed class ClosedPorts
 
             if (error != SocketError.WouldBlock)
             {
-                check.Answered(socket, endPoint, error);
-                check.EndIfAllClosed();
+                check.Take(socket, endPoint, error);
             }
         }
 

@@ -25,6 +25,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private readonly SwimNodeOptions _options;
     private readonly long _startedAt;
     private readonly Alarm _alarm;
+    private readonly List<ClosedPorts> _portChecks = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly Channel<Action> _requests = Channel.CreateBounded<Action>(RequestBatch);
     private readonly ConcurrentQueue<Action> _posted = [];
@@ -160,7 +161,15 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         _alarm.Dispose();
     }
 
-    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data) => Packets.Send(to, data);
+    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data)
+    {
+        foreach (var check in _portChecks)
+        {
+            check.AskAgain(to.EndPoint);
+        }
+
+        return Packets.Send(to, data);
+    }
 
     public void SendFrame(
         NodeIdentity to,
@@ -176,7 +185,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         // R20.13: the fate of another process must not wait for the thread pool.
         if (errand is CheckPortsClosed check)
         {
-            ClosedPorts.Check(check, Sockets, result => Post(() => ended(result)));
+            CheckPorts(check, ended);
             return;
         }
 
@@ -201,6 +210,21 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         {
             var running = beginning.Unwrap();
             Providers = Providers.IsCompleted ? running : Task.WhenAll(Providers, running);
+        }
+    }
+
+    private void CheckPorts(CheckPortsClosed check, Action<object?> ended)
+    {
+        ClosedPorts ports = null!;
+        ports = ClosedPorts.Check(check, Sockets, result => Post(() => End(result)));
+
+        // The newest check asks first, because an older one for the same port is out of date.
+        _portChecks.Insert(0, ports);
+
+        void End(object result)
+        {
+            _portChecks.Remove(ports);
+            ended(result);
         }
     }
 

@@ -50,6 +50,33 @@ public sealed class FateTests : NodeTests
         Assert.Empty(node.Statistics.PacketsRefused);
     }
 
+    [Fact]
+    public async Task R20_11_A_check_asks_a_port_again_just_before_the_member_sends_to_it()
+    {
+        using var seed = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        Cluster.Start(
+            TestCluster.Options with
+            {
+                Seeds = [SeedAddress.Parse($"{seed.Client.LocalEndPoint}")],
+                JoinRetryMin = TimeSpan.FromMilliseconds(50),
+                JoinRetryMax = TimeSpan.FromMilliseconds(50),
+                AloneAfter = TimeSpan.FromHours(1),
+            }
+        );
+
+        // Each check has a socket of its own, so a second empty datagram from one port is a repetition.
+        HashSet<IPEndPoint> checks = [];
+        var deadline = Deadline.Token;
+        UdpReceiveResult datagram;
+
+        do
+        {
+            datagram = await seed.ReceiveAsync(deadline);
+        } while (datagram.Buffer.Length > 0 || checks.Add(datagram.RemoteEndPoint));
+
+        Assert.NotEmpty((await seed.ReceiveAsync(deadline)).Buffer);
+    }
+
     private static Fate FateAt(SwimNode observer, SwimNode subject) =>
         ((NodeMessenger)observer.Messenger).FateOf(subject.Identity);
 

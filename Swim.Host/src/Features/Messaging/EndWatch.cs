@@ -160,27 +160,41 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         }
     }
 
-    /// <summary>There is a witness. The firewall may have been opened meanwhile, so what the port said before does not count.</summary>
+    /// <summary>There is a witness. The firewall may have been opened meanwhile, so what the port said or was asked before does not count.</summary>
     private void CheckAgain(Inquiry inquiry)
     {
-        if (inquiry.Fate == Fate.Rejected)
+        if (inquiry.Fate == Fate.Rejected || inquiry is { Fate: Fate.Unknown, WasChecked: true })
         {
             inquiry.Fate = Fate.Unknown;
             Check(inquiry);
         }
     }
 
-    private void Check(Inquiry inquiry)
+    /// <param name="inquiry">The inquiry.</param>
+    /// <param name="attempts">How many checks may follow each other. A machine that limits its ICMP errors can leave a whole one unanswered.</param>
+    private void Check(Inquiry inquiry, int attempts = 2)
     {
         var hadWitness = !_lackingWitness.Contains(inquiry);
         var check = new CheckPortsClosed(
             [inquiry.Closure.Process.EndPoint],
             member.Options.BindEndPoint.Address
         );
+        inquiry.WasChecked = true;
         member.Begin(check, Checked);
 
         void Checked(bool isClosed, Exception? fault)
         {
+            // A witness was heard during this check, and so a later one has begun.
+            if (
+                !hadWitness
+                && !_lackingWitness.Contains(inquiry)
+                && inquiry.Fate != Fate.Heard
+                && IsOpen(inquiry)
+            )
+            {
+                return;
+            }
+
             // This machine's own firewall has stopped the datagram, and may well reject those of the others too.
             if (fault is UnauthorizedAccessException && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
@@ -194,14 +208,12 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
                 inquiry.Fate = hadWitness ? Fate.Ended : Fate.Rejected;
             }
 
-            // The witness may have been heard during the check.
-            if (inquiry.Fate == Fate.Rejected && !_lackingWitness.Contains(inquiry))
-            {
-                CheckAgain(inquiry);
-                return;
-            }
-
             Tell(inquiry);
+
+            if (inquiry.Fate == Fate.Unknown && attempts > 1 && IsOpen(inquiry))
+            {
+                Check(inquiry, attempts - 1);
+            }
 
             // A firewall cannot close a connection in order, so such an end shows that none surrounds this member.
             if (inquiry is { Fate: Fate.Ended, Closure.WasReset: false })
@@ -210,6 +222,9 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             }
         }
     }
+
+    private bool IsOpen(Inquiry inquiry) =>
+        _inquiries.GetValueOrDefault(AddressOf(inquiry.Closure.Process)) == inquiry;
 
     private void Tell(Inquiry inquiry)
     {
@@ -226,5 +241,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         public long ListensFrom => listensFrom;
 
         public Fate Fate { get; set; }
+
+        public bool WasChecked { get; set; }
     }
 }
