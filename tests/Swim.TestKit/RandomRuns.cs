@@ -11,6 +11,7 @@ namespace Swim.TestKit;
 public static class RandomRuns
 {
     private const int MaxFailures = 10;
+    private const int ProgressStep = 250;
 
     public static void Play(int first, int last, Action<int> run, [CallerMemberName] string test = "")
     {
@@ -54,6 +55,13 @@ public static class RandomRuns
         while (randomSeed <= end || elapsed.Elapsed.TotalSeconds < seconds)
         {
             yield return offset + randomSeed++;
+
+            if ((randomSeed - first) % ProgressStep == 0)
+            {
+                TestContext.Current.TestOutputHelper?.WriteLine(
+                    $"{randomSeed - first} random seeds in {elapsed.Elapsed.TotalSeconds:0} s"
+                );
+            }
         }
 
         if (seconds > 0)
@@ -64,11 +72,27 @@ public static class RandomRuns
         }
     }
 
-    private static string? Describe(Exception? failure, int randomSeed, string test) =>
-        failure is null
-            ? null
-            : $"{failure}\nAgain: SWIM_SEED={randomSeed} dotnet test tests/{Assembly.GetEntryAssembly()!.GetName().Name} --filter {test}";
+    private static string? Describe(Exception? failure, int randomSeed, string test)
+    {
+        var suite = Assembly.GetEntryAssembly()!.GetName().Name;
+        var command = $"dotnet test tests/{suite} --filter {test}";
+        return failure switch
+        {
+            null => null,
+            ShrunkRunException shrunk =>
+                $"{shrunk.Message}\nAgain: SWIM_SEED={randomSeed} {shrunk.Setting} {command}\n",
+            _ => $"{failure}\nAgain: SWIM_SEED={randomSeed} {command}",
+        };
+    }
 
     private static int? Variable(string name) =>
         int.TryParse(Environment.GetEnvironmentVariable(name), out var number) ? number : null;
+}
+
+/// <summary>The failure of a random run that has been shrunk.</summary>
+/// <param name="report">What has gone wrong, and what has led to it.</param>
+/// <param name="setting">The environment variable that selects the shrunk run beside its seed, as <c>NAME=value</c>.</param>
+public sealed class ShrunkRunException(string report, string setting) : Exception(report)
+{
+    public string Setting => setting;
 }

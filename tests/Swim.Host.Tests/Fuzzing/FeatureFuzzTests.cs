@@ -183,7 +183,7 @@ public sealed class FeatureFuzzTests
 
         VirtualClient Connect()
         {
-            var hub = new VirtualHub(cluster, cluster.Add(null, [.. cluster.Machines.Take(1)]));
+            var hub = new VirtualHub(cluster.Add(null, [.. cluster.Machines.Take(1)]));
             var client = new VirtualClient(hub, $"client {cluster.Machines.Count}");
             _ = hub.Manager.OnConnectedAsync(client);
             cluster.Run(3);

@@ -1,5 +1,4 @@
 using System.Net;
-using static Swim.Host.Tests.Simulated.VirtualCluster;
 
 namespace Swim.Host.Tests.Simulated;
 

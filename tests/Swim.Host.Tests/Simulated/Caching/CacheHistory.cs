@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>The database of a random day, and the checker of what its caches serve and drop. A value is the number of its key's changes.</summary>
+/// <summary>The database of a simulation, and the checker of what its caches serve and drop. A value is the number of its key's changes.</summary>
 /// <param name="maxStale">The documented bound, in seconds.</param>
 internal sealed class CacheHistory(double maxStale)
 {
@@ -8,15 +8,12 @@ internal sealed class CacheHistory(double maxStale)
     private const double RepeatSeconds = 5;
 
     private readonly Dictionary<string, List<Change>> _changes = [];
-    private readonly Dictionary<(object Instance, string Key), double> _loadedAt = [];
+    private readonly Dictionary<(object Instance, string Key), double?> _loadedAt = [];
 
     public int Hits { get; private set; }
 
-    /// <summary>The hits that returned a value that had been removed, within the bound.</summary>
-    public int StaleHits { get; private set; }
-
-    /// <summary>Until this time a fault is a reason to drop any entry.</summary>
-    public double TroubleUntil { get; set; } = -1;
+    /// <summary>Whether a fault is a reason to drop any entry that was loaded at this time.</summary>
+    public Func<double, bool> MayDrop { get; init; } = _ => false;
 
     public int ValueOf(string key) => ChangesOf(key).Count;
 
@@ -26,33 +23,34 @@ internal sealed class CacheHistory(double maxStale)
         return ChangesOf(key)[^1];
     }
 
-    public void Loaded(object instance, string key, double beganAt) => _loadedAt[(instance, key)] = beganAt;
+    /// <summary>Notes a load. Without the time of its begin, the entry need not last.</summary>
+    public void Loaded(object instance, string key, double? beganAt) => _loadedAt[(instance, key)] = beganAt;
 
     public void Hit(object instance, string key, int value, double time)
     {
         Hits++;
-        StaleHits += value < ValueOf(key) ? 1 : 0;
 
-        foreach (var change in ChangesOf(key).Skip(value).Where(one => one.Binds(instance)))
+        foreach (var change in ChangesOf(key).Skip(value))
         {
-            Assert.False(
-                time - change.Time > maxStale,
-                $"At {time} s {instance} served {key} = {value}, which was removed at {change.Time} s."
-            );
-            Assert.False(
-                change.HasWaited(instance),
-                $"At {time} s {instance} served {key} = {value}, although the removal of {change.Time} s had waited for it."
-            );
+            var isLate = time - change.Time > maxStale;
+
+            if ((isLate || change.HasWaited(instance)) && !change.IsExcusedAt(instance))
+            {
+                var removal = isLate ? "which was removed" : "although the removal had waited for it";
+                Assert.Fail(
+                    $"An old value was served: {instance} has {key} = {value}, {removal} at {change.Time:0.000} s."
+                );
+            }
         }
     }
 
     public void Miss(object instance, string key, double time)
     {
-        if (_loadedAt.Remove((instance, key), out var loadedAt) && loadedAt > TroubleUntil)
+        if (_loadedAt.Remove((instance, key), out var beganAt) && beganAt is { } loadedAt)
         {
             Assert.True(
-                ChangesOf(key).Any(change => change.Time >= loadedAt - RepeatSeconds),
-                $"At {time} s {instance} has dropped {key} without a reason. It loaded that at {loadedAt} s."
+                ChangesOf(key).Exists(change => change.Time >= loadedAt - RepeatSeconds) || MayDrop(loadedAt),
+                $"An entry was dropped without a reason: {instance} loaded {key} at {loadedAt:0.000} s, and lacks it at {time:0.000} s."
             );
         }
     }
@@ -64,8 +62,8 @@ internal sealed class CacheHistory(double maxStale)
 /// <summary>A change of a value, and its removal from the cache.</summary>
 internal sealed record Change(double Time)
 {
-    /// <summary>Whether the guarantee holds between the instance that made the change and this reader.</summary>
-    public Func<object, bool> Binds { get; set; } = _ => true;
+    /// <summary>Whether an exception of the manual allows this reader to miss the removal.</summary>
+    public Func<object, bool> IsExcusedAt { get; set; } = _ => false;
 
     /// <summary>Whether the removal has waited for this reader, and has ended.</summary>
     public Func<object, bool> HasWaited { get; set; } = _ => false;

@@ -1,12 +1,15 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
-/// Judges what the clients of a day receive by the promises of <c>docs/signalr.md</c>. A client gets only messages that are for it, once each,
+/// Judges what the clients of a simulation receive by the promises of <c>docs/signalr.md</c>. A client gets only messages that are for it, once each,
 /// and in their sender's order. It gets every message that was sent after its connection or its join had completed, unless the page's limits
 /// allow the loss.
 /// </summary>
-internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
+internal sealed class HubHistory(FaultRun run)
 {
+    /// <summary>The instances have exchanged their routes and kept messages this long after they have found each other again.</summary>
+    public const double RecoverySeconds = 10;
+
     // Without a fault, a message arrives within this time, even if a newcomer holds it back.
     private const double DeliverySeconds = 6;
 
@@ -16,10 +19,8 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
     private const int MessagesUnconfirmed = 91;
 
     private readonly List<Message> _messages = [];
-    private readonly List<(double From, double Until)> _troubles = [];
     private readonly List<(VirtualHub Hub, double At, LogEntry Entry)> _reports = [];
     private readonly HashSet<(VirtualHub Sender, VirtualHub Owner)> _met = [];
-    private readonly Dictionary<VirtualHub, double> _endedAt = [];
     private readonly Dictionary<(VirtualClient, VirtualHub), int> _lastRead = [];
     private readonly Dictionary<VirtualClient, Dictionary<int, Contact>> _owed = [];
 
@@ -37,18 +38,11 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
     /// <summary>How many messages have arrived that had to.</summary>
     public int Kept { get; private set; }
 
-    public int Reports => _reports.Count;
+    private double Now => run.Cluster.Seconds;
 
-    private double Now => cluster.Seconds;
+    public void Fail(string fault) => Fault ??= fault;
 
-    public void Fail(string fault) => Fault ??= $"{Now:0.000} {fault}";
-
-    public void Trouble(double until) => _troubles.Add((Now, until));
-
-    public bool IsCalm(double from, double to) =>
-        !_troubles.Exists(one => one.From <= to && from <= one.Until);
-
-    public void Ended(VirtualHub hub) => _endedAt.TryAdd(hub, Now);
+    public bool IsCalm(double from, double to) => !run.Timeline.Has(Harm.Outage, from - RecoverySeconds, to);
 
     public void Logged(VirtualHub hub, LogEntry entry)
     {
@@ -60,7 +54,7 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
         }
         else if (entry.Id is > VirtualHub.NotJoined and < 210)
         {
-            Fail($"{hub} logged: {entry.Message} {entry.Exception}");
+            Fail($"An error was logged at {hub}: {entry.Message} {entry.Exception}");
         }
     }
 
@@ -98,11 +92,13 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
 
         if (id <= last)
         {
-            Fail($"{client} got message {id} of {message.Sender} after message {last}.");
+            Fail($"The order is wrong: {client} got message {id} of {message.Sender} after message {last}.");
         }
         else if (!message.MayGet(client))
         {
-            Fail($"{client} got message {id} of {message.Sender}, which was not for it.");
+            Fail(
+                $"The receiver is wrong: {client} got message {id} of {message.Sender}, which was not for it."
+            );
         }
     }
 
@@ -120,10 +116,12 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
             var message = _messages[id];
             var wasOvertaken = _lastRead.GetValueOrDefault((client, message.Sender), -1) > id;
 
-            if ((wasOvertaken || Now > DueAt(message)) && !IsExcused(message, client.Hub, contact))
+            if (
+                (wasOvertaken || Now > DueAt(message, client.Hub)) && !IsExcused(message, client.Hub, contact)
+            )
             {
                 Fail(
-                    $"{client} never got message {id}, which {message.Sender} sent at {message.At:0.000} to '{message.Group}'."
+                    $"A message is lost: {client} never got message {id}, which {message.Sender} sent at {message.At:0.000} to '{message.Group}'."
                 );
             }
         }
@@ -140,30 +138,78 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
         return Contact.Known;
     }
 
-    private double DueAt(Message message) =>
-        _troubles.Aggregate(
-            message.At + DeliverySeconds,
-            (dueAt, trouble) => trouble.From <= dueAt ? Math.Max(dueAt, trouble.Until) : dueAt
-        );
+    private double DueAt(Message message, VirtualHub owner)
+    {
+        var dueAt = message.At + DeliverySeconds;
+
+        foreach (
+            var fault in run.Timeline.During(
+                Harm.Outage | Harm.BrokenTcp | Harm.Starvation,
+                message.At - RecoverySeconds,
+                Now
+            )
+        )
+        {
+            var delay =
+                (fault.Harm & Harm.Outage) != 0 ? fault.RecoveredAt + RecoverySeconds
+                : fault.Harm == Harm.Starvation ? owner.Process.Scheduler.HeldUpUntil + 1
+                : Math.Max(fault.From, message.At) + (2 * DeliverySeconds);
+            dueAt = fault.From <= dueAt ? Math.Max(dueAt, delay) : dueAt;
+        }
+
+        return dueAt;
+    }
 
     private bool IsExcused(Message message, VirtualHub owner, Contact contact)
     {
         var sender = message.Sender;
 
         // An instance that has left learns of no newcomer, and gossip may not have told it of one that came just before.
-        if (contact == Contact.None && owner.StartedAt > sender.StoppingSince - 2)
+        if (
+            run.Excuses(
+                Exemptions.HubLateNewcomer,
+                owner.Process.StartedAt > sender.Process.StoppingSince - 2
+            )
+        )
         {
             return true;
         }
 
-        if (sender == owner || IsCalm(message.At, message.At + DeliverySeconds))
+        if (sender == owner)
         {
             return false;
         }
 
-        return _endedAt.GetValueOrDefault(sender, double.MaxValue) <= DueAt(message)
-            || IsReported(message, owner)
-            || (contact != Contact.Known && IsOutOfReach(message, owner, contact));
+        if (
+            run.Excuses(Exemptions.StartsTogether, message.At < run.Fleet.FormedAt + 3)
+            || run.Excuses(
+                Exemptions.ForgedEnd,
+                run.Timeline.Has(Harm.ForgedEnd, message.At - RecoverySeconds, message.At + DeliverySeconds)
+            )
+        )
+        {
+            return true;
+        }
+
+        if (IsCalm(message.At, message.At + DeliverySeconds))
+        {
+            var isSlow = run.Timeline.Has(
+                Harm.BrokenTcp,
+                message.At - DeliverySeconds,
+                message.At + DeliverySeconds
+            );
+            return run.Excuses(
+                Exemptions.SlowFallback,
+                isSlow && sender.Process.IsStopping && IsReported(message, owner)
+            );
+        }
+
+        return run.Excuses(Exemptions.HubSenderCrash, sender.Process.EndedAt <= DueAt(message, owner))
+            || run.Excuses(Exemptions.HubReportedLoss, IsReported(message, owner))
+            || run.Excuses(
+                Exemptions.HubPartition,
+                contact != Contact.Known && IsOutOfReach(message, owner, contact)
+            );
     }
 
     /// <summary>The report that an instance has vanished is not enough, because its messages follow if it returns.</summary>
@@ -180,12 +226,12 @@ internal sealed class HubHistory(VirtualCluster cluster, double resumeSeconds)
     /// <summary>Whether a fault has kept the two from meeting, or the sender has reported the other as gone for longer than ResumeTime.</summary>
     private bool IsOutOfReach(Message message, VirtualHub owner, Contact contact)
     {
-        var laterStart = Math.Max(message.Sender.StartedAt, owner.StartedAt);
+        var laterStart = Math.Max(message.Sender.Process.StartedAt, owner.Process.StartedAt);
         return (contact == Contact.None && !IsCalm(laterStart, laterStart + DeliverySeconds))
             || _reports.Exists(report =>
                 report.Hub == message.Sender
                 && report.Entry.Id == VirtualHub.Missed
-                && report.At <= message.At - resumeSeconds + 0.1
+                && report.At <= message.At - run.Scenario.ResumeSeconds + 0.1
                 && report.Entry.Message.Contains($"{owner.Machine.EndPoint}")
             );
     }

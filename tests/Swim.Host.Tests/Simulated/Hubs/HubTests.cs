@@ -140,7 +140,7 @@ public sealed class HubTests
         Send(sender, "lost");
         _cluster.Network.Heal();
 
-        var successor = new VirtualHub(_cluster, client.Hub.Machine);
+        var successor = new VirtualHub(client.Hub.Machine);
 
         _cluster.Within(5, () => sender.Knows(successor) && !sender.Knows(client.Hub));
         Assert.Single(sender.Process.Log.Entries(VirtualHub.NotSent));
@@ -152,7 +152,7 @@ public sealed class HubTests
     public void A_process_exits_only_when_its_messages_have_arrived(double secondsAfterStart)
     {
         var (first, client) = StartTwo();
-        var tool = new VirtualHub(_cluster, _cluster.Add(null, first.Machine));
+        var tool = new VirtualHub(_cluster.Add(null, first.Machine));
         _cluster.Run(secondsAfterStart);
         Send(tool, "from the tool");
 
@@ -219,7 +219,7 @@ public sealed class HubTests
         var (first, client) = StartTwo();
         client.Hub.Machine.RejectsTcp = isBlocked;
         _cluster.CarriesSegment = (_, _) => !client.Hub.Machine.RejectsTcp;
-        var newcomer = new VirtualHub(_cluster, _cluster.Add(null, first.Machine));
+        var newcomer = new VirtualHub(_cluster.Add(null, first.Machine));
         var connecting = newcomer.Manager.OnConnectedAsync(new VirtualClient(newcomer, "early"));
         _cluster.Within(15, () => connecting.IsCompleted);
         Assert.Equal(warnings, newcomer.Machine.Logged(210));
@@ -243,8 +243,8 @@ public sealed class HubTests
     private (VirtualHub Sender, VirtualClient Client) StartTwo(MessagingOptions? messaging = null)
     {
         var options = Defaults with { Messaging = messaging ?? new() };
-        var sender = new VirtualHub(_cluster, _cluster.Add(options));
-        var owner = new VirtualHub(_cluster, _cluster.Add(options, sender.Machine));
+        var sender = new VirtualHub(_cluster.Add(options));
+        var owner = new VirtualHub(_cluster.Add(options, sender.Machine));
         var client = new VirtualClient(owner, "client");
         var connecting = owner.Manager.OnConnectedAsync(client);
         _cluster.Run(5);

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>The clients of a day and the hub code that serves them: they connect, change groups, get messages and disconnect.</summary>
-internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Action<string> tell)
+/// <summary>The clients of a simulation and the hub code that serves them: they connect, change groups, get messages and disconnect.</summary>
+internal sealed class HubUsers(FaultRun run, HubHistory history)
 {
     // A join waits for confirmations for 3.15 s at most, and a connection also for five seconds of its instance's start.
     private const double JoinSeconds = 3.2;
@@ -34,15 +34,17 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
 
     private static CancellationToken None => CancellationToken.None;
 
-    private double Now => cluster.Seconds;
+    private VirtualCluster Cluster => run.Cluster;
+
+    private double Now => Cluster.Seconds;
 
     public void Connect(VirtualHub hub)
     {
         _lastId++;
-        var client = new VirtualClient(hub, $"c{_lastId}", cluster.Draw(Users), cluster.Random.Next(5) / 4);
+        var client = new VirtualClient(hub, $"c{_lastId}", Cluster.Draw(Users), Cluster.Random.Next(5) / 4);
         client.Received = text => history.Read(client, text);
         _clients.Add(client);
-        var limit = Math.Max(Now, hub.StartedAt + StartSeconds) + JoinSeconds;
+        var limit = Math.Max(Now, hub.Process.StartedAt + StartSeconds) + JoinSeconds;
         Follow(hub, hub.Manager.OnConnectedAsync(client), $"{client} connects", limit, Connected);
 
         void Connected(bool hasSucceeded)
@@ -57,7 +59,7 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
 
     public void DisconnectOne()
     {
-        if (_connected.Count > 0 && cluster.Draw(_connected) is { Hub.IsAvailable: true } client)
+        if (_connected.Count > 0 && Cluster.Draw(_connected) is { Hub.IsAvailable: true } client)
         {
             Disconnect(client);
         }
@@ -74,9 +76,9 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
             return;
         }
 
-        var client = cluster.Draw(_connected);
-        var group = cluster.Draw(Groups);
-        var hub = cluster.Random.Next(3) == 0 ? other : client.Hub;
+        var client = Cluster.Draw(_connected);
+        var group = Cluster.Draw(Groups);
+        var hub = Cluster.Random.Next(3) == 0 ? other : client.Hub;
         var before = MembershipOf(client, group);
 
         if (hub.IsAvailable && before != Membership.Unsure)
@@ -87,10 +89,10 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
 
     public void Send(VirtualHub sender)
     {
-        var user = cluster.Draw(Users);
-        var client = _connected.Count > 0 ? cluster.Draw(_connected) : null;
+        var user = Cluster.Draw(Users);
+        var client = _connected.Count > 0 ? Cluster.Draw(_connected) : null;
 
-        switch (cluster.Random.Next(5))
+        switch (Cluster.Random.Next(5))
         {
             case 0 when client is not null:
                 SendToConnection(sender, client);
@@ -111,7 +113,7 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
                 );
                 break;
             default:
-                SendToGroup(sender, cluster.Draw(Groups));
+                SendToGroup(sender, Cluster.Draw(Groups));
                 break;
         }
     }
@@ -134,7 +136,7 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
 
     private void Disconnect(VirtualClient client)
     {
-        tell($"{client} disconnects");
+        run.Timeline.TellDetail($"{client} disconnects");
         history.Settle(client);
         _clients.Remove(client);
         _connected.Remove(client);
@@ -159,14 +161,26 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
         void Changed(bool hasSucceeded)
         {
             // An instance that cannot reach the client's treats the connection as closed.
-            var mayFail = hub != client.Hub && (hub.StoppingSince is not null || !history.IsCalm(began, Now));
+            bool MayFail() =>
+                hub != client.Hub
+                && (
+                    run.Excuses(Exemptions.StartsTogether, began < run.Fleet.FormedAt + 3)
+                    || run.Excuses(
+                        Exemptions.RejectedCalls,
+                        !hasSucceeded && run.Timeline.Has(Harm.BrokenTcp, began - 1, Now)
+                    )
+                    || run.Excuses(
+                        Exemptions.HubJoinFails,
+                        hub.Process.IsStopping || !history.IsCalm(began, Now)
+                    )
+                );
 
             if (hasSucceeded && client.IsIn(group) == isAdded)
             {
                 _memberships[(client, group)] = isAdded ? Membership.In : Membership.Out;
                 TryAtOnce(sender => SendToGroup(sender, group));
             }
-            else if (!mayFail && _connected.Contains(client))
+            else if (_connected.Contains(client) && !MayFail())
             {
                 history.Fail($"This had no effect: {what}");
             }
@@ -217,11 +231,11 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
     /// <summary>An operation may throw only an <see cref="IOException"/>, and must end by its limit unless its own process is held up.</summary>
     private void Follow(VirtualHub hub, Task task, string what, double limit, Action<bool> ended)
     {
-        var began = cluster.Ticks;
-        tell(what);
+        var began = Now;
+        run.Timeline.TellDetail(what);
         _operations.Add((hub, task, what));
         _ = task.ContinueWith(
-            _ => cluster.After(0, Judge),
+            _ => Cluster.After(0, Judge),
             None,
             TaskContinuationOptions.ExecuteSynchronously,
             TaskScheduler.Default
@@ -230,7 +244,7 @@ internal sealed class HubUsers(VirtualCluster cluster, HubHistory history, Actio
         void Judge()
         {
             var failure = task.Exception?.InnerException;
-            tell($"{what}: {failure?.Message ?? "done"}");
+            run.Timeline.TellDetail($"{what}: {failure?.Message ?? "done"}");
 
             if (
                 failure is not (null or IOException)

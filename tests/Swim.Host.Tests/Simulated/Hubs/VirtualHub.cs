@@ -8,50 +8,44 @@ using Swim.Web.SignalR;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>One process with a hub, on the backplane and the driver that ship. Making it starts the process.</summary>
+/// <summary>One process with a hub, on the backplane and the driver that ship.</summary>
 internal sealed class VirtualHub
 {
     public const int NotSent = 201;
     public const int Missed = 202;
     public const int NotJoined = 203;
 
-    private readonly string _name;
+    /// <summary>Starts a new process on the machine.</summary>
+    public VirtualHub(VirtualMachine machine) => machine.StartWith(Attach);
 
-    public VirtualHub(VirtualCluster cluster, VirtualMachine machine)
+    /// <summary>Adds the hub to a process that is starting.</summary>
+    public VirtualHub(VirtualProcess process) => Attach(process);
+
+    public static IHubProtocol[] BothProtocols { get; } = [new PlainProtocol("a"), new PlainProtocol("b")];
+
+    public VirtualMachine Machine => Process.Machine;
+    public VirtualProcess Process { get; private set; } = null!;
+    public HubBackplane Backplane { get; private set; } = null!;
+    public SwimHubLifetimeManager<Hub> Manager { get; private set; } = null!;
+    public NodeIdentity Identity => Process.Parts.Member.Identity;
+    public HubPeer[] Peers => Backplane.Driver.Shared.Peers.All;
+    public bool IsAvailable => Process.IsAvailable;
+
+    public bool Knows(VirtualHub other) => Array.Exists(Peers, peer => peer.Identity == other.Identity);
+
+    public override string ToString() => $"{Process}";
+
+    private void Attach(VirtualProcess process)
     {
-        Machine = machine;
-        StartedAt = cluster.Seconds;
-        _name = $"{machine.Number}@{StartedAt:0.0}";
-        HubBackplane backplane = null!;
-        machine.Attach = process => backplane = new(process.Context, "signalr.day", process.Log, new());
-        Process = machine.Start().Process;
-        Backplane = backplane;
+        Process = process;
+        Backplane = new(process.Context, "signalr.day", process.Log, new());
         Manager = new(
-            backplane,
+            Backplane,
             new Protocols(),
             Options.Create(new HubOptions()),
             Options.Create(new HubOptions<Hub>())
         );
     }
-
-    public static IHubProtocol[] BothProtocols { get; } = [new PlainProtocol("a"), new PlainProtocol("b")];
-
-    public VirtualMachine Machine { get; }
-    public VirtualProcess Process { get; }
-    public HubBackplane Backplane { get; }
-    public SwimHubLifetimeManager<Hub> Manager { get; }
-    public double StartedAt { get; }
-    public NodeIdentity Identity => Process.Parts.Member.Identity;
-    public HubPeer[] Peers => Backplane.Driver.Shared.Peers.All;
-    public bool IsAvailable =>
-        Process is { IsRunning: true, IsPaused: false, Context.View.Phase: not MemberPhase.Stopped };
-
-    /// <summary>When its host began to stop; null if it has not.</summary>
-    public double? StoppingSince { get; set; }
-
-    public bool Knows(VirtualHub other) => Array.Exists(Peers, peer => peer.Identity == other.Identity);
-
-    public override string ToString() => _name;
 
     private sealed class Protocols : IHubProtocolResolver
     {

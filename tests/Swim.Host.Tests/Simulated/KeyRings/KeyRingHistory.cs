@@ -11,8 +11,6 @@ internal sealed class KeyRingHistory
         (int Version, Dictionary<string, KeyRingEntry> Entries)
     > _seen = [];
 
-    public int Entries => _applicationOfXml.Count;
-
     public void Made(VirtualKeyRing ring, KeyRingEntry entry) =>
         _applicationOfXml[entry.Xml] = ring.Application;
 
@@ -47,12 +45,11 @@ internal sealed class KeyRingHistory
         }
     }
 
-    /// <summary>The ring has each of these entries, or the deletion that replaces it.</summary>
-    public static void RequireAll(VirtualKeyRing ring, IEnumerable<KeyRingEntry> entries, string when)
+    /// <summary>The name of the first of these entries that the ring lacks, without having the deletion that replaces it; null if there is none.</summary>
+    public static string? FindMissing(VirtualKeyRing ring, IEnumerable<KeyRingEntry> entries)
     {
         var own = Read(ring);
-        var missing = entries.FirstOrDefault(entry => !Covers(own, entry));
-        Assert.True(missing is null, $"{ring} lacks {missing?.Name} {when}.");
+        return entries.FirstOrDefault(entry => !Covers(own, entry))?.Name;
     }
 
     /// <summary>A process that has stopped in order has given each entry to another one, or has logged that it could not.</summary>

@@ -1,15 +1,12 @@
-using System.Text.RegularExpressions;
 using Swim.Web.DataProtection;
 
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>The key ring of one process, with the extension and the driver that ship. It stands in only for Data Protection's key manager.</summary>
-internal sealed partial class VirtualKeyRing
+internal sealed class VirtualKeyRing
 {
     private const string Dates =
         "<creationDate>2026-01-01T00:00:00Z</creationDate><activationDate>2026-01-01T00:00:00Z</activationDate><expirationDate>2026-04-01T00:00:00Z</expirationDate>";
-
-    private readonly VirtualCluster _cluster;
 
     /// <summary>Starts a new process on the machine.</summary>
     public VirtualKeyRing(
@@ -19,27 +16,33 @@ internal sealed partial class VirtualKeyRing
         string? directory = null
     )
     {
-        _cluster = cluster;
-        Machine = machine;
         Application = application;
-        StartedAt = cluster.Seconds;
-        machine.Attach = process => Attach(process, directory);
-        Process = machine.Start().Process;
-        Process.Messages.Tap = frame => Calls += CallRecord().Count(Encoding.Latin1.GetString(frame));
+        machine.StartWith(process => Attach(process, directory));
     }
 
-    public VirtualMachine Machine { get; }
-    public VirtualProcess Process { get; }
+    /// <summary>Adds the key ring to a process that is starting.</summary>
+    public VirtualKeyRing(VirtualProcess process, string application)
+    {
+        Application = application;
+        Attach(process, directory: null);
+    }
+
+    public VirtualMachine Machine => Process.Machine;
+    public VirtualProcess Process { get; private set; } = null!;
     public string Application { get; }
-    public double StartedAt { get; }
+    public double StartedAt => Process.StartedAt;
     public KeyRingStore Store { get; private set; } = null!;
     public KeyRingExtension Extension { get; private set; } = null!;
     public KeyRingWaits Waits { get; private set; } = null!;
     public KeyRingReplica Replica => Store.Replica;
-    public bool IsStopping { get; private set; }
+    public bool IsStopping => Process.IsStopping;
 
-    /// <summary>The calls that it has sent, if its channels are not encrypted.</summary>
-    public int Calls { get; private set; }
+    /// <summary>The calls that it has sent. The messenger renews this number at most once a second.</summary>
+    public long Calls =>
+        Process
+            .Context.Messenger.Telemetry.Counts.Read()
+            .Where(count => count.Name.Contains("data-protection"))
+            .Sum(count => count.Sent);
 
     /// <summary>How often the extension has asked for a usable key.</summary>
     public int KeyRequests { get; private set; }
@@ -82,16 +85,9 @@ internal sealed partial class VirtualKeyRing
 
     public bool HasLogged(int id) => Process.Log.Entries(id).Count > 0;
 
-    public void Stop(double finishSeconds = 0)
-    {
-        IsStopping = true;
-        Process.Stop(finishSeconds);
-    }
+    public void Stop(double finishSeconds = 0) => Process.Stop(finishSeconds);
 
-    public override string ToString() => $"{Application} {Machine.Number} of {StartedAt:0.0}";
-
-    [GeneratedRegex("""data-protection\.\w+.{0,8}\{"format""", RegexOptions.Singleline)]
-    private static partial Regex CallRecord();
+    public override string ToString() => $"{Application} {Process}";
 
     /// <summary>Under the synchronization context of a test, the code after an await would move to the thread pool.</summary>
     private static Task InVirtualTime(Func<Task> begin)
@@ -105,6 +101,7 @@ internal sealed partial class VirtualKeyRing
 
     private void Attach(VirtualProcess process, string? directory)
     {
+        Process = process;
         var member = process.Context;
         var logger = member.CreateLogger(process.Log);
         var problems = new KeyRingProblems(member.SetHint, logger);
@@ -118,7 +115,7 @@ internal sealed partial class VirtualKeyRing
     private Task RequestKey()
     {
         KeyRequests++;
-        _cluster.After(0, () => MakeKey?.Invoke());
+        Process.Cluster.After(0, () => MakeKey?.Invoke());
         return Task.CompletedTask;
     }
 }

@@ -39,7 +39,7 @@ public sealed class FalseEndTests : LeasedCluster
         all[victim].RejectsTcp = false;
         Cluster.Run(30);
 
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
         Assert.Single(Job.Runners);
     }
 
@@ -52,7 +52,7 @@ public sealed class FalseEndTests : LeasedCluster
         Cluster.Split(all[victim]);
         Cluster.Run(90);
 
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class FalseEndTests : LeasedCluster
 
         Assert.InRange(UntilRun(2, 10), 1, 5);
         Cluster.Run(60);
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     [Theory]

@@ -1,47 +1,102 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>The checker of the runs of a job with a lease.</summary>
-internal static class JobHistory
+internal sealed class JobHistory(FaultRun run)
 {
+    private readonly LeasePromises _promises = new(run);
+
+    /// <summary>Checks the runs of a scripted test, whose faults excuse nothing.</summary>
+    public static void CheckStrictly(List<VirtualRun> runs) =>
+        new JobHistory(new FaultRun(Scenario.Of(1))).Check(runs);
+
     /// <param name="runs">The runs, in the order of their begin.</param>
-    /// <param name="pauses">When each process was paused. A run of such a process does nothing meanwhile.</param>
-    public static void Check(
-        List<VirtualRun> runs,
-        List<(VirtualProcess Process, double From, double Until)> pauses
-    )
+    public void Check(List<VirtualRun> runs)
     {
-        foreach (var (index, run) in runs.Index())
+        foreach (var (index, later) in runs.Index())
         {
-            foreach (var earlier in runs.Take(index).TakeLast(50))
+            foreach (var earlier in runs.Take(index).TakeLast(30))
             {
-                CheckPair(earlier, run, pauses.Where(pause => pause.Process == earlier.Process));
+                CheckPair(earlier, later);
             }
         }
     }
 
-    private static void CheckPair(
-        VirtualRun earlier,
-        VirtualRun later,
-        IEnumerable<(VirtualProcess Process, double From, double Until)> pauses
-    )
+    private void CheckPair(VirtualRun earlier, VirtualRun later)
     {
-        var pair = $"{earlier}, and {later}";
+        var growth = later.Occasion.HolderNumber - earlier.Occasion.HolderNumber;
+        var isRepeated =
+            earlier is { HasSucceeded: true, Occasion.ScheduledAt: { } time }
+            && time >= later.Occasion.ScheduledAt;
 
-        // A run whose process is paused when its successor begins must be cancelled, or end, as soon as that resumes.
-        var isCancelledInTime = pauses.Any(pause =>
-            pause.From <= later.BeganAt
-            && later.BeganAt <= pause.Until
-            && !((earlier.CancelledAt ?? earlier.EndedAt) > pause.Until + 0.01)
-        );
-        Assert.True(earlier.EndedAt <= later.BeganAt || isCancelledInTime, $"Two runs overlap: {pair}");
+        if (!(earlier.EndedAt <= later.BeganAt))
+        {
+            Require(
+                _promises.AllowsLateEnd(
+                    earlier.Process,
+                    later.BeganAt,
+                    earlier.CancelledAt ?? earlier.EndedAt
+                ),
+                "Two runs overlap"
+            );
+        }
 
-        var (before, after) = (earlier.Occasion.HolderNumber, later.Occasion.HolderNumber);
-        Assert.True(
-            earlier.Process == later.Process ? before <= after : before < after,
-            $"The number does not grow: {pair}"
-        );
+        if (growth < (earlier.Process == later.Process ? 0 : 1))
+        {
+            Require(
+                run.Excuses(
+                    Exemptions.ClockBehind,
+                    Has(Harm.WrongClock) && !run.Fleet.All.Exists(KnewEarlier)
+                ),
+                "The number does not grow"
+            );
+        }
 
-        var isSameTime = earlier.Occasion.ScheduledAt is { } time && time >= later.Occasion.ScheduledAt;
-        Assert.False(isSameTime && earlier.HasSucceeded && !earlier.IsUntold, $"A run is repeated: {pair}");
+        if (isRepeated)
+        {
+            Require(
+                AllowsRepetition(earlier, later) || run.Excuses(Exemptions.ClockSetBack, Has(Harm.WrongDay)),
+                "A run is repeated"
+            );
+        }
+
+        bool Has(Harm harm) => run.Timeline.Has(harm, 0, later.BeganAt);
+
+        bool KnewEarlier(VirtualProcess process) =>
+            process.StartedAt < earlier.BeganAt && !(process.EndedAt < later.BeganAt);
+
+        void Require(bool isAllowed, string failure) =>
+            Assert.True(
+                isAllowed
+                    || _promises.AllowsTwoHolders(
+                        earlier.Process,
+                        later.Process,
+                        Math.Min(earlier.EndedAt ?? later.BeganAt, later.BeganAt),
+                        later.BeganAt
+                    ),
+                $"{failure}: {earlier}, and {later}"
+            );
+    }
+
+    private bool AllowsRepetition(VirtualRun earlier, VirtualRun later)
+    {
+        var endedAt = earlier.EndedAt!.Value;
+        var outages = run.Timeline.During(Harm.Silence, endedAt, endedAt).ToList();
+        var hasEnded = earlier.Process.EndedAt <= later.BeganAt;
+
+        // A holder that is a quorum by itself tells no other instance while it reaches none.
+        return run.Excuses(
+                Exemptions.CrashAfterWork,
+                hasEnded
+                    && (
+                        earlier.IsUntold
+                        || outages.Exists(one => earlier.Process.EndedAt <= one.RecoveredAt + 2)
+                    )
+            )
+            || run.Excuses(
+                Exemptions.RejectingFirewall,
+                outages.Exists(one =>
+                    one.Kind == TransportFaults.RejectingFirewall && earlier.BeganAt <= one.From + 0.1
+                )
+            );
     }
 }

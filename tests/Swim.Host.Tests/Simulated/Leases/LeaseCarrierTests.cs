@@ -39,7 +39,7 @@ public sealed class LeaseCarrierTests : LeasedCluster
 
         Assert.All(Job.History[before..], run => Assert.Equal(2, run.Machine));
         Assert.Single(Job.Log.Entries(39));
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     [Theory]

@@ -28,7 +28,7 @@ public sealed class LeaseLimitTests : LeasedCluster
             Cluster.Run(4);
         }
 
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
         Assert.InRange(Cluster.Seconds - Job.History[^1].BeganAt, 0, 2);
         Assert.InRange(
             Job.History[^1].Occasion.HolderNumber,
@@ -63,7 +63,7 @@ public sealed class LeaseLimitTests : LeasedCluster
         Form(size)[0].ClockError = TimeSpan.FromSeconds(-seconds);
         Cluster.Run((2 * seconds) + 30);
 
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
         Assert.All(
             Job.History.Zip(Job.History.Skip(1)),
             pair => Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 5)

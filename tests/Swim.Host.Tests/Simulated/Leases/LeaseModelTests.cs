@@ -29,28 +29,26 @@ public sealed class LeaseModelTests
 
     /// <summary>Writes the traces that <c>tla/check --traces</c> follows, if SWIM_TRACES names a folder for them.</summary>
     [Fact]
-    public void Days_of_a_lease_are_traced() =>
+    public void Runs_of_a_lease_are_traced() =>
         RandomRuns.Play(
             1,
             6,
             randomSeed =>
             {
-                var day = new LeaseDay(randomSeed, spreads: randomSeed is 3 or 4, hasWitness: randomSeed > 4);
-                day.Job.Traces = [];
+                var run = new FaultRun(Scenario.Of(randomSeed), run => new JobWorkload(run));
+                var job = ((JobWorkload)run.Workloads[0]).Job;
+                job.Traces = [];
 
                 try
                 {
-                    day.Play();
+                    run.Play();
                 }
                 finally
                 {
-                    LeaseTraces.save($"seed-{randomSeed}", day.Job.Traces);
+                    LeaseTraces.save($"seed-{randomSeed}", job.Traces);
                 }
 
-                Assert.Contains(
-                    day.Job.Traces.SelectMany(lines => lines),
-                    line => line.Contains("\"holding\"")
-                );
+                Assert.Contains(job.Traces.SelectMany(lines => lines), line => line.Contains("\"holding\""));
             }
         );
 

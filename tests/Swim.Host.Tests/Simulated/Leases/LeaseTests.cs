@@ -186,7 +186,7 @@ public sealed class LeaseTests
         _cluster.Split(fresh);
         _cluster.Run(70);
 
-        JobHistory.Check(_job.History, []);
+        JobHistory.CheckStrictly(_job.History);
         Assert.Equal(all[2].Number, _job.History[^1].Machine);
     }
 
@@ -264,7 +264,7 @@ public sealed class LeaseTests
             Assert.Equal([all[live]], _job.Runners);
         }
 
-        JobHistory.Check(_job.History, []);
+        JobHistory.CheckStrictly(_job.History);
     }
 
     [Fact, Trait("Tier", "Long")]

@@ -80,7 +80,7 @@ public sealed class ManyLeasesTests
         begin();
 
         _cluster.Within(seconds, () => _jobs.TrueForAll(job => job.History.Count == 2));
-        _jobs.ForEach(job => JobHistory.Check(job.History, []));
+        _jobs.ForEach(job => JobHistory.CheckStrictly(job.History));
     }
 
     [Fact]

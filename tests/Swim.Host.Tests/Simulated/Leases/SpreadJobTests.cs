@@ -31,7 +31,7 @@ public sealed class SpreadJobTests
 
         Assert.All(_jobs, job => Assert.Equal(BestOf(job, _cluster.Running), HolderOf(job)));
         Assert.All(_jobs.SelectMany(job => job.History), run => Assert.Null(run.CancelledAt));
-        _jobs.ForEach(job => JobHistory.Check(job.History, []));
+        _jobs.ForEach(job => JobHistory.CheckStrictly(job.History));
         Assert.Single(_jobs.Select(job => job.History.Count).Distinct());
     }
 
@@ -126,7 +126,7 @@ public sealed class SpreadJobTests
         foreach (var (one, other) in spreading.Zip(plain))
         {
             List<VirtualRun> runs = [.. one.History.Concat(other.History).OrderBy(run => run.BeganAt)];
-            JobHistory.Check(runs, []);
+            JobHistory.CheckStrictly(runs);
             Assert.InRange(runs.Count, 19, 21);
             Assert.Single(runs.DistinctBy(run => run.Occasion.HolderNumber));
         }

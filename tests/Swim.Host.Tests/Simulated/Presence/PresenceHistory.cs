@@ -11,9 +11,11 @@ internal sealed class PresenceHistory(Func<double> now)
     // A healthy cluster tells all instances of a change within this time. A new instance takes longest, because gossip must spread it.
     private const double Spread = 2;
 
+    // Even if its instance is lost, a user is offline by then.
+    private const double LossSeconds = 18;
+
     private readonly Dictionary<(string Group, string User), List<Stay>> _stays = [];
     private readonly Dictionary<object, HashSet<(string Group, string User)>> _told = [];
-    private double _troubleUntil;
 
     /// <summary>The first broken promise; null if there is none.</summary>
     public string? Fault { get; private set; }
@@ -21,9 +23,11 @@ internal sealed class PresenceHistory(Func<double> now)
     /// <summary>How often an instance had to show a user, and did.</summary>
     public int Kept { get; private set; }
 
-    public bool IsCalm => now() > _troubleUntil;
+    /// <summary>Whether an exception of the manual allows an instance to be behind now.</summary>
+    public Func<object, bool> MayLag { get; init; } = _ => false;
 
-    public void Trouble(double until) => _troubleUntil = Math.Max(_troubleUntil, until);
+    /// <summary>Whether one allows it to keep users even beyond the time for a lost instance.</summary>
+    public Func<object, bool> MayKeepUsers { get; init; } = _ => false;
 
     public Stay Begin(object instance, string group, string user, string? data)
     {
@@ -33,7 +37,7 @@ internal sealed class PresenceHistory(Func<double> now)
         return stay;
     }
 
-    /// <summary>Joins and leaves take turns in any weather, and in calm weather only a user who has stayed away leaves.</summary>
+    /// <summary>Joins and leaves take turns under any fault, and without one only a user who has stayed away leaves.</summary>
     public void Told(object instance, SwimPresenceChange change)
     {
         var key = (change.Group ?? "", change.UserId);
@@ -44,11 +48,18 @@ internal sealed class PresenceHistory(Func<double> now)
             SwimPresenceChangeKind.Left => _told[instance].Remove(key),
             _ => _told[instance].Contains(key),
         };
-        Require(fits, $"{instance} reports {change} out of turn");
 
-        if (fits && IsCalm && change.Kind == SwimPresenceChangeKind.Left)
+        if (!fits)
         {
-            Require(!_stays[key].Exists(IsSurelyShown), $"{instance} lets {key} flicker");
+            Fault ??= $"A change is reported out of turn at {instance}: {change}.";
+        }
+        else if (
+            change.Kind == SwimPresenceChangeKind.Left
+            && _stays[key].Exists(IsSurelyShown)
+            && !MayLag(instance)
+        )
+        {
+            Fault ??= $"A user flickers at {instance}: {key}.";
         }
     }
 
@@ -58,45 +69,62 @@ internal sealed class PresenceHistory(Func<double> now)
         foreach (var (key, stays) in _stays)
         {
             var shown = find(key.User, key.Group);
-            var open = stays.FindAll(stay => stay.EndedAt > now());
-            Require(
-                shown is not null == (_told.GetValueOrDefault(instance)?.Contains(key) ?? false),
-                $"{instance} shows {key} otherwise than it has reported"
-            );
-            Require(
-                shown is not null || !open.Exists(stay => stay.Instance == instance),
-                $"{instance} lacks its own {key}"
-            );
+            var isTold = _told.GetValueOrDefault(instance)?.Contains(key) ?? false;
+            var fault =
+                shown is not null != isTold
+                    ? "It shows a user otherwise than it has reported"
+                    : BrokenUnderAnyFault(instance, shown, stays);
 
-            if (!IsCalm)
+            if (fault is null && BrokenWithoutFault(shown, key.User, stays) is { } lag && !MayLag(instance))
             {
-                continue;
+                fault = lag;
             }
 
-            if (stays.Exists(IsSurelyShown))
+            if (fault is not null)
             {
-                Require(shown is not null, $"{instance} lacks {key}");
-                Kept++;
-            }
-
-            Require(
-                shown is null || stays.Exists(stay => stay.EndedAt > now() - LeaveDelay - Spread),
-                $"{instance} still shows {key}"
-            );
-
-            if (open.Count > 0 && stays.TrueForAll(IsSettled))
-            {
-                var expected = new SwimPresentUser(
-                    key.User,
-                    open.Count,
-                    open.FindLast(stay => stay.Data is not null)?.Data
-                );
-                Require(
-                    shown == expected,
-                    $"{instance} shows {shown} in place of {expected} in '{key.Group}'"
-                );
+                Fault ??= $"{fault}: {key} at {instance}.";
             }
         }
+    }
+
+    private string? BrokenUnderAnyFault(object instance, SwimPresentUser? shown, List<Stay> stays)
+    {
+        if (shown is null)
+        {
+            return stays.Exists(stay => stay.EndedAt > now() && stay.Instance == instance)
+                ? "It lacks its own user"
+                : null;
+        }
+
+        var isLongGone = stays.TrueForAll(stay => stay.EndedAt < now() - LossSeconds);
+        return isLongGone && !MayKeepUsers(instance) ? "It keeps a user who is long gone" : null;
+    }
+
+    private string? BrokenWithoutFault(SwimPresentUser? shown, string user, List<Stay> stays)
+    {
+        var isPromised = stays.Exists(IsSurelyShown);
+
+        if (shown is null)
+        {
+            return isPromised ? "It lacks a user" : null;
+        }
+
+        Kept += isPromised ? 1 : 0;
+
+        if (!stays.Exists(stay => stay.EndedAt > now() - LeaveDelay - Spread))
+        {
+            return "It still shows a user";
+        }
+
+        var open = stays.FindAll(stay => stay.EndedAt > now());
+        var expected = new SwimPresentUser(
+            user,
+            open.Count,
+            open.FindLast(stay => stay.Data is not null)?.Data
+        );
+        return open.Count > 0 && stays.TrueForAll(IsSettled) && shown != expected
+            ? $"It has wrong details, {shown} in place of {expected}"
+            : null;
     }
 
     /// <summary>A stay that is shorter than the time to spread may be missed altogether.</summary>
@@ -105,8 +133,6 @@ internal sealed class PresenceHistory(Func<double> now)
 
     private bool IsSettled(Stay stay) =>
         now() - (stay.EndedAt > now() ? stay.BeganAt : stay.EndedAt) > Spread;
-
-    private void Require(bool holds, string fault) => Fault ??= holds ? null : $"At {now():0.000}, {fault}.";
 
     /// <summary>The time of one connection in one group.</summary>
     internal sealed class Stay(object instance, double beganAt, string? data)

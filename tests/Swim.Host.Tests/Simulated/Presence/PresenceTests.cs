@@ -143,7 +143,7 @@ public sealed class PresenceTests
             serving[0].Process.Stop();
             serving.RemoveAt(0);
             _cluster.Run(1);
-            all.Add(new(_cluster, _cluster.Add(null, serving[0].Machine)));
+            all.Add(new(_cluster.Add(null, serving[0].Machine)));
             serving.Add(all[^1]);
             _cluster.Run(3.5);
             Assert.True(serving[^1].IsReady);

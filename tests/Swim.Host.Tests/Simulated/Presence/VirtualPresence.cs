@@ -3,36 +3,25 @@ using Swim.Web.Presence;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>One process with presence, on the driver that ships. Making it starts the process.</summary>
+/// <summary>One process with presence, on the driver that ships.</summary>
 internal sealed class VirtualPresence
 {
-    private readonly string _name;
-    private readonly PresenceWatchers.Watcher _watcher;
+    private PresenceWatchers.Watcher _watcher = null!;
 
-    public VirtualPresence(
-        VirtualCluster cluster,
-        VirtualMachine machine,
-        SwimPresenceOptions? options = null
-    )
-    {
-        Machine = machine;
-        StartedAt = cluster.Seconds;
-        _name = $"{machine.Number}@{StartedAt:0.0}";
-        ClusterPresence presence = null!;
-        machine.Attach = process => presence = new(process.Context, options ?? new(), "day", process.Log);
-        Process = machine.Start().Process;
-        Api = presence;
-        _watcher = Parts.Watchers.Add(null);
-        _watcher.Changes.TryRead(out _);
-    }
+    /// <summary>Starts a new process on the machine.</summary>
+    public VirtualPresence(VirtualMachine machine, SwimPresenceOptions? options = null) =>
+        machine.StartWith(process => Attach(process, options ?? new()));
 
-    public VirtualMachine Machine { get; }
-    public VirtualProcess Process { get; }
-    public ClusterPresence Api { get; }
-    public double StartedAt { get; }
+    /// <summary>Adds presence to a process that is starting.</summary>
+    public VirtualPresence(VirtualProcess process) => Attach(process, new());
+
+    public VirtualMachine Machine => Process.Machine;
+    public VirtualProcess Process { get; private set; } = null!;
+    public ClusterPresence Api { get; private set; } = null!;
+    public bool HasChanges => _watcher.Changes.TryPeek(out _);
     public PresenceExtension Parts => Api.Driver.Shared;
     public bool IsReady => Parts.Start.Ready.IsCompleted;
-    public bool IsServing => Process is { IsRunning: true, IsPaused: false, IsStopping: false };
+    public bool IsServing => Process.IsServing;
 
     /// <summary>Starts instances that join through the first machine, and waits until each has the copies of all.</summary>
     public static VirtualPresence[] Form(
@@ -55,7 +44,7 @@ internal sealed class VirtualPresence
     }
 
     public static VirtualPresence Start(VirtualCluster cluster, SwimPresenceOptions? options = null) =>
-        new(cluster, cluster.Add(null, [.. cluster.Running.Take(1)]), options);
+        new(cluster.Add(null, [.. cluster.Running.Take(1)]), options);
 
     public SwimPresentUser? Find(string user, string group = PresenceTable.Online) =>
         Parts.Table.Find(group, user)?.ToUser();
@@ -96,5 +85,13 @@ internal sealed class VirtualPresence
     public ISwimPresenceHandle[] TrackMany(int count, string prefix = "user") =>
         [.. Enumerable.Range(0, count).Select(number => Api.Track($"{prefix}{number}"))];
 
-    public override string ToString() => _name;
+    public override string ToString() => $"{Process}";
+
+    private void Attach(VirtualProcess process, SwimPresenceOptions options)
+    {
+        Process = process;
+        Api = new(process.Context, options, "day", process.Log);
+        _watcher = Parts.Watchers.Add(null);
+        _watcher.Changes.TryRead(out _);
+    }
 }

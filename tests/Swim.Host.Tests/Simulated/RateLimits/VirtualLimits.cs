@@ -7,17 +7,16 @@ namespace Swim.Host.Tests.Simulated;
 /// <summary>The rate limiters of one process in the virtual cluster.</summary>
 internal sealed class VirtualLimits
 {
-    public VirtualLimits(VirtualMachine machine, SwimRateLimitOptions? options = null)
-    {
-        Machine = machine;
-        machine.Attach = process =>
-            Driver = RateLimitExtension.Attach(process.Context, options ?? new(), process.Log);
-        Process = machine.Start().Process;
-    }
+    /// <summary>Starts a new process on the machine.</summary>
+    public VirtualLimits(VirtualMachine machine, SwimRateLimitOptions? options = null) =>
+        machine.StartWith(process => Attach(process, options ?? new()));
 
-    public VirtualMachine Machine { get; }
+    /// <summary>Adds the limiters to a process that is starting.</summary>
+    public VirtualLimits(VirtualProcess process) => Attach(process, new());
 
-    public VirtualProcess Process { get; }
+    public VirtualMachine Machine => Process.Machine;
+
+    public VirtualProcess Process { get; private set; } = null!;
 
     public ExtensionDriver<RateLimitExtension> Driver { get; private set; } = null!;
 
@@ -91,7 +90,13 @@ internal sealed class VirtualLimits
         turn.Extension.Desk.Abandon(request);
     }
 
-    public override string ToString() => $"instance {Machine.Number}";
+    public override string ToString() => $"instance {Process}";
+
+    private void Attach(VirtualProcess process, SwimRateLimitOptions options)
+    {
+        Process = process;
+        Driver = RateLimitExtension.Attach(process.Context, options, process.Log);
+    }
 
     private PermitRequest Request(LimitRule rule, string key, int permits, QueueRule? queue, string name)
     {

@@ -139,7 +139,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         _database.Heal();
         Cluster.Run(400);
         Assert.Equal([1, 2], Job.History.Select(run => run.Machine));
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Cluster.Split(all[0]);
         UntilRun(2, 25);
 
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
 
         void FailOver()
         {
@@ -252,7 +252,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         var runs = Job.History.Count;
         Lose(Assert.Single(Job.Holders));
         UntilRun(runs + 1, 24);
-        JobHistory.Check(Job.History, []);
+        JobHistory.CheckStrictly(Job.History);
 
         void Replace(VirtualMachine machine)
         {

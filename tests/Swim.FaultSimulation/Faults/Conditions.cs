@@ -1,0 +1,46 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>
+/// The faults that are in force. Any of them may overlap, so none undoes itself. When one ends, this class repairs everything, and
+/// applies the others again.
+/// </summary>
+internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
+{
+    private readonly List<Action> _kept = [];
+
+    public void Keep(Action apply, double seconds)
+    {
+        _kept.Add(apply);
+        apply();
+        cluster.After(seconds, End);
+
+        void End()
+        {
+            _kept.Remove(apply);
+            Refresh();
+        }
+    }
+
+    public void Refresh()
+    {
+        cluster.Network.Heal();
+        cluster.Network.HasStreams = true;
+        cluster.Degrade(percent: 0);
+        cluster.CarriesSegment = (_, _) => true;
+        cluster.Database?.Heal();
+        cluster.Machines.ForEach(Repair);
+        repairNames();
+        _kept.ForEach(apply => apply());
+    }
+
+    private static void Repair(VirtualMachine machine)
+    {
+        machine.RejectsTcp = false;
+        machine.RejectsUdp = false;
+        machine.HidesClosedPorts = false;
+        machine.Icmp.AreDropped = false;
+        machine.IsDiskFull = false;
+        machine.DiskSeconds = VirtualMachine.UsualDiskSeconds;
+        machine.Process?.LacksDescriptors = false;
+    }
+}

@@ -1,0 +1,165 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>The instances of the simulated service. It does an orchestrator's work: it starts and stops them, and lists them in DNS.</summary>
+internal sealed class Fleet(FaultRun run)
+{
+    private const string SeedName = "instances";
+    private const double DetectionSeconds = 8;
+
+    private readonly List<VirtualMachine> _listed = [];
+    private IReadOnlyList<SwimKey>? _firstKeys;
+
+    /// <summary>Every process that has started, in that order.</summary>
+    public List<VirtualProcess> All { get; } = [];
+
+    public List<VirtualProcess> Running { get; } = [];
+
+    /// <summary>The instances that take requests, and so can be the victim of a further fault.</summary>
+    public List<VirtualProcess> Serving => Running.FindAll(one => one.IsServing && !one.Machine.IsUnplugged);
+
+    /// <summary>Whether the instances that are not stopping hold exactly each other to be active.</summary>
+    public bool IsWhole
+    {
+        get
+        {
+            var machines = Running.Where(one => !one.IsStopping).Select(one => one.Machine).ToList();
+            return machines.TrueForAll(one => one.Sees(machines.Where(other => other != one)));
+        }
+    }
+
+    /// <summary>When the last of the first instances started; infinite until then.</summary>
+    public double FormedAt { get; private set; } = double.PositiveInfinity;
+
+    private VirtualCluster Cluster => run.Cluster;
+
+    /// <summary>Starts the first instances, each within a second of the one before.</summary>
+    public void Form(int size, bool isEncrypted)
+    {
+        _firstKeys = isEncrypted ? [Cluster.DrawKey()] : null;
+        var at = 0.0;
+
+        for (var count = 0; count < size; count++)
+        {
+            var machine = AddMachine();
+            at += count == 0 ? 0 : Cluster.Draw([0, 0.01, 1]) * Cluster.Random.NextDouble();
+            Cluster.After(at, () => Start(machine));
+        }
+
+        Cluster.After(at, () => FormedAt = Cluster.Seconds);
+    }
+
+    /// <summary>Starts an instance on a new machine, which may have the address of an earlier one.</summary>
+    public VirtualProcess Add(IPEndPoint? address = null)
+    {
+        var process = Start(AddMachine(address));
+        run.Timeline.Tell($"{process} starts");
+        return process;
+    }
+
+    public void Restart(VirtualMachine machine)
+    {
+        // An operator gives its keys to a member that has logged that it could not save them.
+        if (machine.Logged(TestLog.KeyProviderFailed) > 0)
+        {
+            machine.KeyFile = machine.Keys.Accepted;
+        }
+
+        if (!_listed.Contains(machine))
+        {
+            _listed.Add(machine);
+            run.Conditions.Refresh();
+        }
+
+        run.Timeline.Tell($"{Start(machine)} starts");
+    }
+
+    public void Stop(VirtualProcess process, double finishSeconds)
+    {
+        run.Timeline.Tell($"{process} stops, with {finishSeconds} s for its last requests");
+        Unlist(process.Machine);
+        process.Stop(finishSeconds);
+        run.Notify(workload => workload.Stopping(process));
+    }
+
+    public void RunTool()
+    {
+        var tool = Add();
+        run.Notify(workload => workload.RunTool(tool));
+        Stop(tool, finishSeconds: 0);
+    }
+
+    /// <summary>Whether some instance may have missed the signs of a process's end, or its farewell, so that it is only silent there.</summary>
+    public bool HasEndedUnseen(VirtualProcess process)
+    {
+        if (process.EndedAt is not { } end)
+        {
+            return false;
+        }
+
+        // A connection that a firewall has just cut shows no end, and is not replaced at once.
+        var from = process.StoppingSince ?? end;
+        var until = process.IsStopping ? end : end + DetectionSeconds;
+        return run.Timeline.Has(
+                process.IsStopping ? Harm.Silence : Harm.Silence | Harm.HiddenEnd,
+                from,
+                until
+            )
+            || run.Timeline.During(Harm.BrokenTcp, from - DetectionSeconds, until)
+                .Any(one => one.From > from - DetectionSeconds);
+    }
+
+    public void Unlist(VirtualMachine machine)
+    {
+        _listed.Remove(machine);
+        run.Conditions.Refresh();
+    }
+
+    public void RepairNames()
+    {
+        Cluster.LookupSeconds = 0.002;
+        Cluster.Names[SeedName] = [.. _listed.Select(machine => machine.EndPoint).Distinct()];
+    }
+
+    private VirtualMachine AddMachine(IPEndPoint? address = null)
+    {
+        var machine = Cluster.Add(
+            Defaults with
+            {
+                Seeds = [SeedAddress.Parse(SeedName)],
+                Messaging = new() { ResumeTime = TimeSpan.FromSeconds(run.Scenario.ResumeSeconds) },
+            }
+        );
+        var traits = new Random(run.Scenario.RandomSeed ^ (machine.Number << 24));
+        machine.EndPoint = address ?? machine.EndPoint;
+        machine.ClockError = TimeSpan.FromSeconds(traits.NextDouble() - 0.5);
+        machine.HasSidecar = traits.Next(3) == 0;
+        machine.ResetsAtCrash = traits.Next(3) == 0;
+        machine.HasOwnFirewall = traits.Next(2) == 0;
+        machine.KeyFile =
+            _firstKeys is not null && Running is [var oldest, ..] ? oldest.Machine.Keys.Accepted : _firstKeys;
+        machine.Attach = process => run.Notify(workload => workload.Attach(process));
+        _listed.Add(machine);
+        run.Conditions.Refresh();
+        return machine;
+    }
+
+    private VirtualProcess Start(VirtualMachine machine)
+    {
+        run.Notify(workload => workload.Prepare(machine));
+        var process = machine.Start().Process;
+        All.Add(process);
+        Running.Add(process);
+        process.Killed += Ended;
+        run.FollowLog(process);
+        run.Notify(workload => workload.Started(process));
+        return process;
+
+        void Ended()
+        {
+            Running.Remove(process);
+
+            // A process that stops ends inside of a task, which would swallow the failure of a check.
+            Cluster.After(0, () => run.Notify(workload => workload.Ended(process)));
+        }
+    }
+}

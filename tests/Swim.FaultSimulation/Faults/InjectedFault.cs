@@ -1,0 +1,56 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>A fault that has begun. Its kind acts on the cluster through it, and checkers read from it what has happened.</summary>
+internal sealed class InjectedFault(FaultRun run, Fault fault)
+{
+    public FaultKind Kind => fault.Kind;
+    public double Seconds => fault.Seconds;
+    public Random Random { get; } = new(fault.RandomSeed);
+    public VirtualCluster Cluster => run.Cluster;
+    public Fleet Fleet => run.Fleet;
+
+    /// <summary>That of its kind, unless the fault turns out to do more or less.</summary>
+    public Harm Harm { get; set; } = fault.Kind.Harm;
+
+    public double From => fault.At;
+
+    /// <summary>When the fault itself is over.</summary>
+    public double Until { get; set; } = fault.At + fault.Seconds;
+
+    /// <summary>When the fault was over and all instances saw each other again; infinite until then.</summary>
+    public double RecoveredAt { get; set; } = double.PositiveInfinity;
+
+    /// <summary>The instances that it has hit; none if it hits all alike.</summary>
+    public List<VirtualProcess> Victims { get; } = [];
+
+    /// <summary>Chooses a victim. Half of the time that is an instance with a special role, such as the holder of a lease.</summary>
+    public VirtualProcess Hit()
+    {
+        var candidates = Fleet.Serving.Except(Victims).ToList();
+        var leaders = candidates.FindAll(run.Leads);
+        var victim = Random.Draw(Random.Next(2) == 0 && leaders.Count > 0 ? leaders : candidates);
+        Victims.Add(victim);
+        return victim;
+    }
+
+    /// <summary>Chooses up to half of the instances.</summary>
+    public List<VirtualMachine> HitSide()
+    {
+        var size = Random.Next(1, (Fleet.Serving.Count / 2) + 1);
+        return [.. Enumerable.Range(0, size).Select(_ => Hit().Machine)];
+    }
+
+    /// <summary>Keeps a condition in force until the fault's end. It is applied again whenever another fault ends or a machine is added.</summary>
+    public void Keep(Action apply) => run.Conditions.Keep(apply, Until - Cluster.Seconds);
+
+    public void AtEnd(Action action) => Cluster.After(Seconds, action);
+
+    public void Tell(string what) => run.Timeline.Tell(what);
+
+    public override string ToString()
+    {
+        var victims = Victims.Count == 0 ? "" : $" at {string.Join(", ", Victims)}";
+        var time = Until > From ? $" for {Seconds} s" : "";
+        return fault.Number == 0 ? $"{Kind}" : $"fault {fault.Number}: {Kind}{victims}{time}";
+    }
+}

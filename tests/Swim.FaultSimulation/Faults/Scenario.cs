@@ -1,0 +1,80 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>One fault of a scenario. It has its own random seed, so it makes the same choices when other faults are left out.</summary>
+/// <param name="Number">Its place in the whole scenario, from 1.</param>
+/// <param name="Kind">What happens.</param>
+/// <param name="At">When it begins, in seconds.</param>
+/// <param name="Seconds">How long it lasts.</param>
+/// <param name="RandomSeed">Decides whom it hits.</param>
+internal sealed record Fault(int Number, FaultKind Kind, double At, double Seconds, int RandomSeed);
+
+/// <summary>A cluster and the schedule of its faults, which a random seed determines. It is the same for every workload.</summary>
+/// <param name="RandomSeed">The seed of the network and of the workloads.</param>
+/// <param name="Size">The number of instances at the start.</param>
+/// <param name="HasWitness">Whether they have a database witness.</param>
+/// <param name="IsEncrypted">Whether they have a key.</param>
+/// <param name="ResumeSeconds">How long they keep messages for a member that is down.</param>
+/// <param name="Faults">The faults, in the order of their begin.</param>
+internal sealed record Scenario(
+    int RandomSeed,
+    int Size,
+    bool HasWitness,
+    bool IsEncrypted,
+    double ResumeSeconds,
+    IReadOnlyList<Fault> Faults
+)
+{
+    // By then the cluster has formed, and its first lease has been granted.
+    private const double FirstFaultAt = 18;
+
+    public static Scenario Of(int randomSeed)
+    {
+        var random = new Random(randomSeed);
+        var size = random.Draw([2, 2, 3, 3, 3, 3, 4, 4, 5, 5, 7]);
+        var hasWitness = random.Next(5) < 2;
+        var isEncrypted = random.Next(3) == 0;
+        var resumeSeconds = random.Draw([5, 12, 30, 30]);
+        var kinds = FaultKind.All.Where(kind => hasWitness || !DatabaseFaults.All.Contains(kind));
+        var weighted = kinds.SelectMany(kind => Enumerable.Repeat(kind, kind.Weight)).ToList();
+        List<Fault> faults = [];
+
+        // A few clusters meet their first fault while they form.
+        var at =
+            random.Next(10) == 0 ? FirstFaultAt * random.NextDouble() : FirstFaultAt + random.NextDouble();
+
+        for (var count = random.Next(3, 8); faults.Count < count; )
+        {
+            var kind = random.Draw(weighted);
+            faults.Add(new Fault(faults.Count + 1, kind, at, random.Draw(kind.Durations), random.Next()));
+            at += DrawGap(random, faults[^1]);
+        }
+
+        return new Scenario(randomSeed, size, hasWitness, isEncrypted, resumeSeconds, faults);
+    }
+
+    /// <summary>The same scenario with only the faults of these numbers.</summary>
+    public Scenario With(IEnumerable<int> numbers) =>
+        this with
+        {
+            Faults = [.. Faults.Where(fault => numbers.Contains(fault.Number))],
+        };
+
+    public override string ToString() =>
+        $"{Size} instances, {(HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
+
+    /// <summary>The next fault begins at the same moment, during this one, just after its end, or when the cluster has had time to recover.</summary>
+    private static double DrawGap(Random random, Fault last) =>
+        random.Next(last.Kind.IsBackground ? 10 : 20) switch
+        {
+            0 => 0,
+            < 8 => Math.Min(last.Seconds, 30) * random.NextDouble(),
+            < 12 => last.Seconds + (3 * random.NextDouble()),
+            _ => last.Seconds + 5 + (35 * random.NextDouble()),
+        };
+}
+
+internal static class RandomChoice
+{
+    public static T Draw<T>(this Random random, IReadOnlyList<T> choices) =>
+        choices[random.Next(choices.Count)];
+}

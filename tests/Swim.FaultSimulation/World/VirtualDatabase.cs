@@ -1,0 +1,179 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>The database of a virtual cluster with the table of the witness. A statement and its reply each take time, and can be lost.</summary>
+internal sealed class VirtualDatabase(VirtualCluster cluster)
+{
+    // The table before each recent write, for a failover.
+    private readonly List<(double At, Dictionary<NodeIdentity, Row> Before)> _writes = [];
+    private readonly HashSet<VirtualProcess> _connected = [];
+    private Dictionary<NodeIdentity, Row> _rows = [];
+
+    public bool IsDown { get; set; }
+
+    /// <summary>Whether it refuses new connections. A process needs one when it starts, and after a statement has failed.</summary>
+    public bool IsOutOfConnections { get; set; }
+
+    /// <summary>The machines that cannot reach it.</summary>
+    public HashSet<VirtualMachine> Unreached { get; } = [];
+
+    /// <summary>The longest time of a statement, and of its reply.</summary>
+    public double Seconds { get; set; } = 0.002;
+
+    /// <summary>The time that each of the two takes besides that.</summary>
+    public double LeastSeconds { get; set; }
+
+    public double TimeoutSeconds { get; set; } = 3;
+
+    public int Statements { get; private set; }
+
+    /// <summary>Is called after each statement that has given a seat.</summary>
+    public Action? SeatTaken { get; set; }
+
+    public void Attach(VirtualProcess process) =>
+        MemberWitness.Attach(process.Context, new Connection(this, process), process.Log);
+
+    public void Heal()
+    {
+        IsDown = false;
+        IsOutOfConnections = false;
+        Seconds = 0.002;
+        Unreached.Clear();
+    }
+
+    /// <summary>A replica takes over that lacks the writes of the last seconds.</summary>
+    public void FailOver(double lostSeconds)
+    {
+        _rows = _writes.Find(write => write.At >= cluster.Seconds - lostSeconds).Before ?? _rows;
+        _writes.Clear();
+    }
+
+    /// <summary>Whether the application on a machine can change data.</summary>
+    public bool Serves(VirtualMachine machine) => !IsDown && !Unreached.Contains(machine);
+
+    public void DropRows() => _rows = [];
+
+    /// <summary>Makes a backup, and returns the action that restores it.</summary>
+    public Action BackUp()
+    {
+        Dictionary<NodeIdentity, Row> backup = new(_rows);
+        return () => _rows = new(backup);
+    }
+
+    /// <summary>Puts another number into one column of a random row.</summary>
+    public void DamageRow()
+    {
+        var (member, row) = cluster.Draw(_rows.ToList());
+        var number = Damage.AnyNumber(cluster.Random);
+        _rows[member] = cluster.Random.Next(3) switch
+        {
+            0 => row with { Seat = number },
+            1 => row with { Counts = row.Counts with { Renewals = number } },
+            _ => row with { Counts = row.Counts with { Removals = number } },
+        };
+    }
+
+    private bool Write(NodeIdentity member, Row? row)
+    {
+        _writes.RemoveAll(write => write.At < cluster.Seconds - 30);
+        _writes.Add((cluster.Seconds, new(_rows)));
+        _rows.Remove(member);
+        return row is null || _rows.TryAdd(member, row);
+    }
+
+    private Task<T> Run<T>(VirtualProcess process, IOwnThread thread, Func<T> statement)
+    {
+        var result = new TaskCompletionSource<T>();
+        Statements++;
+
+        if (!_connected.Contains(process) && (IsOutOfConnections || process.LacksDescriptors))
+        {
+            cluster.After(
+                Seconds,
+                () => End(() => result.SetException(new IOException("No connection is free.")))
+            );
+            return result.Task;
+        }
+
+        _connected.Add(process);
+        cluster.After(TimeoutSeconds, () => End(TimeOut));
+        Travel(() =>
+        {
+            var value = statement();
+            Travel(() => End(() => result.TrySetResult(value)));
+        });
+        return result.Task;
+
+        void End(Action end) => thread.Post(end);
+
+        void TimeOut()
+        {
+            if (!result.Task.IsCompleted)
+            {
+                _connected.Remove(process);
+                result.SetException(new TimeoutException("It timed out."));
+            }
+        }
+
+        void Travel(Action arrive) =>
+            cluster.After(
+                LeastSeconds + (Seconds * cluster.Random.NextDouble()),
+                () => (Serves(process.Machine) ? arrive : null)?.Invoke()
+            );
+    }
+
+    private sealed record Row(string Cluster, WitnessRow Counts, long Seat, NodeIdentity? Winner);
+
+    private sealed class Connection(VirtualDatabase database, VirtualProcess process) : IWitnessTable
+    {
+        private readonly IOwnThread _thread = process.Scheduler.CreateThread("witness");
+
+        public string Name => "swim_witness";
+
+        public Task<long> RegisterAsync(string cluster, WitnessRow row, long seat, DateTimeOffset now) =>
+            Run(() =>
+            {
+                if (Find(row.Member) is null)
+                {
+                    database.Write(row.Member, new Row(cluster, row, seat, null));
+                }
+
+                return Find(row.Member)!.Seat;
+            });
+
+        public Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now) =>
+            Run(() =>
+                Find(row.Member) is { } old
+                && old.Seat == seat
+                && old.Counts.Renewals <= row.Renewals
+                && database.Write(row.Member, old with { Counts = row })
+            );
+
+        public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
+            Run(() =>
+            {
+                if (
+                    Find(owner) is not { } old
+                    || !(old.Seat == seat || (old.Seat == seat + 1 && old.Winner == asker))
+                )
+                {
+                    return false;
+                }
+
+                database.Write(owner, old with { Seat = seat + 1, Winner = asker });
+                database.SeatTaken?.Invoke();
+                return true;
+            });
+
+        public Task<WitnessRow[]> ReadAsync(string cluster) =>
+            Run(() =>
+                database._rows.Values.Where(row => row.Cluster == cluster).Select(row => row.Counts).ToArray()
+            );
+
+        public Task<bool> DeleteAsync(NodeIdentity member) =>
+            Run(() => Find(member) is not null && database.Write(member, null));
+
+        private Row? Find(NodeIdentity member) => database._rows.GetValueOrDefault(member);
+
+        private Task<T> Run<T>(Func<T> statement) => database.Run(process, _thread, statement);
+    }
+}

@@ -1,0 +1,187 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>What outlasts a process: its address, its disk and its clock. And what a test does to the member there, or asks it.</summary>
+internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwimKeyProvider
+{
+    public const double UsualDiskSeconds = 0.01;
+
+    public event EventHandler? KeysChanged
+    {
+        add { }
+        remove { }
+    }
+
+    public int Number => number;
+    public IPEndPoint EndPoint { get; set; } = IPEndPoint.Parse($"10.0.{number / 256}.{number % 256}:7946");
+    public SeedAddress Seed => SeedAddress.Parse($"{EndPoint}");
+    public required SwimNodeOptions Options { get; set; }
+
+    /// <summary>Whether it also gets the datagrams for the address that its member advertises.</summary>
+    public bool OwnsAdvertised { get; set; }
+
+    /// <summary>What its member chooses from; null if that is bound to <see cref="EndPoint"/>.</summary>
+    public OwnAddress[]? Addresses { get; set; }
+
+    public bool HasRoute { get; set; } = true;
+
+    /// <summary>Whether it is off the network without noticing that. Another machine may have its address meanwhile.</summary>
+    public bool IsUnplugged { get; set; }
+
+    /// <summary>Whether it answers nothing that comes to a closed port, as Windows' firewall does by default.</summary>
+    public bool HidesClosedPorts { get; set; }
+
+    public IcmpErrors Icmp { get; } = new(cluster);
+
+    /// <summary>Whether a firewall answers each TCP packet from and to this machine with a reset.</summary>
+    public bool RejectsTcp { get; set; }
+
+    /// <summary>Whether a firewall answers each datagram from and to this machine as if the port were closed.</summary>
+    public bool RejectsUdp { get; set; }
+
+    /// <summary>Whether that firewall is on the machine itself, so that its own datagrams fail at once.</summary>
+    public bool HasOwnFirewall { get; set; }
+
+    /// <summary>Whether a proxy accepts its connections, also while no member runs.</summary>
+    public bool HasSidecar { get; set; }
+
+    /// <summary>Whether the connections of a process that crashes are reset, as on Windows, and not closed in order.</summary>
+    public bool ResetsAtCrash { get; set; }
+    public TimeSpan ClockError { get; set; }
+
+    public IReadOnlyList<SwimKey>? KeyFile { get; set; }
+    public string[]? MembersLines { get; set; }
+    public RunMark? LastRunFile { get; set; }
+    public ScheduleMark? ScheduleInFile { get; set; }
+    public bool IsDiskFull { get; set; }
+    public double DiskSeconds { get; set; } = UsualDiskSeconds;
+
+    /// <summary>How long the handlers of queries and the providers of seeds take.</summary>
+    public double HandlerSeconds { get; set; }
+    public VirtualJob? Job { get; set; }
+
+    /// <summary>Attaches the extensions of each new process to its context, before its member starts.</summary>
+    public Action<VirtualProcess>? Attach { get; set; }
+
+    /// <summary>The process that runs, or that ran last.</summary>
+    public VirtualProcess Process { get; private set; } = null!;
+    public bool IsRunning => Process is { IsRunning: true };
+    public bool IsOnNetwork => HasRoute && !IsUnplugged;
+    public AssembledMember Parts => Process.Parts;
+    public VirtualMessenger Messages => Process.Messages;
+    public HostedMember Member => Parts.Member;
+    public NodeIdentity Identity => Member.Instance.Identity;
+    public KeyState Keys => Parts.Keys.Rotation.State;
+    public IReadOnlyList<SwimHint> Hints => Parts.Diagnosis.Hints.Read();
+
+    public VirtualMachine Start()
+    {
+        Process?.Kill();
+        Process = new VirtualProcess(cluster, this);
+        return this;
+    }
+
+    /// <summary>Starts one process with this extension, in place of those of <see cref="Attach"/>.</summary>
+    public void StartWith(Action<VirtualProcess> attach)
+    {
+        var usual = Attach;
+        Attach = attach;
+        Start();
+        Attach = usual;
+    }
+
+    public void AttachExtensions(VirtualProcess process)
+    {
+        cluster.Database?.Attach(process);
+        Attach?.Invoke(process);
+    }
+
+    public void Crash() => Process.Kill();
+
+    /// <summary>The machines that get what this one sends to an address.</summary>
+    public IEnumerable<VirtualMachine> MachinesAt(IPEndPoint address) =>
+        IsOnNetwork ? cluster.Machines.Where(other => other.IsOnNetwork && other.Has(address)) : [];
+
+    /// <summary>The proxy in front of the member ends. It closes all connections in order, and refuses new ones while <see cref="RejectsTcp"/>.</summary>
+    public void KillSidecar()
+    {
+        RejectsTcp = true;
+        Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true, SocketEnd.Closed));
+    }
+
+    public void Leave() => Do(() => Member.Instance.LeaveCluster(Member.Runtime));
+
+    /// <summary>Leaves and ends in order.</summary>
+    public void Stop()
+    {
+        Leave();
+        Do(Member.Stop);
+    }
+
+    /// <summary>A request of the user: at once, or when a pause is over.</summary>
+    public void Do(Action request) => Process.Call(now => Member.Request(now, request));
+
+    public void Publish(string name) => Do(() => Member.Instance.PublishEvent(name, default, Member.Runtime));
+
+    public void SetState(string key, params byte[] value) =>
+        Do(() => Member.Instance.SetState(key, value, Member.Runtime));
+
+    public void Tag(params (string, string)[] tags) => Do(() => Member.Metadata.SetTags(tags.ToDictionary()));
+
+    public void Remove(VirtualMachine other) => Do(() => Parts.Removed.Remove($"{other.EndPoint}"));
+
+    public bool HasRemoved(VirtualMachine other) => Member.Snapshot.IsRemoved(other.Identity);
+
+    public SwimKey Rotate()
+    {
+        var key = cluster.DrawKey();
+        Do(() => Parts.Keys.Propose([key]));
+        return key;
+    }
+
+    /// <summary>The answers as they come, and null at the end.</summary>
+    public List<QueryAnswer?> Ask(
+        string name,
+        double seconds = 5,
+        MemberFilter? filter = null,
+        ReadOnlyMemory<byte> payload = default
+    )
+    {
+        List<QueryAnswer?> answers = [];
+        var query = new QueryFormat(name, TimeSpan.FromSeconds(seconds), filter ?? new(), payload);
+        Do(() => Parts.Asking.Ask(query.Encode(), answers.Add));
+        return answers;
+    }
+
+    public void Receive(byte[] datagram, VirtualMachine from) =>
+        Process.Call(now => Member.ReceiveDatagram(now, datagram, NodeIdentity.Unknown(from.EndPoint)));
+
+    public bool Sees(params IEnumerable<VirtualMachine> others) =>
+        Member
+            .Snapshot.Members.Select(record => record.Identity)
+            .ToHashSet()
+            .SetEquals(others.Select(other => other.Identity));
+
+    public bool HasOnly(SwimKey key) => Keys is { IsDone: true, Accepted: [var only] } && only.Equals(key);
+
+    public SwimHint? Hint(SwimHintKind kind) => Hints.FirstOrDefault(hint => hint.Kind == kind);
+
+    public SwimCause Why(VirtualMachine other) =>
+        SwimExplanation.Of(other.Identity.EndPoint, Parts.Diagnosis.Evidence.Read()).Cause;
+
+    public int Logged(int id) => Process.Log.Entries(id).Count;
+
+    public long Refused(SwimError reason) =>
+        Member.Telemetry.Statistics.PacketsRefused.GetValueOrDefault(reason);
+
+    public IReadOnlyList<SwimKey> GetKeys() => KeyFile ?? throw new FileNotFoundException();
+
+    public void SaveKeys(IReadOnlyList<SwimKey> keys) => KeyFile = keys;
+
+    public override string ToString() =>
+        !IsRunning
+            ? $"{number} does not run"
+            : $"{number} sees {Member.Snapshot.Members.Count}, accepts [{string.Join(' ', Keys.Accepted)}] of {Keys.Ring.Id}, awaits [{string.Join(' ', Parts.Keys.Awaited)}]. {string.Join(' ', Hints)}";
+
+    private bool Has(IPEndPoint address) =>
+        address.Equals(EndPoint) || (OwnsAdvertised && address.Equals(Options.AdvertiseEndPoint));
+}

@@ -1,0 +1,340 @@
+using Swim.ServiceDiscovery;
+
+namespace Swim.FaultSimulation;
+
+/// <summary>Stands for the sockets side of a node: calls one member, carries out its effects, and keeps what it tells.</summary>
+internal sealed class VirtualProcess : Feature, IMemberEffects
+{
+    private readonly VirtualCluster _cluster;
+    private readonly VirtualMachine _machine;
+    private readonly ServiceFollower _follower;
+    private readonly VirtualMessenger _messages;
+    private readonly long _startedAt;
+    private readonly string _name;
+    private long _pausedUntil;
+    private long _tickAt = MemberClock.Never;
+    private bool _isKilled;
+
+    public VirtualProcess(VirtualCluster cluster, VirtualMachine machine)
+    {
+        (_cluster, _machine, _startedAt) = (cluster, machine, cluster.Ticks);
+        _name = machine.Process is null ? $"{machine.Number}" : $"{machine.Number} of {StartedAt:0.0} s";
+        Transport = new VirtualTransport(cluster, this);
+        var options = machine.Options with
+        {
+            BindEndPoint = machine.Addresses is null
+                ? machine.EndPoint
+                : new(IPAddress.Any, machine.EndPoint.Port),
+            ListAddresses = _ => machine.Addresses!,
+            KeyProvider = machine.KeyFile is null ? null : machine,
+            LoggerFactory = Log,
+            MeterFactory = new UnheardMeter(),
+            TimeProvider = Scheduler = new VirtualScheduler(cluster, this),
+            RandomSeed = (ulong)cluster.Random.NextInt64(),
+        };
+        var setup = MemberSetup.Of(options, Scheduler);
+        Context = new MemberContext(setup) { TagEditing = EditTags };
+        _messages = new VirtualMessenger(cluster, machine, this);
+        Killed += () => _messages.Sockets.ToList().ForEach(socket => socket.Abandon());
+        _follower = new ServiceFollower(Services, Context.CreateLogger(Log));
+        Log.OnLog = cluster.FailIfCritical;
+        machine.AttachExtensions(this);
+        var clock = new MemberClock(Now.TimeOfDay);
+        var world = new Surroundings(
+            this,
+            clock,
+            new NodeTelemetry(null, null, clock),
+            machine.EndPoint,
+            MachineAddresses.Choose(options).Advertised,
+            machine.KeyFile ?? options.Keys,
+            machine is { KeyFile: not null, IsDiskFull: false },
+            machine.MembersLines is { } lines ? MembersFile.Parse(lines) : null,
+            about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
+            this,
+            Published.Add,
+            Joined: () => { },
+            Context.Messenger.Driver.Post
+        );
+        Parts = new AssembledMember(options, world, Create);
+        Context.Attach(new RefusingMember(this), _messages.Connect);
+        Context.Start(cluster: null);
+        Job = machine.Job?.StartAt(machine, this);
+        Call(_ => { });
+
+        SwimInstance<NodeIdentity> Create(
+            NodeIdentity identity,
+            WireProtocol<NodeIdentity> wire,
+            ulong random
+        )
+        {
+            var instance = new SwimInstance<NodeIdentity>(identity, options.Config, wire, random);
+
+            if (cluster.ChecksSteps)
+            {
+                instance.Observe(new StepChecks());
+            }
+
+            return instance;
+        }
+    }
+
+    public VirtualCluster Cluster => _cluster;
+    public VirtualMachine Machine => _machine;
+    public AssembledMember Parts { get; }
+    public VirtualTransport Transport { get; }
+    public VirtualJob.Worker? Job { get; }
+    public VirtualScheduler Scheduler { get; }
+
+    /// <summary>The messenger and the extensions, with the drivers that ship.</summary>
+    public MemberContext Context { get; }
+
+    /// <summary>Reading it counts as the first use of messages.</summary>
+    public VirtualMessenger Messages
+    {
+        get
+        {
+            Context.Messenger.Activate();
+            return _messages;
+        }
+    }
+
+    public TestLog Log { get; } = new();
+    public MemoryStream Recording { get; } = new();
+    public ServiceTable Services { get; } = new();
+    public List<SwimEvent<NodeIdentity>> Events { get; } = [];
+    public List<ClusterEvent> Published { get; } = [];
+    public List<SharedItem<NodeIdentity>> Items { get; } = [];
+    public List<Errand> Errands { get; } = [];
+    public List<StreamPurpose> Frames { get; } = [];
+
+    /// <summary>Sees the source of each datagram, and why it was refused.</summary>
+    public Action<NodeIdentity, SwimError>? Opened { get; set; }
+    public Action<SwimEvent<NodeIdentity>>? Told { get; set; }
+
+    public bool IsRunning => !_isKilled && !Member.IsStopped;
+
+    /// <summary>While true, the store of events is full for extensions.</summary>
+    public bool AreEventsRefused { get; set; }
+
+    /// <summary>While true, the process has no free file descriptor, so it can open no socket and no file.</summary>
+    public bool LacksDescriptors { get; set; }
+
+    public double StartedAt => TimeSpan.FromTicks(_startedAt).TotalSeconds;
+
+    /// <summary>When its host began to stop; null if it has not.</summary>
+    public double? StoppingSince { get; private set; }
+
+    public double? EndedAt { get; private set; }
+    public bool IsStopping => StoppingSince is not null;
+    public bool IsPaused => _cluster.Ticks < _pausedUntil;
+
+    /// <summary>Whether the application's code can call its member now. That includes the last requests of a host that stops.</summary>
+    public bool IsAvailable => IsRunning && !IsPaused && Context.View.Phase != MemberPhase.Stopped;
+
+    public bool IsServing => IsAvailable && !IsStopping;
+    public bool CanWriteFiles => !_machine.IsDiskFull && !LacksDescriptors;
+    public NodeIdentity Identity => Member.Instance.Identity;
+    public HostedMember Member => Parts.Member;
+
+    public Moment Now =>
+        new(_cluster.Ticks - _startedAt, Midnight.AddTicks(_cluster.Ticks) + _machine.ClockError);
+
+    public long PausedUntil => _pausedUntil;
+
+    /// <summary>Raised when the process is killed, and the system closes its sockets.</summary>
+    public event Action? Killed;
+
+    public void Kill()
+    {
+        if (!_isKilled)
+        {
+            _isKilled = true;
+            EndedAt = _cluster.Seconds;
+            Killed?.Invoke();
+        }
+    }
+
+    /// <summary>Ends as a host does: the extensions finish, the member leaves, its last requests take so long, and it says farewell.</summary>
+    public void Stop(double finishSeconds = 0)
+    {
+        // The stop of a host runs on the thread pool.
+        StoppingSince ??= _cluster.Seconds;
+        Scheduler.IsPoolStarved = false;
+        Call(now => _ = StopAsync(finishSeconds));
+    }
+
+    /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
+    public void DisposeNode() => Call(now => _ = EndAsync());
+
+    public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
+
+    public void Call(Action<Moment> call)
+    {
+        if (IsPaused)
+        {
+            _cluster.At(_pausedUntil, () => Call(call));
+        }
+        else if (IsRunning)
+        {
+            Member.ObserveHealth(Now, MemberClock.Never, TimeSpan.Zero);
+            call(Now);
+
+            if (Member.DueAt() is var dueAt && dueAt < _tickAt)
+            {
+                _tickAt = dueAt;
+                _cluster.At(_startedAt + dueAt, () => Ring(dueAt));
+            }
+        }
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        Events.Add(occurred);
+        Told?.Invoke(occurred);
+        _follower.Take(new WatchedEvent(occurred, snapshot));
+    }
+
+    public override void Delivered(SharedItem<NodeIdentity> item) => Items.Add(item);
+
+    public override void Arrived(NodeIdentity source, SwimError refusal) => Opened?.Invoke(source, refusal);
+
+    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data) =>
+        Transport.SendDatagram(to, data.ToArray());
+
+    public void SendFrame(
+        NodeIdentity to,
+        ReadOnlySpan<byte> data,
+        StreamConnection? over,
+        StreamPurpose purpose
+    )
+    {
+        Frames.Add(purpose);
+        Transport.SendFrame(to, data.ToArray(), over);
+    }
+
+    public void Close(StreamConnection connection) => Transport.Close(connection);
+
+    public override string ToString() => _name;
+
+    public void Begin(Errand errand, Action<object?> ended)
+    {
+        Errands.Add(errand);
+
+        if (errand is CheckPortsClosed check)
+        {
+            Transport.CheckPorts(check, result => End(() => result));
+            return;
+        }
+
+        // What is read is that of the beginning; what is written is there at the end.
+        var read = errand.OutlastsStop && errand is not ReadKeys ? null : Run(errand);
+        var seconds = errand switch
+        {
+            LookUp => _cluster.LookupSeconds,
+            AnswerQuery or ReadSeeds => _machine.HandlerSeconds,
+            _ => _machine.DiskSeconds,
+        };
+        _cluster.After(seconds, () => End(() => read ?? Run(errand)));
+
+        void End(Func<object?> result)
+        {
+            if (Member.IsStopped && !_isKilled)
+            {
+                Member.Request(Now, () => ended(result()));
+            }
+            else
+            {
+                Call(now => Member.Request(now, () => ended(result())));
+            }
+        }
+    }
+
+    private void Post(Action request) => _cluster.After(0, () => Call(now => Member.Request(now, request)));
+
+    private async Task StopAsync(double finishSeconds)
+    {
+        using var shutdown = new CancellationTokenSource(Leaving.MaxTime, Scheduler);
+        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+        Leave();
+        await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
+        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
+        await EndAsync().ConfigureAwait(false);
+    }
+
+    private void Leave()
+    {
+        if (!Member.Snapshot.HasLeft)
+        {
+            _machine.Leave();
+        }
+    }
+
+    private async Task EndAsync()
+    {
+        Leave();
+        using var limit = new CancellationTokenSource(Member.Options.LeaveTimeout, Scheduler);
+        await Context.EndAsync(isOrderly: true, limit.Token).ConfigureAwait(false);
+        Kill();
+    }
+
+    private Task EditTags(TagEditor editor)
+    {
+        var tags = _machine.Options.Tags.ToDictionary();
+        editor(tags);
+        _machine.Do(() => Member.Metadata.SetTags(tags));
+        return Task.CompletedTask;
+    }
+
+    private object? Run(Errand errand)
+    {
+        try
+        {
+            return errand switch
+            {
+                SaveKeys or SaveFile or ReadKeys or LookUp when LacksDescriptors => new IOException(
+                    "Too many open files"
+                ),
+                SaveKeys or SaveFile when _machine.IsDiskFull => new IOException("No space left on device"),
+                SaveFile save => _machine.MembersLines = save.Lines,
+                LookUp name => _cluster.Names.GetValueOrDefault(name.Seed.Host)
+                    ?? throw new SocketException((int)SocketError.HostNotFound),
+                _ => Host.Errands.RunAsync(errand, Member.Options, default).GetAwaiter().GetResult(),
+            };
+        }
+        catch (Exception exception)
+        {
+            return exception;
+        }
+    }
+
+    /// <summary>After a pause the packets that waited come before the timers, as in the loop of a node.</summary>
+    private void Ring(long dueAt)
+    {
+        if (IsPaused)
+        {
+            _cluster.At(_pausedUntil + 1, () => Ring(dueAt));
+        }
+        else if (dueAt == _tickAt)
+        {
+            _tickAt = MemberClock.Never;
+            Call(now => Member.Tick(now, () => now));
+        }
+    }
+
+    private sealed class RefusingMember(VirtualProcess process)
+        : OwnMember(process.Parts, process.Post, process.Context.SharedThread)
+    {
+        public override void SendSegment(NodeIdentity to, ChannelSegment segment)
+        {
+            if (process._cluster.CarriesSegment(process._machine, segment))
+            {
+                base.SendSegment(to, segment);
+            }
+        }
+
+        public override Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
+            process.AreEventsRefused
+                ? Task.FromException(new SwimException(SwimError.NoRoom, "There is no room."))
+                : base.PublishEventAsync(name, payload);
+    }
+}
