@@ -8,10 +8,14 @@ internal sealed class PresenceWorkload : Workload
     // The copies of lost instances end after ten seconds, and their users leave five seconds later.
     private const double RecoverySeconds = 18;
 
+    // An instance that stops while its channels are changing to datagrams can look like a lost one.
+    private const double FallbackSeconds = 6 + RecoverySeconds;
+
     private readonly PresenceHistory _history;
     private readonly Dictionary<VirtualProcess, VirtualPresence> _instances = [];
     private readonly List<Client> _clients = [];
     private readonly Dictionary<string, double> _dataSetAt = [];
+    private double _lastConnectedAt;
 
     public PresenceWorkload(FaultRun run)
         : base(run)
@@ -71,21 +75,18 @@ internal sealed class PresenceWorkload : Workload
         }
     }
 
-    private bool MayLag(object instance) =>
-        Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
-        || Run.Excuses(
-            Exemptions.SlowFallback,
-            Timeline
-                .During(Harm.BrokenTcp, Now - 15, Now)
-                .Any(one => one.From > Now - 15 || Fleet.All[^1].StartedAt > Now - 15)
-        )
-        || Run.Excuses(
-            Exemptions.PresenceNewcomer,
-            ((VirtualPresence)instance).Process.StartedAt is var start
-                && Now < start + 2
-                && _clients.Exists(one => one.Stays[0].BeganAt > start)
-        )
-        || Run.Excuses(Exemptions.StartsTogether, Now < Fleet.FormedAt + 6);
+    private bool MayLag(object instance)
+    {
+        var startedAt = ((VirtualPresence)instance).Process.StartedAt;
+        var brokenTcp = Timeline.During(Harm.BrokenTcp, Now - FallbackSeconds, Now);
+        return Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
+            || Run.Excuses(
+                Exemptions.SlowFallback,
+                brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
+            )
+            || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
+            || Run.Excuses(Exemptions.StartsTogether, Now < Fleet.FormedAt + 3);
+    }
 
     /// <summary>A newcomer gets the leavers of the others, including those that a pause has kept.</summary>
     private bool WasPaused(object instance) =>
@@ -116,6 +117,7 @@ internal sealed class PresenceWorkload : Workload
         }
 
         Timeline.TellDetail($"{user} connects to {instance} {room}");
+        _lastConnectedAt = Now;
         _clients.Add(new(instance, user, room, handle, stays));
     }
 
