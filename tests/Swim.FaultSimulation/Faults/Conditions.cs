@@ -8,10 +8,16 @@ internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
 {
     private readonly List<Action> _kept = [];
 
-    public void Keep(Action apply, double seconds)
+    /// <summary>Keeps a condition in force for the whole run.</summary>
+    public void Keep(Action apply)
     {
         _kept.Add(apply);
         apply();
+    }
+
+    public void Keep(Action apply, double seconds)
+    {
+        Keep(apply);
         cluster.After(seconds, End);
 
         void End()

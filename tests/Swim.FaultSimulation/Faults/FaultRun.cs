@@ -98,6 +98,10 @@ internal sealed class FaultRun
 
     public bool Leads(VirtualProcess process) => _workloads.Exists(workload => workload.Leads(process));
 
+    /// <summary>The instances from which a fault of this kind chooses its victims.</summary>
+    public List<VirtualProcess> Targets(FaultKind kind) =>
+        Fleet.Serving.FindAll(process => !_workloads.Exists(workload => workload.Spares(process, kind)));
+
     /// <summary>Tells each workload of a change in the cluster.</summary>
     public void Notify(Action<Workload> tell)
     {
@@ -129,7 +133,7 @@ internal sealed class FaultRun
 
     private void Begin(Fault fault)
     {
-        if (Fleet.Serving.Count < (fault.Kind.NeedsTwo ? 2 : 1))
+        if (Fleet.Serving.Count < (fault.Kind.NeedsTwo ? 2 : 1) || Targets(fault.Kind).Count == 0)
         {
             return;
         }

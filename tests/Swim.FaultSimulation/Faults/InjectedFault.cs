@@ -26,7 +26,7 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>Chooses a victim. Half of the time that is an instance with a special role, such as the holder of a lease.</summary>
     public VirtualProcess Hit()
     {
-        var candidates = Fleet.Serving.Except(Victims).ToList();
+        var candidates = run.Targets(Kind).Except(Victims).ToList();
         var leaders = candidates.FindAll(run.Leads);
         var victim = Random.Draw(Random.Next(2) == 0 && leaders.Count > 0 ? leaders : candidates);
         Victims.Add(victim);
@@ -36,7 +36,7 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>Chooses up to half of the instances.</summary>
     public List<VirtualMachine> HitSide()
     {
-        var size = Random.Next(1, (Fleet.Serving.Count / 2) + 1);
+        var size = Math.Min(Random.Next(1, (Fleet.Serving.Count / 2) + 1), run.Targets(Kind).Count);
         return [.. Enumerable.Range(0, size).Select(_ => Hit().Machine)];
     }
 

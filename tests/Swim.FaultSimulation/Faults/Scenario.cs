@@ -35,21 +35,29 @@ internal sealed record Scenario(
         var isEncrypted = random.Next(3) == 0;
         var resumeSeconds = random.Draw([5, 12, 30, 30]);
         var kinds = FaultKind.All.Where(kind => hasWitness || !DatabaseFaults.All.Contains(kind));
-        var weighted = kinds.SelectMany(kind => Enumerable.Repeat(kind, kind.Weight)).ToList();
-        List<Fault> faults = [];
 
         // A few clusters meet their first fault while they form.
         var at =
             random.Next(10) == 0 ? FirstFaultAt * random.NextDouble() : FirstFaultAt + random.NextDouble();
-
-        for (var count = random.Next(3, 8); faults.Count < count; )
-        {
-            var kind = random.Draw(weighted);
-            faults.Add(new Fault(faults.Count + 1, kind, at, random.Draw(kind.Durations), random.Next()));
-            at += DrawGap(random, faults[^1]);
-        }
-
+        var faults = DrawFaults(random, kinds, at, double.PositiveInfinity);
         return new Scenario(randomSeed, size, hasWitness, isEncrypted, resumeSeconds, faults);
+    }
+
+    /// <summary>
+    /// A scenario for a workload whose model covers only these kinds of faults. The cluster has no witness and no key, and forms before
+    /// its first fault. No fault lasts longer than <paramref name="maxSeconds"/>.
+    /// </summary>
+    public static Scenario Of(int randomSeed, IEnumerable<FaultKind> kinds, int size, double maxSeconds)
+    {
+        var faults = DrawFaults(new Random(randomSeed), kinds, FirstFaultAt, maxSeconds);
+        return new Scenario(
+            randomSeed,
+            size,
+            HasWitness: false,
+            IsEncrypted: false,
+            ResumeSeconds: 5,
+            faults
+        );
     }
 
     /// <summary>The same scenario with only the faults of these numbers.</summary>
@@ -61,6 +69,27 @@ internal sealed record Scenario(
 
     public override string ToString() =>
         $"{Size} instances, {(HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
+
+    private static List<Fault> DrawFaults(
+        Random random,
+        IEnumerable<FaultKind> kinds,
+        double at,
+        double maxSeconds
+    )
+    {
+        var weighted = kinds.SelectMany(kind => Enumerable.Repeat(kind, kind.Weight)).ToList();
+        List<Fault> faults = [];
+
+        for (var count = random.Next(3, 8); faults.Count < count; )
+        {
+            var kind = random.Draw(weighted);
+            var durations = Array.FindAll(kind.Durations, seconds => seconds <= maxSeconds);
+            faults.Add(new Fault(faults.Count + 1, kind, at, random.Draw(durations), random.Next()));
+            at += DrawGap(random, faults[^1]);
+        }
+
+        return faults;
+    }
 
     /// <summary>The next fault begins at the same moment, during this one, just after its end, or when the cluster has had time to recover.</summary>
     private static double DrawGap(Random random, Fault last) =>

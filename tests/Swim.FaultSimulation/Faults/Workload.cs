@@ -39,6 +39,9 @@ internal abstract class Workload(FaultRun run)
     /// <summary>Whether a process has a role that makes it the most interesting victim.</summary>
     public virtual bool Leads(VirtualProcess process) => false;
 
+    /// <summary>Whether a fault of this kind may not choose a process as its victim. Only a workload whose model lacks that case says so.</summary>
+    public virtual bool Spares(VirtualProcess process, FaultKind kind) => false;
+
     /// <summary>Uses the feature at some instances, and checks what can be checked so far.</summary>
     public abstract void Work();
 
