@@ -1,44 +1,51 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>Plays the days whose traces <c>tla/check --traces</c> follows, and writes these to the folder that SWIM_TRACES names.</summary>
+/// <summary>Plays the runs whose traces <c>tla/check --traces</c> follows, and writes these to the folder that SWIM_TRACES names.</summary>
 public sealed class TraceTests
 {
     [Fact]
-    public void Days_of_a_channel_are_traced() =>
+    public void Runs_of_a_channel_are_traced() =>
         RandomRuns.Play(
             1,
-            6,
+            5,
             randomSeed =>
             {
-                var day = new TracedChannelDay(randomSeed);
-                Play(day.Play, day.Trace, randomSeed);
-                Assert.Contains("receiver Read", day.Trace.Steps);
+                var scenario = TracedChannelWorkload.ScenarioOf(randomSeed);
+                var run = new FaultRun(scenario, run => new TracedChannelWorkload(run));
+                var trace = ((TracedChannelWorkload)run.Workloads[0]).Trace;
+                Play(run, trace);
+                Assert.Contains("receiver Read", trace.Steps);
             }
         );
 
-    // These days include a catch-up that fails, and an instance that has left and is given up.
+    // These runs include a catch-up that fails, and an instance that has left and is given up.
     [Fact]
-    public void Days_of_a_cache_are_traced() =>
+    public void Runs_of_a_cache_are_traced() =>
         RandomRuns.Play(
-            8,
-            13,
+            27,
+            29,
             randomSeed =>
             {
-                var day = new TracedCacheDay(randomSeed);
-                Play(day.Play, day.Trace, randomSeed);
-                Assert.Contains("reader EndCatchUp", day.Trace.Steps);
+                var scenario = TracedCacheWorkload.ScenarioOf(randomSeed);
+                var run = new FaultRun(scenario, run => new TracedCacheWorkload(run));
+                var trace = ((TracedCacheWorkload)run.Workloads[0]).Trace;
+                Play(run, trace);
+                Assert.Contains("reader EndCatchUp", trace.Steps);
             }
         );
 
-    private static void Play(Action day, StepTrace trace, int randomSeed)
+    private static void Play(FaultRun run, StepTrace trace)
     {
         try
         {
-            day();
+            run.Play();
         }
         finally
         {
-            trace.Save(randomSeed);
+            trace.Save(run.Scenario.RandomSeed);
+            TestContext.Current.TestOutputHelper?.WriteLine(
+                $"Seed {run.Scenario.RandomSeed}:\n{run.Timeline.Print(withDetails: false)}"
+            );
         }
     }
 }

@@ -64,7 +64,7 @@ internal sealed class TracedReader
         {
             var unconfirmed = Math.Min(
                 _cache.Backplane.Driver.Topic.UnconfirmedTime.Ticks,
-                TracedCacheDay.MaxAge
+                TracedCacheWorkload.MaxAge
             );
             var forgotten = before.Ended.Except(now.Ended);
             var argument = new
@@ -154,7 +154,7 @@ internal sealed class TracedReader
             wanted = _senders.NumbersOrUnstarted(request.Needs),
         };
 
-    private static long Age(long ticks) => Math.Min(ticks, TracedCacheDay.MaxAge);
+    private static long Age(long ticks) => Math.Min(ticks, TracedCacheWorkload.MaxAge);
 
     private void Add(string op, object? argument = null, bool hasAsked = false)
     {
