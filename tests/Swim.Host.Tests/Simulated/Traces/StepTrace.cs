@@ -47,5 +47,8 @@ internal sealed class StepTrace(string kind, object constants)
         }
     }
 
-    public static JsonNode ToJson(object value) => JsonSerializer.SerializeToNode(value)!;
+    /// <summary>For comparing states, which happens after each thing in the cluster, and so builds no tree of nodes.</summary>
+    public static string ToText(object value) => JsonSerializer.Serialize(value);
+
+    private static JsonNode ToJson(object value) => JsonSerializer.SerializeToNode(value)!;
 }

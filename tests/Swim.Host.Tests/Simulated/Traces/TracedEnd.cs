@@ -66,7 +66,7 @@ internal abstract class TracedEnd : ISocketObserver
         var lines = Trace.Count;
         AddDecisions();
 
-        if (Trace.Count == lines && _shown != StepTrace.ToJson(State()).ToJsonString())
+        if (Trace.Count == lines && _shown != StepTrace.ToText(State()))
         {
             Add("Rest");
         }
@@ -168,7 +168,7 @@ internal abstract class TracedEnd : ISocketObserver
         Remember();
     }
 
-    protected void Remember() => _shown = StepTrace.ToJson(State()).ToJsonString();
+    protected void Remember() => _shown = StepTrace.ToText(State());
 
     private static bool IsGreeting(byte[] frame) =>
         ChannelGreeting.Read(frame.AsSpan(StreamConnection.PrefixSize)) is not null;

@@ -187,7 +187,7 @@ internal sealed class TracedReader
             left = _senders.Numbers(one => snapshot.StandingOf(one) == Standing.Left),
         };
 
-        if (StepTrace.ToJson(view).ToJsonString() is var text && text != _seen)
+        if (StepTrace.ToText(view) is var text && text != _seen)
         {
             _seen = text;
             _senders.AddLine("member", "See", view);
@@ -219,7 +219,7 @@ internal sealed class TracedReader
             _keeper.Sender.IsReady,
             _catchUp.IsUnderWay,
             Ended(),
-            $"{StepTrace.ToJson(State()).ToJsonString()} {CompleteAt} {Trust.ConfirmedAt}"
+            $"{StepTrace.ToText(State())} {CompleteAt} {Trust.ConfirmedAt}"
         );
 
     /// <summary>What tells which step a turn was.</summary>
