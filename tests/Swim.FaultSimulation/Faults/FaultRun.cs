@@ -109,8 +109,17 @@ internal sealed class FaultRun
         _workloads.ForEach(tell);
     }
 
-    public void FollowLog(VirtualProcess process)
+    /// <summary>Adds to the timeline what the member of a new process tells.</summary>
+    public void Follow(VirtualProcess process)
     {
+        process.Told += occurred =>
+        {
+            if (occurred.Kind == SwimEventKind.MemberUp)
+            {
+                NoteIfRediscovered(process, occurred.Identity);
+            }
+        };
+
         if (KeepsLogs)
         {
             process.Log.OnLog += entry =>
@@ -160,21 +169,24 @@ internal sealed class FaultRun
             }
         }
 
-        if (!Timeline.HasRecent(Harm.Outage, 0) && Fleet.Running.Exists(ListsCrashedInstance))
-        {
-            var fault = new Fault(0, ProcessFaults.Rediscovered, Cluster.Seconds - WatchSeconds, 0, 0);
-            Timeline.Add(new InjectedFault(this, fault));
-        }
-
         Cluster.After(WatchSeconds, WatchRecovery);
     }
 
-    private bool ListsCrashedInstance(VirtualProcess process) =>
-        Fleet.All.Exists(other =>
-            other.EndedAt < process.StartedAt
+    private void NoteIfRediscovered(VirtualProcess observer, NodeIdentity member)
+    {
+        var isLongGone = Fleet.All.Exists(other =>
+            other.Identity == member
+            && other.EndedAt < observer.StartedAt
             && Timeline.Has(Harm.Outage, other.StoppingSince ?? other.EndedAt.Value, other.EndedAt.Value)
-            && process.Member.Snapshot.Members.Any(member => member.Identity == other.Identity)
         );
+
+        if (isLongGone && !Timeline.HasRecent(Harm.Outage, 0))
+        {
+            Timeline.Add(
+                new InjectedFault(this, new Fault(0, ProcessFaults.Rediscovered, Cluster.Seconds, 0, 0))
+            );
+        }
+    }
 
     /// <summary>Calls a workload at its pace.</summary>
     private sealed class Pacer(FaultRun run, Workload workload)

@@ -150,7 +150,7 @@ internal sealed class Fleet(FaultRun run)
         All.Add(process);
         Running.Add(process);
         process.Killed += Ended;
-        run.FollowLog(process);
+        run.Follow(process);
         run.Notify(workload => workload.Started(process));
         return process;
 
