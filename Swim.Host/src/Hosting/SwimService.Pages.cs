@@ -14,6 +14,17 @@ internal sealed partial class SwimService
         }
 
         // A member that never uses messages must not begin to use them only to report that.
-        _ = Messenger.Used.ContinueWith(_ => node.GetPages().AnnounceMessages(), TaskScheduler.Default);
+        _ = Messenger.Used.ContinueWith(
+            _ => Pool.Run(Announce),
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
+
+        Task Announce()
+        {
+            node.GetPages().AnnounceMessages();
+            return Task.CompletedTask;
+        }
     }
 }

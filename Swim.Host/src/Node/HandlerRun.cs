@@ -21,7 +21,7 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
             if (message.Kind == SwimMessageKind.Call)
             {
                 await running.AddAsync(message, stop).ConfigureAwait(false);
-                _ = Task.Run(() => HandleCallAsync(message, running, stop), CancellationToken.None);
+                _ = Pool.Run(() => HandleCallAsync(message, running, stop));
             }
             else
             {

@@ -68,7 +68,7 @@ internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts, Task joined
     {
         var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await StateWrites
-            .RunAsync(loop, parts, () => _keys.Propose(ring(), saved.SetResult), stop)
+            .RunAsync(loop, parts, () => _keys.Propose(ring(), () => Pool.Complete(saved)), stop)
             .ConfigureAwait(false);
         await saved.Task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return keyId;

@@ -21,7 +21,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
 
         if (occurred.Kind == SwimEventKind.Active)
         {
-            Pool.Guard(static active => active.TrySetResult(), _active);
+            Pool.Complete(_active);
         }
     }
 

@@ -4,6 +4,9 @@ namespace Swim.Host;
 internal sealed class NodeSubscription : ISwimSubscription
 {
     private readonly NodeMessenger _messenger;
+    private readonly TaskCompletionSource<Exception?> _ready = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private readonly Subscriber _subscriber;
     private readonly ReplySender _replySender;
 
@@ -20,10 +23,14 @@ internal sealed class NodeSubscription : ISwimSubscription
         _messenger = messenger;
         _replySender = Reply;
         using var turn = messenger.Driver.Enter();
-        _subscriber = turn.Messenger.Subscribe(
-            name,
-            owner,
-            wake ?? (() => Pool.Guard(static arrival => arrival?.TrySetResult(), _arrival))
+        _subscriber = turn.Messenger.Subscribe(name, owner, wake ?? (() => Pool.Complete(_arrival)));
+
+        // The messenger must neither run the code of the application, nor get an exception from the pool.
+        _ = _subscriber.Ready.Task.ContinueWith(
+            ready => Pool.Complete(_ready, ready.Result),
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
         );
     }
 
@@ -50,7 +57,7 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
     {
-        var ready = _subscriber.Ready.Task.WaitAsync(cancellationToken);
+        var ready = _ready.Task.WaitAsync(cancellationToken);
 
         if (
             await _messenger.HostStart.Explain(ready, nameof(WaitUntilReadyAsync)).ConfigureAwait(false) is

@@ -31,11 +31,11 @@ internal static class StateWrites
             {
                 ObjectDisposedException.ThrowIf(parts.Member.IsStopped, typeof(SwimNode));
                 write();
-                written.SetResult();
+                Pool.Complete(written);
             }
             catch (Exception exception)
             {
-                written.SetException(exception);
+                Pool.Guard(written.SetException, exception);
             }
         }
     }

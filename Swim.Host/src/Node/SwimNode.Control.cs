@@ -58,7 +58,10 @@ public sealed partial class SwimNode : ISwimControl
             TaskCreationOptions.RunContinuationsAsynchronously
         );
         await _loop
-            .InvokeAsync(() => _parts.JoinRequests.Begin(asked, limit, ended.SetResult), cancellationToken)
+            .InvokeAsync(
+                () => _parts.JoinRequests.Begin(asked, limit, results => Pool.Complete(ended, results)),
+                cancellationToken
+            )
             .ConfigureAwait(false);
         return await ended.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
     }

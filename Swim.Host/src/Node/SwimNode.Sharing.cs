@@ -201,8 +201,10 @@ public sealed partial class SwimNode
     )
     {
         var answers = Channel.CreateUnbounded<QueryAnswer?>();
+        void Deliver(QueryAnswer? answer) => answers.Writer.TryWrite(answer);
+
         var number = await _loop
-            .InvokeAsync(() => _parts.Asking.Ask(query, answer => answers.Writer.TryWrite(answer)), stop)
+            .InvokeAsync(() => _parts.Asking.Ask(query, answer => Pool.Guard(Deliver, answer)), stop)
             .ConfigureAwait(false);
         using var ending = _loop.Stopping.Register(() => answers.Writer.TryWrite(null));
 

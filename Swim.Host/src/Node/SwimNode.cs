@@ -52,7 +52,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 _recording.Open,
                 _readers,
                 _readers.Publish,
-                () => Pool.Guard(static joined => joined.TrySetResult(), _readers.Joined),
+                () => Pool.Complete(_readers.Joined),
                 messenger.Post
             );
             _parts = new AssembledMember(options, world, create);

@@ -150,7 +150,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     public void Stop()
     {
         _requests.Writer.TryComplete();
-        _ = _stopping.CancelAsync();
+        _ = Pool.CancelAsync(_stopping);
         Wake();
     }
 
@@ -189,8 +189,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
             return;
         }
 
-        // Task.Run would drop the errand if the pool were refused a thread.
-        var beginning = new Task<Task>(async () =>
+        var running = Pool.Run(async () =>
         {
             try
             {
@@ -204,11 +203,9 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
                 Post(() => ended(exception));
             }
         });
-        Pool.Post(() => beginning.RunSynchronously(TaskScheduler.Default));
 
         if (errand is ReadSeeds)
         {
-            var running = beginning.Unwrap();
             Providers = Providers.IsCompleted ? running : Task.WhenAll(Providers, running);
         }
     }

@@ -52,7 +52,7 @@ internal sealed class OutputThread(string name, int capacity)
             return _waiting.Count > 0 && TryPost(End, size: 0) ? done.Task : Task.CompletedTask;
         }
 
-        void End() => Pool.Guard(static done => done.SetResult(), done);
+        void End() => Pool.Complete(done);
     }
 
     private void Run()

@@ -10,19 +10,61 @@ internal static class Pool
 
     private static bool _wasRefused;
 
-    public static void Post(Action work) =>
-        Guard(
+    public static void Post(Action work) => TryPost(work);
+
+    /// <summary>
+    /// Takes the place of <see cref="Task.Run(Func{Task})"/>. If the pool is refused a thread, that drops the work but leaves its failed task in
+    /// the queue, and the process ends when the pool comes to that task.
+    /// </summary>
+    public static Task Run(Func<Task> work) => Begin(work).Unwrap();
+
+    /// <inheritdoc cref="Run(Func{Task})"/>
+    public static Task<T> Run<T>(Func<Task<T>> work) => Begin(work).Unwrap();
+
+    /// <summary>Completes a task that runs its continuations on the pool, unless it has ended already.</summary>
+    public static void Complete(TaskCompletionSource? source) =>
+        Guard(static source => source?.TrySetResult(), source);
+
+    /// <inheritdoc cref="Complete(TaskCompletionSource)"/>
+    public static void Complete<T>(TaskCompletionSource<T> source, T result) =>
+        Guard(static end => end.source.TrySetResult(end.result), (source, result));
+
+    /// <summary>
+    /// Takes the place of <see cref="CancellationTokenSource.CancelAsync"/>, which drops the callbacks if the pool is refused a thread. An empty
+    /// piece of work finds that out first. The pool then needs no further thread for the callbacks, because it has just asked for one.
+    /// </summary>
+    public static Task CancelAsync(CancellationTokenSource source) =>
+        CancelAsync(source, isRefused: !TryPost(static () => { }));
+
+    /// <summary>The token is cancelled at once, unless the pool has been refused a thread. It is then cancelled when the pool comes to that.</summary>
+    public static Task CancelAsync(CancellationTokenSource source, bool isRefused)
+    {
+        return isRefused ? Run(Cancel) : source.CancelAsync();
+
+        Task Cancel()
+        {
+            source.Cancel();
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Does something whose last effect is to queue work, such as completing a task that the application awaits.</summary>
+    public static void Guard<T>(Action<T> queue, T argument) => TryQueue(queue, argument);
+
+    private static bool TryPost(Action work) =>
+        TryQueue(
             static work =>
                 ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false),
             work
         );
 
-    /// <summary>Does something whose last effect is to queue work, such as completing a task that the application awaits.</summary>
-    public static void Guard<T>(Action<T> queue, T argument)
+    /// <summary>Returns false if the pool was refused a thread. The work is queued even then.</summary>
+    private static bool TryQueue<T>(Action<T> queue, T argument)
     {
         try
         {
             queue(argument);
+            return true;
         }
         catch (Exception exception) when (Shortage.IsOfThreads(exception))
         {
@@ -30,7 +72,16 @@ internal static class Pool
             {
                 ThreadStarter.Shared.Start("Swim pool", KeepAlive);
             }
+
+            return false;
         }
+    }
+
+    private static Task<T> Begin<T>(Func<T> work)
+    {
+        var task = new Task<T>(work, TaskCreationOptions.DenyChildAttach);
+        Post(() => task.RunSynchronously(TaskScheduler.Default));
+        return task;
     }
 
     /// <summary>

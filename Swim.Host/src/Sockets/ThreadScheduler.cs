@@ -13,7 +13,7 @@ internal sealed class ThreadScheduler : IScheduler
 
     public IOwnThread CreateThread(string name) => new OwnThread(name);
 
-    public void Cancel(CancellationTokenSource source) => _ = source.CancelAsync();
+    public void Cancel(CancellationTokenSource source) => _ = Pool.CancelAsync(source);
 
     public ILogger Queue(ILogger logger) => new QueuedLog(logger, _log) { NeverWaits = true };
 

@@ -163,8 +163,8 @@ internal sealed class Dashboard
         var loggers = services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         var logger = loggers.CreateLogger("Swim.AspNetCore");
         var monitor = new DashboardMonitor(cluster, _options, ClockOf(services), logger);
-        _ = Task.Run(() => monitor.FollowAsync(_stopping), CancellationToken.None);
-        _ = Task.Run(() => monitor.CountAsync(_stopping), CancellationToken.None);
+        _ = Pool.Run(() => monitor.FollowAsync(_stopping));
+        _ = Pool.Run(() => monitor.CountAsync(_stopping));
         return monitor;
     }
 

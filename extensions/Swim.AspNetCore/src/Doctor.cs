@@ -24,7 +24,7 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
 
         if (_latest is null || (_latest.IsCompleted && clock.GetElapsedTime(_endedAt) >= KeptFor))
         {
-            _latest = Task.Run(GatherAsync);
+            _latest = Pool.Run(GatherAsync);
         }
 
         return _latest;

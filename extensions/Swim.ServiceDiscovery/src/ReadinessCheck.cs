@@ -46,7 +46,7 @@ internal sealed class ReadinessCheck(
         while (!stop.IsCancellationRequested)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var run = Task.Run(() => CheckAsync(limit.Token), stop);
+            var run = Pool.Run(() => CheckAsync(limit.Token));
             await ((Task)run.WaitAsync(timeout, clock, stop)).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing
             );
@@ -54,11 +54,11 @@ internal sealed class ReadinessCheck(
             _failure = run.IsCompleted
                 ? await run.ConfigureAwait(false)
                 : Failed($"took more than {timeout}");
-            _firstResult.TrySetResult();
+            Pool.Complete(_firstResult);
             resulted();
 
             // A check that ignores its token does not run twice at once.
-            await limit.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Pool.CancelAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await run.WaitAsync(stop).ConfigureAwait(false);
 
             hasPassed |= _failure is null;

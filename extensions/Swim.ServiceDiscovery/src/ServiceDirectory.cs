@@ -131,8 +131,9 @@ internal sealed class ServiceDirectory : IDisposable
                 Follow(watched.Event);
 
                 // A caller has the page too, so that it is still there when all instances of a service are down.
-                if (_started.TrySetResult())
+                if (!_started.Task.IsCompleted)
                 {
+                    Pool.Complete(_started);
                     _cluster.GetPages().GetOrAdd(ServicesPage.PageName, () => new ServicesPage());
                 }
             }
@@ -179,7 +180,7 @@ internal sealed class ServiceDirectory : IDisposable
         }
         finally
         {
-            _ = _settled.CancelAsync();
+            _ = Pool.CancelAsync(_settled);
         }
     }
 

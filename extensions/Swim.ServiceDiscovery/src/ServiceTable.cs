@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Primitives;
+using Swim.Host;
 
 namespace Swim.ServiceDiscovery;
 
@@ -83,7 +84,7 @@ internal sealed class ServiceTable
         foreach (var source in changed)
         {
             // Fires at once. Those who listen run elsewhere, so their faults do not reach the events of the cluster.
-            _ = source.CancelAsync();
+            _ = Pool.CancelAsync(source);
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
 
         var ended = _changed;
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        ended.SetResult();
+        Pool.Complete(ended);
     }
 
     private string? TokenOf(NodeIdentity member) =>

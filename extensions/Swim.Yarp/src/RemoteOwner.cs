@@ -35,7 +35,7 @@ internal sealed class RemoteOwner(NodeIdentity identity, IMemberContext member)
         )
         {
             _askedAt = member.Clock.GetTimestamp();
-            _ticket = Task.Run(AskAsync);
+            _ticket = Pool.Run(AskAsync);
         }
 
         return _ticket;

@@ -8,13 +8,19 @@ internal sealed class RefusedThreads : IDisposable
     private readonly ThreadStarter _before = ThreadStarter.Shared;
     private readonly ConcurrentDictionary<string, int> _refusals = [];
     private volatile bool _isShort;
+    private string? _only;
 
     public RefusedThreads() => ThreadStarter.Shared = new ThreadStarter(Launch);
 
     public int CountOf(string name) => _refusals.GetValueOrDefault(name);
 
-    public void Begin()
+    /// <param name="only">
+    /// The one name to refuse; null for all. Only the first refused thread is tried again, so a test that counts attempts must not let a thread
+    /// that an earlier test has caused come before its own.
+    /// </param>
+    public void Begin(string? only = null)
     {
+        _only = only;
         ThreadStarter.Shared.Prepare();
         _isShort = true;
     }
@@ -32,7 +38,7 @@ internal sealed class RefusedThreads : IDisposable
 
     private void Launch(Thread thread)
     {
-        if (_isShort)
+        if (_isShort && (_only is null || _only == thread.Name))
         {
             _refusals.AddOrUpdate(thread.Name!, 1, (_, count) => count + 1);
 #pragma warning disable CA2201 // The runtime throws just this.

@@ -13,7 +13,7 @@ public sealed class ThreadShortageTests : NodeTests
         var own = new OwnThread("test");
         var done = new List<int>();
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.Begin();
+        system.Begin(only: "test");
         var watch = Stopwatch.StartNew();
 
         own.Post(() => done.Add(1));
@@ -100,7 +100,7 @@ public sealed class ThreadShortageTests : NodeTests
         var threads = new WorkThreads();
         using var release = new ManualResetEventSlim();
         var blocks = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.Begin();
+        system.Begin(only: "Swim work");
 
         Assert.True(await IsOnPoolAsync(() => { }).Within("a run begins"));
         var first = IsOnPoolAsync(Block);
@@ -138,5 +138,35 @@ public sealed class ThreadShortageTests : NodeTests
         Assert.Throws<InvalidOperationException>(() =>
             Pool.Guard(exception => throw exception, new InvalidOperationException())
         );
+    }
+
+    [Fact]
+    public async Task The_callbacks_of_a_token_run_although_the_pool_was_refused_a_thread()
+    {
+        using var source = new CancellationTokenSource();
+        var calls = 0;
+        using var registration = source.Token.Register(() => calls++);
+
+        await Pool.CancelAsync(source, isRefused: true).Within("the callbacks have run");
+
+        Assert.Equal(1, calls);
+    }
+
+    [Fact]
+    public async Task A_token_is_cancelled_at_once_and_its_callbacks_run_when_the_pool_has_a_thread()
+    {
+        using var source = new CancellationTokenSource();
+        var calls = 0;
+        using var registration = source.Token.Register(() => calls++);
+        Task cancelling;
+
+        using (new StarvedPool())
+        {
+            cancelling = Pool.CancelAsync(source);
+            Assert.True(source.IsCancellationRequested);
+        }
+
+        await cancelling.Within("the callbacks have run");
+        Assert.Equal(1, calls);
     }
 }

@@ -60,8 +60,8 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
     /// <summary>Removes the row. If the database does not answer within the member's LeaveTimeout, the row is left to expire.</summary>
     public async ValueTask DisposeAsync()
     {
-        _ = _stop.CancelAsync();
-        _answered.TrySetResult();
+        _ = Pool.CancelAsync(_stop);
+        Pool.Complete(_answered);
         await _running.WaitAsync(_stopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // The member and the container both dispose the provider, and only the first has to wait.
@@ -157,7 +157,7 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
         node.SeedsMisconfiguration = _choice.Misconfiguration;
         node.SetHint(SwimHintKind.NoAnswer, options.TableName, _choice.Misconfiguration);
         _last = new Outcome(seeds, null);
-        _answered.TrySetResult();
+        Pool.Complete(_answered);
         var snapshot = node.Snapshot;
 
         // A registered instance that is no member may belong to another half of the cluster, which the member then asks at once.
@@ -187,7 +187,7 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
                 ? new TimeoutException($"The database did not answer within {RoundTimeout}.", exception)
                 : exception;
         _last = new Outcome([], failure);
-        _answered.TrySetResult();
+        Pool.Complete(_answered);
         SeedsChanged?.Invoke(this, EventArgs.Empty);
     }
 

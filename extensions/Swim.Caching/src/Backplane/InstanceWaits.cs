@@ -132,7 +132,7 @@ internal sealed class InstanceWaits(
     private void End(InstanceWait wait, bool isConfirmed)
     {
         _waits.Remove(wait);
-        wait.Ended.TrySetResult(isConfirmed);
+        Pool.Complete(wait.Ended, isConfirmed);
     }
 
     private sealed class InstanceWait(long deadline)

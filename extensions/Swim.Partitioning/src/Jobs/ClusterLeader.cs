@@ -47,7 +47,7 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) 
         lock (_lock)
         {
             _term = term;
-            _began.SetResult();
+            Pool.Complete(_began);
             _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 

@@ -1,3 +1,5 @@
+using Swim.Host;
+
 namespace Swim.Partitioning;
 
 /// <summary>A value that one writer replaces, and any number of readers wait for. A slow reader skips values.</summary>
@@ -18,7 +20,7 @@ internal sealed class LatestValue<T>(T first)
     {
         var before = _version;
         Volatile.Write(ref _version, new Version(value));
-        before.Replaced.SetResult();
+        Pool.Complete(before.Replaced);
     }
 
     private sealed class Version(T value)

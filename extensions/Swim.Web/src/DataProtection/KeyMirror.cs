@@ -56,7 +56,7 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
     public override void Stop()
     {
         _isStopped = true;
-        _firstCopy.TrySetResult();
+        Pool.Complete(_firstCopy);
     }
 
     private void FollowRing() =>
@@ -82,7 +82,7 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
 
         if (hasMet && (!writes || _writtenVersion is not null))
         {
-            _firstCopy.TrySetResult();
+            Pool.Complete(_firstCopy);
         }
 
         if (Now.Ticks >= _readAt || (writes && _writtenVersion != replica.Version))

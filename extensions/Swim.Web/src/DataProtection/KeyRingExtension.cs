@@ -129,8 +129,8 @@ internal sealed class KeyRingExtension(
 
         _exchange = null;
         _isStopped = true;
-        _firstExchange.TrySetResult();
-        _started.TrySetResult();
+        Pool.Complete(_firstExchange);
+        Pool.Complete(_started);
         Proceed();
     }
 
@@ -197,12 +197,12 @@ internal sealed class KeyRingExtension(
 
         void EndStart()
         {
-            _firstExchange.TrySetResult();
+            Pool.Complete(_firstExchange);
             When(KnowsRing, MakeKey);
 
             if (!KnowsRing())
             {
-                _started.TrySetResult();
+                Pool.Complete(_started);
             }
         }
     }
@@ -212,7 +212,7 @@ internal sealed class KeyRingExtension(
     {
         if (!_isFinishing && !_isStopped)
         {
-            Effects.Begin(makeKey, _ => _started.TrySetResult());
+            Effects.Begin(makeKey, _ => Pool.Complete(_started));
         }
     }
 

@@ -56,11 +56,18 @@ internal sealed class PresenceCloser(
 
         void EndIfAnswered()
         {
-            if (unanswered == 0)
+            if (unanswered > 0)
             {
-                _ = failure is null
-                    ? result.TrySetResult((int)Math.Min(closed, int.MaxValue))
-                    : result.TrySetException(failure);
+                return;
+            }
+
+            if (failure is null)
+            {
+                Pool.Complete(result, (int)Math.Min(closed, int.MaxValue));
+            }
+            else
+            {
+                Pool.Guard(exception => result.TrySetException(exception), failure);
             }
         }
     }

@@ -61,7 +61,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
         }
     }
 
-    public void End() => _ready.TrySetResult();
+    public void End() => Pool.Complete(_ready);
 
     private void AskForLeavers(NodeIdentity peer, LeaverPlace after) =>
         effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxStall, end => Take(peer, end));

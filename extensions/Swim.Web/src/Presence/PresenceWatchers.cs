@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Swim.Host;
 
 namespace Swim.Web.Presence;
 
@@ -67,7 +68,7 @@ internal sealed class PresenceWatchers
     {
         foreach (var watcher in watchers)
         {
-            watcher.Tell(change);
+            Pool.Guard(static told => told.watcher.Tell(told.change), (watcher, change));
         }
     }
 

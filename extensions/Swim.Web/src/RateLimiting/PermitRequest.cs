@@ -1,4 +1,5 @@
 using System.Threading.RateLimiting;
+using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
@@ -54,7 +55,7 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule? queue)
         key.Queue?.Remove(this);
         Result = result;
         RetryAfter = retryAfter;
-        _ended?.SetResult();
+        Pool.Complete(_ended);
     }
 }
 

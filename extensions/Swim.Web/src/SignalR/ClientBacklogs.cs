@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
+using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
@@ -103,7 +104,7 @@ internal sealed class ClientBacklogs(
 
             if (message.Holders == 0)
             {
-                message.Released?.TrySetResult();
+                Pool.Complete(message.Released);
             }
 
             EndWaitIfRoom();
@@ -225,7 +226,7 @@ internal sealed class ClientBacklogs(
     {
         if (!IsCrowded)
         {
-            _room?.SetResult();
+            Pool.Complete(_room);
             _room = null;
         }
     }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
@@ -96,7 +97,7 @@ internal sealed class LocalConnection(
 
             while (_backlog is { Count: > 0 })
             {
-                TakeOldest().Written?.SetResult();
+                Pool.Complete(TakeOldest().Written);
             }
         }
     }
@@ -136,12 +137,12 @@ internal sealed class LocalConnection(
     {
         // Yielding keeps a long backlog off the thread that delivers to all other clients.
         await pending.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        written?.SetResult();
+        Pool.Complete(written);
 
         while (Dequeue() is var (message, next))
         {
             await WriteToTransportAsync(message).ConfigureAwait(false);
-            next?.SetResult();
+            Pool.Complete(next);
         }
     }
 
