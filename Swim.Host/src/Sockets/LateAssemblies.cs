@@ -13,11 +13,17 @@ internal static class LateAssemblies
             // System.Text.Json needs the first two.
             typeof(System.IO.Pipelines.PipeWriter),
             typeof(System.Text.RegularExpressions.Regex),
+            typeof(System.Text.Json.JsonSerializer),
+            typeof(System.Text.Encodings.Web.JavaScriptEncoder),
             typeof(System.Diagnostics.StackTrace),
+            typeof(System.IO.Hashing.XxHash3),
             typeof(System.IO.Compression.DeflateStream),
             typeof(System.Linq.AsyncEnumerable),
             typeof(System.Net.Dns),
             typeof(DnsClient.LookupClient),
+            // DnsClient needs these two.
+            typeof(System.Net.NetworkInformation.NetworkInterface),
+            typeof(System.Diagnostics.TraceSource),
         ];
         GC.KeepAlive(types);
     }

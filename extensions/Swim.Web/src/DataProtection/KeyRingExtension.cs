@@ -49,14 +49,19 @@ internal sealed class KeyRingExtension(
         KeyRingProblems problems,
         Func<Task> makeKey,
         ILogger logger
-    ) =>
-        member
+    )
+    {
+        // R20.15: an instance with an empty ring would load the XML assemblies only when the first key arrives, perhaps without a free descriptor.
+        _ = KeyRingEntry.RevocationOf(Guid.Empty, DateTimeOffset.UnixEpoch);
+
+        return member
             .Attach(
                 effects => new KeyRingExtension(effects, application, store, problems, makeKey, logger),
                 new TopicUse(TopicOf(application)),
                 member.StopClock
             )
             .Shared;
+    }
 
     /// <summary>Completes when each other instance has confirmed the current ring, or has failed to. Any thread may call it.</summary>
     public Task ShareAsync() => Request(done => When(Share(), done));
