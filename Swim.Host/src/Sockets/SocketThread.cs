@@ -41,6 +41,9 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
     private long _openWakeAt;
     private bool _hasSlept;
 
+    /// <summary>Opens the socket that wakes it, or returns null. Tests replace it.</summary>
+    public Func<Socket?> TryOpenWake { get; init; } = WakeSocket.TryOpen;
+
     protected override bool HasOtherDuties => _served.Count > 0;
 
     public void Add(Socket socket, IServedSocket served) => _served.Add(socket, served);
@@ -107,7 +110,7 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
     {
         if (_wake is null && _served.Count > 0 && Environment.TickCount64 >= _openWakeAt)
         {
-            _wake = WakeSocket.TryOpen();
+            _wake = TryOpenWake();
             _openWakeAt = _wake is null ? Environment.TickCount64 + OpenWakeMilliseconds : 0;
         }
     }

@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Data.Sqlite;
+using Swim.ServiceDiscovery;
 
 namespace Swim.Host.Tests.Hosting;
 
@@ -97,6 +99,89 @@ public sealed class FailedPartTests
     }
 
     [Fact]
+    public async Task Keyed_workers_that_have_failed_are_named()
+    {
+        using var host = await StartAsync();
+        var setup = new WorkerSetup(
+            new SwimKeyedWorkerOptions { Name = "Sync" }.Checked(),
+            _ => Task.FromResult(KeyList.Empty),
+            (_, _) => Task.CompletedTask,
+            TimeProvider.System,
+            new TestLog()
+        );
+
+        WorkerRunner.Attach(NodeOf(host).Context, setup).Post(() => throw _fault);
+
+        await FailsAsync(host, "workers Sync");
+    }
+
+    [Fact]
+    public async Task Ownership_that_has_failed_is_named()
+    {
+        using var host = await StartAsync();
+        await using var ownership = ClusterOwnership.Start(host.Cluster);
+
+        // The next event fails without it.
+        Private.Write(ownership, "_choice", null!);
+        using var other = await TestHost.StartMemberAsync(host.Cluster);
+
+        await FailsAsync(host, "ownership");
+    }
+
+    [Fact]
+    public async Task Service_discovery_that_has_failed_is_named()
+    {
+        using var host = await StartAsync();
+        using var directory = new ServiceDirectory(host.Cluster, new TestLog());
+
+        // The next event fails without it.
+        Private.Write(directory, "_follower", null!);
+        using var other = await TestHost.StartMemberAsync(host.Cluster);
+
+        await FailsAsync(host, "service discovery");
+    }
+
+    [Fact]
+    public async Task A_check_of_readiness_that_runs_no_more_is_named()
+    {
+        var result = new TaskCompletionSource<HealthCheckResult>();
+        var runs = 0;
+        using var host = await StartAsync(swim =>
+            swim.AnnounceService("shop", "http://127.0.0.1:8080")
+                .Services.AddHealthChecks()
+                .AddAsyncCheck(
+                    "cache",
+                    () =>
+                        Interlocked.Increment(ref runs) == 1
+                            ? result.Task
+                            : Task.FromResult(HealthCheckResult.Healthy()),
+                    ["ready"]
+                )
+        );
+        await Deadline.UntilAsync(() => Volatile.Read(ref runs) == 1, () => "the check runs");
+
+        result.SetException(new UnreadableException());
+
+        await Deadline.UntilAsync(
+            () => NodeOf(host).Context.Failures.All is [{ Key: "readiness cache" }],
+            () => "it is named"
+        );
+    }
+
+    [Fact]
+    public async Task Database_seeds_that_have_failed_are_named()
+    {
+        using var host = await StartAsync();
+        await using var source = SqliteFactory.Instance.CreateDataSource("Data Source=:memory:");
+        await using var provider = new DatabaseSeedProvider(source, new DatabaseSeedOptions());
+        provider.SeedsChanged += (_, _) => throw _fault;
+
+        provider.Start(NodeOf(host));
+
+        await FailsAsync(host, "database seeds");
+    }
+
+    [Fact]
     public async Task A_task_that_ends_with_its_member_is_no_failure()
     {
         using var host = await StartAsync();
@@ -133,6 +218,12 @@ public sealed class FailedPartTests
     }
 
     private sealed class Idle(IExtensionEffects effects) : Extension(effects);
+
+    /// <summary>An ordinary exception of a check is only a result, but this one makes the code that reports it fail.</summary>
+    private sealed class UnreadableException : Exception
+    {
+        public override string Message => throw new NotSupportedException();
+    }
 
     private sealed class Ignorer : IMessageHandler
     {
