@@ -54,7 +54,7 @@ internal sealed partial class DashboardMonitor(
                 }
 
                 Signal();
-                _ready.TrySetResult();
+                Pool.Complete(_ready);
             }
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
@@ -65,7 +65,7 @@ internal sealed partial class DashboardMonitor(
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            LogFailed(logger, exception);
+            Fail(exception);
         }
 
         lock (_lock)
@@ -74,7 +74,7 @@ internal sealed partial class DashboardMonitor(
         }
 
         Signal();
-        _ready.TrySetResult();
+        Pool.Complete(_ready);
     }
 
     /// <summary>Adds the counters of this moment to their history. Due once in each <see cref="CountPeriod"/>.</summary>
@@ -100,17 +100,33 @@ internal sealed partial class DashboardMonitor(
     {
         try
         {
+            // A browser can ask before the member has started, and the member has no counters until then.
+            await Ready.WaitAsync(cancellationToken).ConfigureAwait(false);
             using var timer = new PeriodicTimer(CountPeriod, clock);
 
-            do
+            while (!IsOver)
             {
                 Count();
-            } while (!IsOver && await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
+                await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException)
         {
             // The server ends.
         }
+#pragma warning disable CA1031 // No caller waits for this, so it is logged.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            Fail(exception);
+        }
+    }
+
+    /// <summary>R20.16: a dashboard that shows old data is a part that has ended.</summary>
+    private void Fail(Exception exception)
+    {
+        LogFailed(logger, exception);
+        cluster.FindContext()?.Watch("dashboard", Task.FromException(exception));
     }
 
     /// <summary>Whether there is nothing more to follow.</summary>
@@ -209,7 +225,7 @@ internal sealed partial class DashboardMonitor(
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await Task.WhenAny(updated, Task.Delay(options.RefreshPeriod, clock, over.Token))
             .ConfigureAwait(false);
-        await over.CancelAsync().ConfigureAwait(false);
+        await Pool.CancelAsync(over).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
@@ -306,7 +322,7 @@ internal sealed partial class DashboardMonitor(
             (updated, _updated) = (_updated, NewSignal());
         }
 
-        updated.SetResult();
+        Pool.Complete(updated);
     }
 
     private static IEnumerable<SwimProbe> After(SwimProbe? last, IReadOnlyList<SwimProbe> probes)
