@@ -18,16 +18,29 @@ public sealed class SeedsWriterTests : IDisposable
     public void Dispose() => _cluster.DeleteSeeds();
 
     [Fact]
-    public void The_file_has_the_address_of_each_replica_that_runs()
+    public async Task The_file_has_the_address_of_each_replica_that_runs()
     {
         Assert.False(Take(_member, "catalog-1", KnownResourceStates.Starting, 5001));
         Assert.True(Take(_member, "catalog-1", KnownResourceStates.Running, 5001));
         Assert.True(Take(_member, "catalog-2", KnownResourceStates.Running, 5002));
         Assert.False(Take(_member, "catalog-2", KnownResourceStates.Running, 5002));
-        Assert.Equal(["127.0.0.1:5001", "127.0.0.1:5002"], File.ReadAllLines(_cluster.SeedsFile));
+        Assert.Equal(["127.0.0.1:5001", "127.0.0.1:5002"], await WriteAsync());
 
         Assert.True(Take(_member, "catalog-1", KnownResourceStates.Finished, 5001));
-        Assert.Equal(["127.0.0.1:5002"], File.ReadAllLines(_cluster.SeedsFile));
+        Assert.Equal(["127.0.0.1:5002"], await WriteAsync());
+    }
+
+    [Fact]
+    public async Task A_write_that_fails_is_tried_again()
+    {
+        var obstacle = Directory.CreateDirectory(_cluster.SeedsFile + ".next");
+        Assert.True(Take(_member, "catalog-1", KnownResourceStates.Running, 5001));
+
+        var writing = WriteAsync();
+        Assert.False(writing.IsCompleted);
+        obstacle.Delete();
+
+        Assert.Equal(["127.0.0.1:5001"], await writing);
     }
 
     [Fact]
@@ -38,6 +51,12 @@ public sealed class SeedsWriterTests : IDisposable
 
         stranger.Annotations.Add(new SwimMemberAnnotation(new SwimClusterResource("other")));
         Assert.False(Take(stranger, "stranger-1", KnownResourceStates.Running, 5003));
+    }
+
+    private async Task<string[]> WriteAsync()
+    {
+        await _writer.WriteAsync(Deadline.Token).Within("the file is written");
+        return await File.ReadAllLinesAsync(_cluster.SeedsFile, Deadline.Token);
     }
 
     private bool Take(IResource resource, string process, string state, int port) =>

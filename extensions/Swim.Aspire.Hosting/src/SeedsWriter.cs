@@ -13,6 +13,8 @@ internal sealed partial class SeedsWriter(SwimClusterResource cluster, ILogger l
 {
     public const string AddressVariable = "Swim__Bind";
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
     // By the id that the orchestrator gave to the process.
     private readonly SortedDictionary<string, string> _addresses = new(StringComparer.Ordinal);
 
@@ -31,21 +33,23 @@ internal sealed partial class SeedsWriter(SwimClusterResource cluster, ILogger l
             cancellationToken
         );
 
-        // The first member would warn of a file that is missing.
-        await File.WriteAllTextAsync(cluster.SeedsFile, "", stop.Token).ConfigureAwait(false);
         var writer = new SeedsWriter(cluster, initialized.Logger);
+
+        // The first member would warn of a file that is missing.
+        await writer.WriteAsync(stop.Token).ConfigureAwait(false);
         await writer.ShowAsync(initialized.Notifications).ConfigureAwait(false);
 
         await foreach (var change in initialized.Notifications.WatchAsync(stop.Token).ConfigureAwait(false))
         {
             if (writer.Take(change))
             {
+                await writer.WriteAsync(stop.Token).ConfigureAwait(false);
                 await writer.ShowAsync(initialized.Notifications).ConfigureAwait(false);
             }
         }
     }
 
-    /// <summary>Writes the file anew if a member began or ended; whether one did.</summary>
+    /// <summary>Returns whether a member began or ended.</summary>
     public bool Take(ResourceEvent change)
     {
         if (
@@ -74,11 +78,37 @@ internal sealed partial class SeedsWriter(SwimClusterResource cluster, ILogger l
             LogRuns(logger, change.ResourceId, address);
         }
 
+        return true;
+    }
+
+    /// <summary>Writes the file, and tries again until that succeeds, because a full disk or a lack of file descriptors can pass.</summary>
+    public async Task WriteAsync(CancellationToken cancellationToken)
+    {
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                Write();
+                return;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                if (isFirst)
+                {
+                    LogNotWritten(logger, exception.Message);
+                }
+            }
+
+            await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private void Write()
+    {
         // Replaced as a whole, so that no member reads a part of it.
         var next = cluster.SeedsFile + ".next";
         File.WriteAllLines(next, _addresses.Values);
         File.Move(next, cluster.SeedsFile, overwrite: true);
-        return true;
     }
 
     private static string? AddressOf(CustomResourceSnapshot process) =>
@@ -102,4 +132,11 @@ internal sealed partial class SeedsWriter(SwimClusterResource cluster, ILogger l
 
     [LoggerMessage(2, LogLevel.Information, "{Process} ended")]
     private static partial void LogEnded(ILogger logger, string process);
+
+    [LoggerMessage(
+        3,
+        LogLevel.Warning,
+        "The file of seeds cannot be written, so new members cannot find the cluster. The AppHost tries again each second. {Reason}"
+    )]
+    private static partial void LogNotWritten(ILogger logger, string reason);
 }

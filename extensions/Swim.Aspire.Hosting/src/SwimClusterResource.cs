@@ -7,7 +7,9 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="name">The name of the resource, which is also the cluster name.</param>
 public sealed class SwimClusterResource(string name) : Resource(name)
 {
-    private readonly Lazy<DirectoryInfo> _folder = new(() => Directory.CreateTempSubdirectory("swim-seeds-"));
+    // A Lazy would keep the exception of a full disk.
+    private DirectoryInfo? _folder;
+    private object? _making;
 
     /// <summary>
     /// The parameter that holds the cluster's encryption key in Base64, or null if traffic is not encrypted.
@@ -18,14 +20,15 @@ public sealed class SwimClusterResource(string name) : Resource(name)
     /// The file with the addresses of all members that run, which each member watches. Its folder, for this user only, is made at
     /// the first use.
     /// </summary>
-    internal string SeedsFile => Path.Combine(_folder.Value.FullName, "seeds");
+    internal string SeedsFile => Path.Combine(Folder.FullName, "seeds");
+
+    private DirectoryInfo Folder =>
+        LazyInitializer.EnsureInitialized(
+            ref _folder,
+            ref _making,
+            () => Directory.CreateTempSubdirectory("swim-seeds-")
+        );
 
     /// <summary>Deletes the file and its folder, when the AppHost stops.</summary>
-    internal void DeleteSeeds()
-    {
-        if (_folder.IsValueCreated)
-        {
-            _folder.Value.Delete(recursive: true);
-        }
-    }
+    internal void DeleteSeeds() => _folder?.Delete(recursive: true);
 }
