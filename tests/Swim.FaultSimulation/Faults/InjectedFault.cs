@@ -12,10 +12,10 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>That of its kind, unless the fault turns out to do more or less.</summary>
     public Harm Harm { get; set; } = fault.Kind.Harm;
 
-    public double From => fault.At;
+    public double From { get; } = run.Cluster.Seconds;
 
     /// <summary>When the fault itself is over.</summary>
-    public double Until { get; set; } = fault.At + fault.Seconds;
+    public double Until { get; set; } = run.Cluster.Seconds + fault.Seconds;
 
     /// <summary>When the fault was over and all instances saw each other again; infinite until then.</summary>
     public double RecoveredAt { get; set; } = double.PositiveInfinity;

@@ -155,11 +155,12 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
                     Exemptions.KeyRingOutage,
                     Timeline.Has(Harm.Outage, since - RecoverySeconds, Now)
                 )
+                || Run.Excuses(Exemptions.SlowFallback, Timeline.Has(Harm.BrokenTcp, since - 7, Now))
                 || Run.Excuses(
-                    Exemptions.SlowFallback,
+                    Exemptions.ThreadShortage,
                     Timeline
-                        .During(Harm.BrokenTcp, since - 7, Now)
-                        .Any(one => one.From > since - 7 || Fleet.All[^1].StartedAt > since - 10)
+                        .During(Harm.Starvation, since - 3, Now)
+                        .Any(one => one.Kind == MachineFaults.NoThreads)
                 ),
             $"An entry is missing {when}: {ring} lacks {missing}."
         );

@@ -20,6 +20,10 @@ internal static class Exemptions
         "If the firewall rejects TCP, calls fail in that second."
     );
     public static readonly Exemption ForgedEnd = new("docs/caching.md", "A running instance [looks crashed]");
+    public static readonly Exemption ThreadShortage = new(
+        "docs/health.md",
+        "a running member [delays the work that needs them]"
+    );
 
     // Leases
     public static readonly Exemption LongPartition = new(
