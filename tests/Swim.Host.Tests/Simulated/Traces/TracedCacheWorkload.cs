@@ -67,11 +67,6 @@ internal sealed class TracedCacheWorkload : Workload
     /// <summary>The faults that the model covers. Its reader is a newcomer, so the cluster scales out first.</summary>
     public static Scenario ScenarioOf(int randomSeed)
     {
-        // R21.7: removals travel as events once messages have been stuck for 15 seconds, and the trace has no step for an event.
-        var briefDrop = TransportFaults.DroppedTcp with
-        {
-            Durations = [8],
-        };
         FaultKind[] kinds =
         [
             LinkFaults.Partition,
@@ -80,7 +75,7 @@ internal sealed class TracedCacheWorkload : Workload
             ProcessFaults.Tool,
             ProcessFaults.Crash,
             ProcessFaults.LostMachine,
-            briefDrop,
+            TransportFaults.DroppedTcp,
         ];
         var scenario = Scenario.Of(randomSeed, kinds, FirstInstances, maxSeconds: 25);
         var join = new Fault(1, ProcessFaults.ScaleOut, JoinAt, 0, randomSeed);
@@ -110,6 +105,9 @@ internal sealed class TracedCacheWorkload : Workload
 
     public override void Attach(VirtualProcess process)
     {
+        // R21.7: removals also travel as events once messages have been stuck for 15 seconds, but the trace has no step for an event.
+        process.AreEventsRefused = true;
+
         if (NextHasCache)
         {
             _caches[process] = new VirtualCache(process, _options);
