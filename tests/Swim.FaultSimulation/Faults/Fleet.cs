@@ -88,6 +88,10 @@ internal sealed class Fleet(FaultRun run)
         Stop(tool, finishSeconds: 0);
     }
 
+    /// <summary>The instances that had started at this time, and had neither ended nor begun to stop.</summary>
+    public List<VirtualProcess> RunningAt(double time) =>
+        All.FindAll(one => one.StartedAt <= time && !(one.EndedAt < time) && !(one.StoppingSince < time));
+
     /// <summary>Whether some instance may have missed the signs of a process's end, or its farewell, so that it is only silent there.</summary>
     public bool HasEndedUnseen(VirtualProcess process)
     {

@@ -2,9 +2,9 @@ namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Follows which process holds one lease. If it has none for too long, the check fails when the next holder shows how long that was.</summary>
 /// <param name="run">The run.</param>
-/// <param name="promises">The manual's times.</param>
+/// <param name="times">The manual's times.</param>
 /// <param name="what">The job or the key.</param>
-internal sealed class HolderWatch(FaultRun run, LeasePromises promises, string what)
+internal sealed class HolderWatch(FaultRun run, TakeoverTimes times, string what)
 {
     private Tenure _last;
     private bool _isHeld;
@@ -18,7 +18,7 @@ internal sealed class HolderWatch(FaultRun run, LeasePromises promises, string w
         if (holder is null)
         {
             _isHeld = false;
-            _dueAt ??= promises.IsOverdue(_last) ? now : null;
+            _dueAt ??= times.IsOverdue(_last) ? now : null;
             return;
         }
 

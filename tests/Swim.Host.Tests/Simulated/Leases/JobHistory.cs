@@ -3,7 +3,7 @@ namespace Swim.Host.Tests.Simulated;
 /// <summary>The checker of the runs of a job with a lease.</summary>
 internal sealed class JobHistory(FaultRun run)
 {
-    private readonly LeasePromises _promises = new(run);
+    private readonly LeaseOverlaps _overlaps = new(run);
 
     /// <summary>Checks the runs of a scripted test, whose faults excuse nothing.</summary>
     public static void CheckStrictly(List<VirtualRun> runs) =>
@@ -31,7 +31,7 @@ internal sealed class JobHistory(FaultRun run)
         if (!(earlier.EndedAt <= later.BeganAt))
         {
             Require(
-                _promises.AllowsLateEnd(
+                _overlaps.AllowsLateEnd(
                     earlier.Process,
                     later.BeganAt,
                     earlier.CancelledAt ?? earlier.EndedAt
@@ -67,7 +67,7 @@ internal sealed class JobHistory(FaultRun run)
         void Require(bool isAllowed, string failure) =>
             Assert.True(
                 isAllowed
-                    || _promises.AllowsTwoHolders(
+                    || _overlaps.AllowsTwoHolders(
                         earlier.Process,
                         later.Process,
                         Math.Min(earlier.EndedAt ?? later.BeganAt, later.BeganAt),

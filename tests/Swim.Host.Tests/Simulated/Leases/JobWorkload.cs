@@ -12,7 +12,7 @@ internal sealed class JobWorkload : Workload
     public JobWorkload(FaultRun run)
         : base(run)
     {
-        _watch = new HolderWatch(run, new LeasePromises(run), "the job");
+        _watch = new HolderWatch(run, new TakeoverTimes(run), "the job");
         _isScheduled = Random.Next(2) == 0;
         var options = new ClusterJobOptions
         {

@@ -4,7 +4,7 @@ namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
 /// R27.5: an instance starts and another stops while permits of many keys are taken and released all the time. So each message of a handover
-/// crosses reports and answers, which on a random day is rare.
+/// crosses reports and answers, which is rare in the fault simulation.
 /// </summary>
 public sealed class BusyHandoverTests
 {

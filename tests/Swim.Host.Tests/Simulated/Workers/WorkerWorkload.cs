@@ -5,7 +5,7 @@ internal sealed class WorkerWorkload : Workload
 {
     private const int Keys = 12;
 
-    private readonly LeasePromises _promises;
+    private readonly LeaseOverlaps _overlaps;
     private readonly VirtualWorkers _workers;
     private readonly List<(WorkerRun Earlier, WorkerRun Later)> _conflicts = [];
     private readonly Dictionary<string, HolderWatch> _watches;
@@ -13,7 +13,8 @@ internal sealed class WorkerWorkload : Workload
     public WorkerWorkload(FaultRun run)
         : base(run)
     {
-        _promises = new LeasePromises(run, movesForBalance: true);
+        _overlaps = new LeaseOverlaps(run);
+        var times = new TakeoverTimes(run, movesForBalance: true);
         _workers = new VirtualWorkers(Cluster, Keys)
         {
             CancelSeconds = _ => 2 * Random.NextDouble(),
@@ -21,7 +22,7 @@ internal sealed class WorkerWorkload : Workload
         };
         _watches = _workers.Keys.ToDictionary(
             key => key,
-            key => new HolderWatch(run, _promises, $"the worker of {key}")
+            key => new HolderWatch(run, times, $"the worker of {key}")
         );
     }
 
@@ -50,7 +51,7 @@ internal sealed class WorkerWorkload : Workload
         {
             var isOrdered = later.Occasion.HolderNumber > earlier.Occasion.HolderNumber;
             var isAllowed = isOrdered
-                ? _promises.AllowsLateEnd(
+                ? _overlaps.AllowsLateEnd(
                     earlier.Process,
                     later.BeganAt,
                     earlier.CancelledAt ?? earlier.EndedAt
@@ -62,7 +63,7 @@ internal sealed class WorkerWorkload : Workload
                 );
             Assert.True(
                 isAllowed
-                    || _promises.AllowsTwoHolders(
+                    || _overlaps.AllowsTwoHolders(
                         earlier.Process,
                         later.Process,
                         Math.Min(earlier.EndedAt ?? later.BeganAt, later.BeganAt),

@@ -1,18 +1,18 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>What <c>docs/jobs.md</c> promises of a lease with the default options, in terms of the faults of a run. Jobs and workers share it.</summary>
+/// <summary>How long <c>docs/jobs.md</c> lets a lease with the default options be without a holder, in terms of the faults of a run. Jobs and workers share it.</summary>
 /// <param name="run">The run.</param>
 /// <param name="movesForBalance">Whether the lease also moves between running instances, as that of workers does.</param>
-internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
+internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
 {
-    private const double PartitionSeconds = 120;
+    public const double PartitionSeconds = 120;
 
     // The manual's "about 4 s" and "about 21 s", with room for the times of probes and polls.
     private const double CrashSeconds = 7;
-    private const double SilenceSeconds = 26;
+    public const double SilenceSeconds = 26;
 
     // A successor that knows nothing of its predecessor's end waits for SettleTime, as the first holder does.
-    private const double SettleSeconds = 13;
+    public const double SettleSeconds = 13;
 
     private const double HandoverSeconds = 1.5;
 
@@ -21,73 +21,6 @@ internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
 
     private Timeline Timeline => run.Timeline;
     private List<VirtualProcess> All => run.Fleet.All;
-
-    /// <summary>Whether the manual allows that these two processes have each held the lease without knowing of the other, in this time.</summary>
-    public bool AllowsTwoHolders(VirtualProcess earlier, VirtualProcess later, double from, double to)
-    {
-        var since = from - SilenceSeconds;
-        var forged = Timeline.During(Harm.ForgedEnd, since, to).ToList();
-        var isWitnessed =
-            run.Scenario.HasWitness
-            && !Timeline.Has(Harm.DatabaseOutage | Harm.Replacement, from - PartitionSeconds, to);
-        var isLong =
-            Timeline.LongestStretch(Harm.Silence, since, to, gap: SilenceSeconds) >= PartitionSeconds - 1;
-        var hasFormedApart =
-            to >= PartitionSeconds
-            && Timeline
-                .During(Harm.Silence, since, to)
-                .Any(one => one.From < run.Fleet.FormedAt + SettleSeconds);
-        return run.Excuses(Exemptions.LongPartition, (isLong || hasFormedApart) && !isWitnessed)
-            || run.Excuses(
-                Exemptions.ReusedAddress,
-                forged.Exists(one => one.Kind == TransportFaults.ReusedAddress)
-            )
-            || run.Excuses(
-                Exemptions.RejectingFirewall,
-                forged.Exists(one => one.Kind == TransportFaults.RejectingFirewall && !IsNoticed(one))
-            )
-            || run.Excuses(
-                Exemptions.StartsWhileCutOff,
-                HasStartedApart(earlier, since, to) || HasStartedApart(later, since, to)
-            )
-            || run.Excuses(
-                Exemptions.DatabaseLoss,
-                Timeline.Has(Harm.DatabaseLoss, since, to) && Timeline.Has(Harm.Silence, since, to)
-            );
-    }
-
-    /// <summary>Whether the manual allows that a run has ended only after its successor began.</summary>
-    /// <param name="process">The process of the run.</param>
-    /// <param name="successorAt">When the successor began.</param>
-    /// <param name="cancelledAt">When the run was cancelled, or else ended.</param>
-    public bool AllowsLateEnd(VirtualProcess process, double successorAt, double? cancelledAt)
-    {
-        var own = Timeline
-            .During(Harm.Silence | Harm.Starvation, successorAt - 3, successorAt)
-            .Where(one => one.Victims.Contains(process))
-            .ToList();
-        var isCancelledInTime = cancelledAt <= successorAt;
-        return run.Excuses(
-                Exemptions.PausedHolder,
-                own.Exists(one =>
-                    one.Kind == ProcessFaults.Pause
-                    && successorAt <= one.Until + 3
-                    && !(cancelledAt > one.Until + 0.01)
-                )
-            )
-            || run.Excuses(
-                Exemptions.StarvedHolder,
-                isCancelledInTime && own.Exists(one => one.Harm == Harm.Starvation)
-            )
-            || run.Excuses(
-                Exemptions.RejectingFirewall,
-                isCancelledInTime && own.Exists(one => one.Kind == TransportFaults.RejectingFirewall)
-            )
-            || run.Excuses(
-                Exemptions.StopInSplit,
-                process.StoppingSince <= successorAt && Timeline.Has(Harm.Silence, successorAt, successorAt)
-            );
-    }
 
     /// <summary>Whether the lease has had no holder for longer than the manual's table of takeovers says.</summary>
     public bool IsOverdue(Tenure tenure)
@@ -111,45 +44,21 @@ internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
             .Append(since)
             .Append(lastEnd)
             .Max();
-        return now > UsualDeadline(since, last, silent)
-            && !run.Excuses(
-                Exemptions.EndBesideSilence,
-                silent.Count > 0 && last is not { IsServing: true } && now <= lastEnd + SilenceSeconds
-            )
-            && !run.Excuses(
-                Exemptions.FutileMove,
-                silent.Count > 0 && movesForBalance && now <= since + SettleSeconds
-            )
-            && !(
+        var isAfterEnd =
+            silent.Count > 0 && last is not { IsServing: true } && now <= lastEnd + SilenceSeconds;
+        var isAfterMove = silent.Count > 0 && movesForBalance && now <= since + SettleSeconds;
+        var isInTime =
+            now <= UsualDeadline(since, last, silent)
+            || run.Excuses(Exemptions.EndBesideSilence, isAfterEnd)
+            || run.Excuses(Exemptions.FutileMove, isAfterMove)
+            || (
                 now <= lastChange + PartitionSeconds + SilenceSeconds
                 && MayWaitForPartitionTime(tenure, silent)
             );
+        return !isInTime;
     }
 
-    /// <summary>R22.7: one of at least three members notices a firewall that rejects all its packets, if nothing else happens.</summary>
-    private bool IsNoticed(InjectedFault firewall) =>
-        RunningAt(firewall.From).Count > 2
-        && Timeline
-            .During(
-                Harm.Outage | Harm.BrokenTcp | Harm.Replacement,
-                firewall.From - SilenceSeconds,
-                firewall.Until
-            )
-            .Count() == 1
-        && firewall.From > SettleSeconds;
-
-    private bool HasStartedApart(VirtualProcess process, double from, double to) =>
-        Timeline
-            .During(Harm.Silence, from, to)
-            .Any(silence =>
-                All.FindAll(one => one.StartedAt >= silence.From - 3 && one.StartedAt <= to)
-                    is { Count: > 1 } newcomers
-                && newcomers.Contains(process)
-            );
-
-    private List<VirtualProcess> RunningAt(double time) =>
-        All.FindAll(one => one.StartedAt <= time && !(one.EndedAt < time) && !(one.StoppingSince < time));
-
+    /// <summary>The latest of the times that the manual gives for each thing that has happened since shortly before the last holder went.</summary>
     private double UsualDeadline(double since, VirtualProcess? last, List<VirtualProcess> silent)
     {
         var now = run.Cluster.Seconds;
@@ -184,11 +93,11 @@ internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
             .ToList();
         deadlines.Add(changes.Count > 1 ? changes.Max() + SettleSeconds : 0);
         var deadline = deadlines.Max();
-        return
-            now > deadline
-            && run.Excuses(Exemptions.SlowFallback, Timeline.Has(Harm.BrokenTcp, since - 1, deadline))
-            ? deadline + FallbackSeconds + (last?.IsStopping == true ? SettleSeconds : 0)
-            : deadline;
+        var isSlow = now > deadline && Timeline.Has(Harm.BrokenTcp, since - 1, deadline);
+
+        // The release of a holder that stops can be lost while its channels change to datagrams.
+        var delay = FallbackSeconds + (last?.IsStopping == true ? SettleSeconds : 0);
+        return run.Excuses(Exemptions.SlowFallback, isSlow) ? deadline + delay : deadline;
     }
 
     /// <summary>Whether a fault silences fewer than half of the instances in both directions, and nothing else disturbs the rest.</summary>
@@ -199,7 +108,7 @@ internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
             || fault.Kind == TransportFaults.ReusedAddress
         )
         && fault.From > SettleSeconds + 3
-        && 2 * fault.Victims.Count < RunningAt(fault.From).Count
+        && 2 * fault.Victims.Count < run.Fleet.RunningAt(fault.From).Count
         && Timeline
             .During(Harm.Outage | Harm.Replacement, fault.From - PartitionSeconds, run.Cluster.Seconds)
             .Count() == 1;
@@ -213,7 +122,8 @@ internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
         if (silent.Count == 0)
         {
             // The crashes of all others can look like a firewall around the survivor.
-            return crashes > 1 && RunningAt(since - 12).Count(one => one.IsRunning && !one.IsStopping) <= 1;
+            return crashes > 1
+                && run.Fleet.RunningAt(since - 12).Count(one => one.IsRunning && !one.IsStopping) <= 1;
         }
 
         return last is null
@@ -233,7 +143,8 @@ internal sealed class LeasePromises(FaultRun run, bool movesForBalance = false)
             .Select(one => one.From)
             .Append(lostAt)
             .Min();
-        var voters = RunningAt(silentSince)
+        var voters = run
+            .Fleet.RunningAt(silentSince)
             .FindAll(one =>
                 one.StartedAt < silentSince - 3 || silentSince < run.Fleet.FormedAt + SettleSeconds
             );
