@@ -19,7 +19,6 @@ internal sealed class FirstSync : Feature
     private readonly Queue<Action> _waiting = [];
     private long? _until;
     private bool _wasActive;
-    private bool _hasMetNewcomerFirst;
 
     public FirstSync(HostedMember member, bool hasSeeds)
     {
@@ -35,16 +34,6 @@ internal sealed class FirstSync : Feature
     }
 
     private long AfterPatience => _member.Clock.After(PatiencePeriods * _member.Options.Config.ProbePeriod);
-
-    /// <summary>
-    /// A member that has started together with this one has little to tell, and no sync follows its Announce at all. The features would then
-    /// take themselves for the only instances. So if this member has metadata, it waits for that of the others, which gossip brings.
-    /// </summary>
-    private bool LacksMetadata =>
-        _hasMetNewcomerFirst
-        && _member.Snapshot is var snapshot
-        && snapshot.TryGetMetadata(snapshot.Identity, out _)
-        && snapshot.Members.Any(other => !snapshot.TryGetMetadata(other.Identity, out _));
 
     /// <summary>Runs work that does not throw: at once, or in its order when the wait ends or the member stops.</summary>
     public void After(Action work)
@@ -63,11 +52,6 @@ internal sealed class FirstSync : Feature
     {
         if (occurred.Kind is SwimEventKind.Active or SwimEventKind.Defunct && !_wasActive)
         {
-            _hasMetNewcomerFirst =
-                _until is not null
-                && !snapshot.Members.Any(other =>
-                    ReverseJoin.IsOlder(other.Identity.Generation, snapshot.Identity.Generation)
-                );
             (_wasActive, _until, DueAt) = (true, AfterPatience, 0);
         }
     }
@@ -82,9 +66,7 @@ internal sealed class FirstSync : Feature
 
     public override void Tick()
     {
-        var isIncomplete = _member.Snapshot.IsInFirstSync || LacksMetadata;
-
-        if (_member.Clock.Now < _until && !_member.IsDefunct && isIncomplete)
+        if (_member.Clock.Now < _until && !_member.IsDefunct && _member.Snapshot.IsInFirstSync)
         {
             DueAt = _member.Clock.After(Pace);
         }

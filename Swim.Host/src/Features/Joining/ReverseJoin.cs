@@ -28,9 +28,6 @@ internal sealed class ReverseJoin(HostedMember member) : Feature
     private long _attemptEndsAt;
     private int _attempts;
 
-    public static bool IsOlder(ulong generation, ulong than) =>
-        generation < than && than - generation > ClockToleranceMicroseconds;
-
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (occurred.Kind is SwimEventKind.Active or SwimEventKind.Defunct)
@@ -67,7 +64,9 @@ internal sealed class ReverseJoin(HostedMember member) : Feature
     }
 
     private bool IsOlder(NodeIdentity other) =>
-        IsOlder(other.Generation, _generation) && !other.HasSameAddress(member.Identity);
+        other.Generation < _generation
+        && _generation - other.Generation > ClockToleranceMicroseconds
+        && !other.HasSameAddress(member.Identity);
 
     private void AnnounceTo(NodeIdentity other, PacketChannel channel)
     {

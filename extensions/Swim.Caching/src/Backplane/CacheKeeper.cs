@@ -271,6 +271,7 @@ internal sealed class CacheKeeper : Extension
 
         time = Math.Min(time, _cover.QuietUntil ?? time);
         _catchUp.IsDue |= time - Trust.ConfirmedAt > CacheInstances.StallTime.Ticks;
+        _catchUp.RequireIfIncomplete();
 
         if (_catchUp.IsDue)
         {

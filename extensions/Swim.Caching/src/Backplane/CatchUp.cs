@@ -24,8 +24,15 @@ internal sealed class CatchUp(
 
     private const int MaxEnded = 1024;
 
+    // An instance that appears this long after the first catch-up was behind a partition, whose end clears the memory anyway.
+    private static readonly TimeSpan MaxJoinTime = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
+
     // The instances whose end this one has dealt with, and when. Asking for their removals could only cause another clearing.
     private readonly Dictionary<NodeIdentity, long> _ended = [];
+
+    private FirstCatchUp? _first;
 
     public bool IsDue { get; set; } = true;
 
@@ -42,6 +49,12 @@ internal sealed class CatchUp(
         IsDue = true;
         Trust.KnownSince = null;
     }
+
+    /// <summary>
+    /// The first catch-up can ask only the instances whose metadata has arrived. If an instance appears later that was running then, its
+    /// earlier removals are still missing, and no mark shows that.
+    /// </summary>
+    public void RequireIfIncomplete() => IsDue |= HasMissedInstance();
 
     /// <summary>This instance has dealt with the end of another.</summary>
     public void NoteEnded(NodeIdentity instance) => _ended[instance] = Trust.Now;
@@ -63,7 +76,9 @@ internal sealed class CatchUp(
     public void Begin(long time, IEnumerable<NodeIdentity> quiet)
     {
         var others = instances.Others;
-        var age = TimeSpan.FromTicks(Trust.Now - Trust.ConfirmedAt) + Timeout;
+        var isFirst = !HasCaughtUp || HasMissedInstance();
+        _first ??= new FirstCatchUp(Trust.ConfirmedAt, Trust.Now, effects.Now.TimeOfDay);
+        var age = TimeSpan.FromTicks(Trust.Now - (isFirst ? _first.Since : Trust.ConfirmedAt)) + Timeout;
         var heard = others
             .Union(_ended.Keys)
             .Union(quiet)
@@ -77,7 +92,7 @@ internal sealed class CatchUp(
         foreach (var other in others)
         {
             // An instance sends its own removals only from the moment at which it knows this one.
-            var needless = HasCaughtUp ? heard : heard.Except([other.ToString()]).ToHashSet();
+            var needless = !isFirst ? heard : heard.Except([other.ToString()]).ToHashSet();
             var request = CacheMessages.Write(new CatchUpRequest(age, needless));
             effects.Call(other, request, Timeout, result => Answered(other, result.Reply));
         }
@@ -103,12 +118,16 @@ internal sealed class CatchUp(
             }
             else if (answers.Count >= others.Count)
             {
-                EndCatchUp(time, answers);
+                EndCatchUp(time, answers, isFirst);
             }
         }
     }
 
-    private void EndCatchUp(long time, List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)> answers)
+    private void EndCatchUp(
+        long time,
+        List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)> answers,
+        bool isFirst
+    )
     {
         IsUnderWay = false;
         IsDue |= answers.Exists(answer => answer.Reply is null);
@@ -125,8 +144,31 @@ internal sealed class CatchUp(
             memory.Apply(CacheMessages.ReadRemovals(reply!.Value.Span) ?? [Removal.All], other);
         }
 
+        if (isFirst)
+        {
+            _first!.Asked.UnionWith(answers.Select(answer => answer.Other));
+        }
+
         Trust.KnownSince ??= time;
         HasCaughtUp = true;
         caughtUp(time);
+    }
+
+    private bool HasMissedInstance() =>
+        _first is { } first
+        && Trust.Now - first.At < MaxJoinTime.Ticks
+        && instances.Others.Exists(other => !first.Asked.Contains(other) && first.WasRunning(other));
+
+    /// <param name="Since">From when on it has asked for removals.</param>
+    /// <param name="At">When it began.</param>
+    /// <param name="TimeOfDay">The same by the clock, with which the generations of other instances compare.</param>
+    private sealed record FirstCatchUp(long Since, long At, DateTimeOffset TimeOfDay)
+    {
+        /// <summary>The instances that have answered with their own removals.</summary>
+        public HashSet<NodeIdentity> Asked { get; } = [];
+
+        /// <summary>A generation is the time of a process's start, in microseconds since 1970.</summary>
+        public bool WasRunning(NodeIdentity other) =>
+            other.Generation <= (TimeOfDay + ClockTolerance - DateTimeOffset.UnixEpoch).TotalMicroseconds;
     }
 }

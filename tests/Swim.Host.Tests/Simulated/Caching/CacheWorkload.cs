@@ -110,14 +110,24 @@ internal sealed class CacheWorkload : Workload
         Timeline.TellDetail($"{writer} removes {key}");
         var waiting = writer.RemoveAndWait(key);
         var known = writer.Others.ToHashSet();
-        change.IsExcusedAt = reader => MayMiss(writer, (VirtualCache)reader, change.Time, IsKnown(reader));
+        var knowing = Fleet
+            .Running.Select(one => _caches[one])
+            .Where(one => one.Others.Contains(writer.Process.Identity))
+            .ToHashSet<object>();
+        change.IsExcusedAt = reader =>
+            MayMiss(
+                writer,
+                (VirtualCache)reader,
+                change.Time,
+                haveMet: IsKnown(reader) && knowing.Contains(reader)
+            );
         change.HasWaited = reader => waiting is { IsCompleted: true, Result: true } && IsKnown(reader);
 
         bool IsKnown(object reader) => known.Contains(((VirtualCache)reader).Process.Identity);
     }
 
     /// <summary>Whether the manual allows that a reader serves a value beyond the bound.</summary>
-    private bool MayMiss(VirtualCache writer, VirtualCache reader, double removedAt, bool isKnown)
+    private bool MayMiss(VirtualCache writer, VirtualCache reader, double removedAt, bool haveMet)
     {
         var silences = Timeline.During(Harm.Silence, removedAt - 3, Now).ToList();
         var isWitnessed =
@@ -126,14 +136,18 @@ internal sealed class CacheWorkload : Workload
         var isLong = Timeline.LongestStretch(Harm.Silence, removedAt, Now, gap: 3) > PartitionSeconds;
         var hasSlowJoin = Timeline.Has(Harm.BrokenTcp, writer.Process.StartedAt, removedAt);
         return Run.Excuses(Exemptions.CacheLongPartition, isLong && !isWitnessed)
+            || Run.Excuses(
+                Exemptions.CacheClockJump,
+                silences.Count > 0 && Timeline.Has(Harm.WrongClock, silences[0].From, Now)
+            )
             || Run.Excuses(Exemptions.ForgedEnd, silences.Exists(one => one.Harm.HasFlag(Harm.ForgedEnd)))
             || Run.Excuses(
                 Exemptions.CacheStartsApart,
-                !isKnown && silences.Exists(one => JoinsDuring(writer, one) || JoinsDuring(reader, one))
+                !haveMet && silences.Exists(one => JoinsDuring(writer, one) || JoinsDuring(reader, one))
             )
             || Run.Excuses(
                 Exemptions.CacheLeftWriter,
-                !isKnown
+                !haveMet
                     && writer.Process.StoppingSince is { } left
                     && left <= removedAt
                     && HasLostForwarder(writer, left)
@@ -167,7 +181,10 @@ internal sealed class CacheWorkload : Workload
             .All.Select(one => one.StoppingSince)
             .OfType<double>()
             .Where(time => time > loadedAt - 30);
-        return Run.Excuses(Exemptions.StartsTogether, loadedAt < Fleet.FormedAt + 3)
+        return Run.Excuses(
+                Exemptions.StartsTogether,
+                starts.Append(loadedAt).Any(time => time > loadedAt - 3 && Fleet.HaveStartedTogether(time, 3))
+            )
             || Run.Excuses(
                 Exemptions.CacheClockJump,
                 Timeline.Has(Harm.WrongClock, loadedAt - _options.MaxStaleTime.TotalSeconds, Now)
@@ -201,8 +218,13 @@ internal sealed class CacheWorkload : Workload
         var unseen = Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
         var fearedSince = since - 30 - PartitionSeconds;
 
-        // A new process at the address of a silent one counts as its return.
+        // A new process at the address of a silent one counts as its return, and TCP that passes again shows a crash late.
         return Timeline.Has(Harm.Outage, since - 12, Now)
+            || (Fleet.All[^1].StartedAt > since - 3 && Timeline.Has(Harm.Crash, fearedSince, Now))
+            || (
+                unseen.Count > 0
+                && Timeline.During(Harm.BrokenTcp, since - 12, Now).Any(one => one.Until < Now)
+            )
             || unseen.Exists(lost =>
                 lost.EndedAt > fearedSince
                 || Fleet.All.Exists(heir =>

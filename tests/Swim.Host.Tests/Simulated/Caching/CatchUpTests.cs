@@ -4,6 +4,27 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class CatchUpTests : CacheTest
 {
     [Fact]
+    public void R21_4_An_instance_that_was_ready_before_it_knew_the_others_still_gets_their_earlier_removals()
+    {
+        var old = Form(2);
+        var reader = Cluster.Add(null, old[0].Machine);
+        var other = Cluster.Add(null, reader);
+
+        // The reader first meets a newcomer without a cache, so it takes itself for the only instance.
+        Cluster.Split(reader, other);
+        var cache = new VirtualCache(Cluster, reader, Options);
+        Fill(cache);
+        old[0].Memory.Remove(Price);
+        Cluster.Run(0.1);
+        other.Start();
+        Cluster.Within(2, () => cache.IsReady);
+        Cluster.Network.Heal();
+        Cluster.Run(8);
+
+        Assert.Equal((true, false), (cache.Has(Stays), cache.Has(Price)));
+    }
+
+    [Fact]
     public void A_newcomer_drops_what_was_removed_before_it_was_known_and_keeps_the_rest()
     {
         var caches = Form(3);

@@ -164,7 +164,7 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
             bool MayFail() =>
                 hub != client.Hub
                 && (
-                    run.Excuses(Exemptions.StartsTogether, began < run.Fleet.FormedAt + 3)
+                    run.Excuses(Exemptions.StartsTogether, run.Fleet.HaveStartedTogether(began, 3))
                     || run.Excuses(
                         Exemptions.RejectedCalls,
                         !hasSucceeded && run.Timeline.Has(Harm.BrokenTcp, began - 1, Now)

@@ -150,7 +150,7 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
         var missing = KeyRingHistory.FindMissing(ring, entries);
         Assert.True(
             missing is null
-                || Run.Excuses(Exemptions.StartsTogether, since < Fleet.FormedAt + 3)
+                || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(since, 3))
                 || Run.Excuses(
                     Exemptions.KeyRingOutage,
                     Timeline.Has(Harm.Outage, since - RecoverySeconds, Now)

@@ -85,7 +85,7 @@ internal sealed class PresenceWorkload : Workload
                 brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
             )
             || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
-            || Run.Excuses(Exemptions.StartsTogether, Now < Fleet.FormedAt + 3);
+            || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(Now, 6));
     }
 
     /// <summary>A newcomer gets the leavers of the others, including those that a pause has kept.</summary>

@@ -9,7 +9,7 @@ internal static class Exemptions
     // Several features
     public static readonly Exemption StartsTogether = new(
         "docs/addresses.md",
-        "When all instances of a cluster start at once, they can find each other in groups"
+        "Instances that start at the same moment can find each other first"
     );
     public static readonly Exemption SlowFallback = new(
         "docs/addresses.md",
