@@ -29,9 +29,12 @@ Subscribed(r, given) ==
               !.queue = <<[item |-> Request, age |-> Min(given.unconfirmed, MaxAge)]>>]
 
 (* The code takes Step and Ask in one turn. It may forget who has ended, which only makes it ask for more. *)
+(* R21.4: a reader that has missed an instance repeats its first catch-up, which reaches back to its start.  *)
 AfterStep(r, given) ==
-    LET stepped == Stepped(Subscribed(r, given))
-        asked == IF MayConfirm(stepped) /\ stepped.isDue THEN CatchUp(stepped) ELSE stepped
+    LET again == IF given.repeatsFirst THEN [r EXCEPT !.isDue = TRUE, !.hasCaughtUp = FALSE] ELSE r
+        stepped == Stepped(Subscribed(again, given))
+        begun == IF stepped.hasCaughtUp THEN CatchUp(stepped) ELSE [CatchUp(stepped) EXCEPT !.catchUp.since = given.sinceStart]
+        asked == IF MayConfirm(stepped) /\ stepped.isDue THEN begun ELSE stepped
     IN  [asked EXCEPT !.queue = <<>>, !.ended = @ \ Elements(given.forgotten)]
 
 (* Answers reach further back than they must, and remove all entries if a journal has a gap. *)

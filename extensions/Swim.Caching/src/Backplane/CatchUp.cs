@@ -38,7 +38,7 @@ internal sealed class CatchUp(
 
     public bool IsUnderWay { get; private set; }
 
-    /// <summary>Whether one has ever succeeded.</summary>
+    /// <summary>Whether the first one has succeeded, and has missed no instance so far.</summary>
     public bool HasCaughtUp { get; private set; }
 
     private Trust Trust => memory.Trust;
@@ -54,7 +54,14 @@ internal sealed class CatchUp(
     /// The first catch-up can ask only the instances whose metadata has arrived. If an instance appears later that was running then, its
     /// earlier removals are still missing, and no mark shows that.
     /// </summary>
-    public void RequireIfIncomplete() => IsDue |= HasMissedInstance();
+    public void RequireIfIncomplete()
+    {
+        if (HasMissedInstance())
+        {
+            HasCaughtUp = false;
+            IsDue = true;
+        }
+    }
 
     /// <summary>This instance has dealt with the end of another.</summary>
     public void NoteEnded(NodeIdentity instance) => _ended[instance] = Trust.Now;
@@ -76,9 +83,10 @@ internal sealed class CatchUp(
     public void Begin(long time, IEnumerable<NodeIdentity> quiet)
     {
         var others = instances.Others;
-        var isFirst = !HasCaughtUp || HasMissedInstance();
-        _first ??= new FirstCatchUp(Trust.ConfirmedAt, Trust.Now, effects.Now.TimeOfDay);
-        var age = TimeSpan.FromTicks(Trust.Now - (isFirst ? _first.Since : Trust.ConfirmedAt)) + Timeout;
+        _first ??= new FirstCatchUp(Trust.Now, effects.Now.TimeOfDay);
+
+        // The first one reaches back to the start of this instance, from which its clock counts.
+        var age = TimeSpan.FromTicks(HasCaughtUp ? Trust.Now - Trust.ConfirmedAt : Trust.Now) + Timeout;
         var heard = others
             .Union(_ended.Keys)
             .Union(quiet)
@@ -92,7 +100,7 @@ internal sealed class CatchUp(
         foreach (var other in others)
         {
             // An instance sends its own removals only from the moment at which it knows this one.
-            var needless = !isFirst ? heard : heard.Except([other.ToString()]).ToHashSet();
+            var needless = HasCaughtUp ? heard : heard.Except([other.ToString()]).ToHashSet();
             var request = CacheMessages.Write(new CatchUpRequest(age, needless));
             effects.Call(other, request, Timeout, result => Answered(other, result.Reply));
         }
@@ -118,16 +126,12 @@ internal sealed class CatchUp(
             }
             else if (answers.Count >= others.Count)
             {
-                EndCatchUp(time, answers, isFirst);
+                EndCatchUp(time, answers);
             }
         }
     }
 
-    private void EndCatchUp(
-        long time,
-        List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)> answers,
-        bool isFirst
-    )
+    private void EndCatchUp(long time, List<(NodeIdentity Other, ReadOnlyMemory<byte>? Reply)> answers)
     {
         IsUnderWay = false;
         IsDue |= answers.Exists(answer => answer.Reply is null);
@@ -144,7 +148,7 @@ internal sealed class CatchUp(
             memory.Apply(CacheMessages.ReadRemovals(reply!.Value.Span) ?? [Removal.All], other);
         }
 
-        if (isFirst)
+        if (!HasCaughtUp)
         {
             _first!.Asked.UnionWith(answers.Select(answer => answer.Other));
         }
@@ -159,10 +163,9 @@ internal sealed class CatchUp(
         && Trust.Now - first.At < MaxJoinTime.Ticks
         && instances.Others.Exists(other => !first.Asked.Contains(other) && first.WasRunning(other));
 
-    /// <param name="Since">From when on it has asked for removals.</param>
     /// <param name="At">When it began.</param>
     /// <param name="TimeOfDay">The same by the clock, with which the generations of other instances compare.</param>
-    private sealed record FirstCatchUp(long Since, long At, DateTimeOffset TimeOfDay)
+    private sealed record FirstCatchUp(long At, DateTimeOffset TimeOfDay)
     {
         /// <summary>The instances that have answered with their own removals.</summary>
         public HashSet<NodeIdentity> Asked { get; } = [];

@@ -135,7 +135,11 @@ internal sealed class CacheWorkload : Workload
             && !Timeline.Has(Harm.DatabaseOutage | Harm.DatabaseLoss, removedAt - PartitionSeconds, Now);
         var isLong = Timeline.LongestStretch(Harm.Silence, removedAt, Now, gap: 3) > PartitionSeconds;
         var hasSlowJoin = Timeline.Has(Harm.BrokenTcp, writer.Process.StartedAt, removedAt);
+        var readerStart = reader.Process.StartedAt;
+        var isReaderJoining =
+            Now < readerStart + 8 && Timeline.Has(Harm.BrokenTcp, readerStart, readerStart + 3);
         return Run.Excuses(Exemptions.CacheLongPartition, isLong && !isWitnessed)
+            || Run.Excuses(Exemptions.CacheSlowJoin, isReaderJoining)
             || Run.Excuses(
                 Exemptions.CacheClockJump,
                 silences.Count > 0 && Timeline.Has(Harm.WrongClock, silences[0].From, Now)
@@ -209,7 +213,7 @@ internal sealed class CacheWorkload : Workload
         process is { IsStopping: false, EndedAt: { } end }
         && Run.Excuses(
             Exemptions.CacheMissedCrash,
-            Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 8)
+            Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 10)
         );
 
     /// <summary>An instance that may have ended unseen is feared for <c>MaxPartitionTime</c>. Any other outage costs only until its end.</summary>

@@ -72,6 +72,8 @@ internal sealed class TracedReader
                 isReady = now.IsReady,
                 unconfirmed,
                 forgotten,
+                repeatsFirst = before.HasCaughtUp && !now.HasCaughtUp,
+                sinceStart = Age(_now()),
             };
             Add("Step", argument, hasAsked: now.IsCatchingUp && !before.IsCatchingUp);
         }
@@ -218,10 +220,18 @@ internal sealed class TracedReader
             Private.Read<long>(_keeper, "_stepAt"),
             _keeper.Sender.IsReady,
             _catchUp.IsUnderWay,
+            _catchUp.HasCaughtUp,
             Ended(),
             $"{StepTrace.ToText(State())} {CompleteAt} {Trust.ConfirmedAt}"
         );
 
     /// <summary>What tells which step a turn was.</summary>
-    private sealed record Signs(long StepAt, bool IsReady, bool IsCatchingUp, int[] Ended, string Rest);
+    private sealed record Signs(
+        long StepAt,
+        bool IsReady,
+        bool IsCatchingUp,
+        bool HasCaughtUp,
+        int[] Ended,
+        string Rest
+    );
 }
