@@ -254,6 +254,8 @@ internal sealed class RateLimitExtension : Extension
 
     private void Upkeep()
     {
+        // An instance that was taken for ended can be heard again without any change of the members (R20.11).
+        _handover.ReadMembers();
         _handover.Advance();
         Desk.Reports.Flush(haveKeysMoved: false);
         _counts.Sweep(SweptEntries, Now.Ticks);

@@ -11,4 +11,8 @@ public sealed class LimitSimulationTests
     [Fact, Trait("Tier", "Long")]
     public void A_key_is_granted_its_limit_and_no_more_than_the_bound_under_many_faults() =>
         Simulator.Play(7, 60);
+
+    [Fact]
+    public void R27_4_An_instance_that_a_firewall_made_look_crashed_is_an_owner_again_when_it_is_heard() =>
+        Assert.Null(Simulator.Try(Scenario.Of(1958).With([1, 2, 3])).Failure);
 }
