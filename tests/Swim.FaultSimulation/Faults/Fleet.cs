@@ -92,12 +92,12 @@ internal sealed class Fleet(FaultRun run)
     public List<VirtualProcess> RunningAt(double time) =>
         All.FindAll(one => one.StartedAt <= time && !(one.EndedAt < time) && !(one.StoppingSince < time));
 
-    /// <summary>Whether the cluster has formed, or two instances have started at the same moment, within the last seconds before this time.</summary>
+    /// <summary>Whether the cluster has formed, or two instances have started within a second of each other, within the last seconds before this time.</summary>
     public bool HaveStartedTogether(double time, double seconds) =>
         time < FormedAt + seconds
         || All.Zip(All.Skip(1))
             .Any(pair =>
-                pair.Second.StartedAt - pair.First.StartedAt < 0.05
+                pair.Second.StartedAt - pair.First.StartedAt < 1
                 && pair.First.StartedAt <= time
                 && time < pair.Second.StartedAt + seconds
             );

@@ -20,13 +20,24 @@ internal sealed class PresenceWorkload : Workload
     public PresenceWorkload(FaultRun run)
         : base(run)
     {
-        _history = new PresenceHistory(() => Now) { MayLag = MayLag, MayKeepUsers = WasPaused };
+        _history = new PresenceHistory(() => Now)
+        {
+            MayLag = MayLag,
+            MayKeepUsers = instance => WasPaused(instance) || HasJustHealed,
+        };
         Cluster.Happened += TakeChanges;
     }
 
     public override double Pace => 0.4;
 
     public override bool HasRecovered => Now > Run.CalmSince + RecoverySeconds + 5;
+
+    /// <summary>The batches that were kept for the other side arrive first, and can still have a user who has left.</summary>
+    private bool HasJustHealed =>
+        Run.Excuses(
+            Exemptions.PresenceOutage,
+            Timeline.During(Harm.Silence, Now - 7, Now).Any(one => one.Until < Now)
+        );
 
     public override void Attach(VirtualProcess process) => _instances[process] = new VirtualPresence(process);
 

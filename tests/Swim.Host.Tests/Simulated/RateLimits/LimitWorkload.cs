@@ -165,7 +165,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             .Where(time => time >= since && time <= to)
             .Order()
             .ToList();
-        var changesAtOnce = changes.Zip(changes.Skip(1)).Count(pair => pair.Second - pair.First < 2);
+        var changesAtOnce = changes.Count(time => changes.Count(other => Math.Abs(other - time) < 2) > 1);
         var outages = Timeline.During(Harm.Outage, since, to).ToList();
         var shares = outages.Count > 0 || Timeline.Has(Harm.BrokenTcp, since, to) ? limit + running.Count : 0;
         var lostOwners = outages.Count(one => one.Harm.HasFlag(Harm.Crash));

@@ -9,7 +9,7 @@ internal static class Exemptions
     // Several features
     public static readonly Exemption StartsTogether = new(
         "docs/addresses.md",
-        "Instances that start at the same moment can find each other first"
+        "Instances that start within a second of each other can find each other first"
     );
     public static readonly Exemption SlowFallback = new(
         "docs/addresses.md",
