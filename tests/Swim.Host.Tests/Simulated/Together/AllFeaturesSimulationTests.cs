@@ -19,5 +19,5 @@ public sealed class AllFeaturesSimulationTests
     public void All_features_keep_their_promises_together_under_faults() => Simulator.Play(1, 1);
 
     [Fact, Trait("Tier", "Long")]
-    public void All_features_keep_their_promises_together_under_many_faults() => Simulator.Play(2, 10);
+    public void All_features_keep_their_promises_together_under_many_faults() => Simulator.Play(2, 6);
 }

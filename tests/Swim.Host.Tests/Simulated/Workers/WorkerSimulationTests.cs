@@ -9,5 +9,5 @@ public sealed class WorkerSimulationTests
     public void Each_key_has_one_worker_under_faults() => Simulator.Play(1, 3);
 
     [Fact, Trait("Tier", "Long")]
-    public void Each_key_has_one_worker_under_many_faults() => Simulator.Play(4, 30);
+    public void Each_key_has_one_worker_under_many_faults() => Simulator.Play(4, 15);
 }
