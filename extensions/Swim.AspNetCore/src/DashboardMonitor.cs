@@ -104,11 +104,10 @@ internal sealed partial class DashboardMonitor(
             await Ready.WaitAsync(cancellationToken).ConfigureAwait(false);
             using var timer = new PeriodicTimer(CountPeriod, clock);
 
-            while (!IsOver)
+            do
             {
                 Count();
-                await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
-            }
+            } while (!IsOver && await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
         }
         catch (OperationCanceledException)
         {
