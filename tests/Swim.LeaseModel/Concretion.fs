@@ -151,6 +151,7 @@ type internal Concretion(transition: Value) =
         {
             Number = numberOf value?number
             Since = now - ticks value?age
+            IsFounded = false
             Until = now + slept + ticks value?left
             IsYielding = isTrue value?isYielding
             Successor = None
@@ -185,6 +186,7 @@ type internal Concretion(transition: Value) =
             "rejected", Facts.Rejected
             "removed", Facts.Removed
             "witnessed", Facts.HasWitness
+            "replaceable", Facts.Replaceable
         ]
         |> List.filter (fun (name, _) -> Array.contains other (ids (fieldsOf transition?view).[name]))
         |> List.fold (fun all (_, fact) -> all ||| fact) Facts.None
@@ -194,7 +196,8 @@ type internal Concretion(transition: Value) =
         for part in [ transition?before; transition?before?tenure?renewal?news ] do
             electorate part?electorate |> ignore
 
-    /// The member has waited for long, so that it makes a new electorate wherever the model does.
+    /// The member has waited for long, so that it makes a new electorate wherever the model does. It has also just heard its last
+    /// holder, so that it discounts each voter that the model does.
     member _.State: LeaseState<int64> =
         let before = transition?before
         let fresh = LeaseState.create (numberOf before?me) now
@@ -205,7 +208,7 @@ type internal Concretion(transition: Value) =
                 {
                     Promise = promise before?promise
                     CutShort = promise before?cutShort
-                    Heard = idOrNone before?heard |> Option.map (fun holder -> struct (holder, 0L))
+                    Heard = idOrNone before?heard |> Option.map (fun holder -> struct (holder, now))
                     Highest = numberOf before?highest
                     HighestGranted = numberOf before?highestGranted
                     Released = numberOf before?released
@@ -253,6 +256,7 @@ type internal Concretion(transition: Value) =
             Surroundings =
                 {
                     Self = numberOf view?me
+                    IsStrict = isTrue view?isStrict
                     HasJoined = isTrue view?hasJoined
                     MayBeUnheard = false
                     IsAlone = false

@@ -94,6 +94,7 @@ module private Inputs =
         record
             [
                 "me", id scale around.Self
+                "isStrict", Flag around.IsStrict
                 "hasJoined", Flag around.HasJoined
                 "timeOfDay", Number 0L
                 "candidates", ids scale input.Candidates
@@ -106,6 +107,7 @@ module private Inputs =
                 "removed", having Facts.Removed
                 "nameless", having Facts.LacksMetadata
                 "witnessed", having Facts.HasWitness
+                "replaceable", having Facts.Replaceable
                 "openSeat", seat around.OpenSeat
                 "wonSeats", seats around.WonSeats
             ]
@@ -146,6 +148,7 @@ module private Inputs =
         | LeaseEvent.HandOver when after.Effects |> List.exists _.IsAccepted -> "Yield", Number 0L
         | LeaseEvent.HandOver
         | LeaseEvent.MayMoveTo _
+        | LeaseEvent.MayRepeatRunOf _
         | LeaseEvent.Hurried
         | LeaseEvent.Answered _ -> "Nudge", Number 0L
 

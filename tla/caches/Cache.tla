@@ -20,6 +20,7 @@ CONSTANTS
     IsTimely,     \* whether a tick waits until all work is done; otherwise any instance may pause
     HasSlowLoads,
     HasFirewall,  \* whether a partition may look like the end of a process (R20.11)
+    Strict,       \* whether the reader has StrictGuarantees
     Waits,        \* WaitForAllInstances
     MaxAge,
     MaxStale,
@@ -73,10 +74,10 @@ UnconfirmedAge(r) == MaxOf({ChannelAge(r)} \cup {r.queue[i].age : i \in DOMAIN r
 
 Enqueue(r, item) == [r EXCEPT !.queue = Append(@, [item |-> item, age |-> ChannelAge(r)])]
 
-(* R21.3 *)
+(* R21.3.  For a strict reader, neither time nor a new process at the address ends an absence (R25.3). *)
 Absent(r) == {p \in Senders : r.absence[p].age # None}
 
-IsBack(r, p) == p \in r.active \/ r.view[p] = "replaced"
+IsBack(r, p) == p \in r.active \/ (r.view[p] = "replaced" /\ ~Strict)
 
 AddAbsence(r, p) ==
     IF IsBack(r, p) \/ p \in Absent(r) THEN r
@@ -92,7 +93,7 @@ IsMinority(r) == Cardinality(Heard(r)) + 1 < Cardinality({p \in Absent(r) : ~r.a
 
 IsOver(r, p) ==
     IF r.absence[p].hasLeft THEN r.absence[p].age >= ShutdownTime
-    ELSE ~IsMinority(r) /\ r.absence[p].age >= PartitionTime
+    ELSE ~Strict /\ ~IsMinority(r) /\ r.absence[p].age >= PartitionTime
 
 RequireCatchUp(r) == [r EXCEPT !.isDue = TRUE, !.isAwaited = FALSE]
 
@@ -369,7 +370,7 @@ Mark(p, kind, view) == ReaderBecomes(Gone(Enqueue(reader, Item(kind, p, None)), 
 
 Vanish(p) == CanVanish(p) /\ Mark(p, "vanished", "lost")
 
-SeeEnd(p) == CanVanish(p) /\ (senders[p].life = "crashed" \/ HasFirewall) /\ Mark(p, "ended", "ended")
+SeeEnd(p) == ~Strict /\ CanVanish(p) /\ (senders[p].life = "crashed" \/ HasFirewall) /\ Mark(p, "ended", "ended")
 
 CanDiscover(p) ==
     /\ ~senders[p].isCut
@@ -382,7 +383,7 @@ Discover(p) ==
         [reader EXCEPT !.view[p] = "heard", !.active = IF senders[p].life = "running" THEN @ \cup {p} ELSE @])
 
 Replace(p) ==
-    /\ reader.view[p] = "lost" /\ ~Runs(p) /\ ~senders[p].isCut
+    /\ reader.view[p] = "lost" /\ ((~Runs(p) /\ ~senders[p].isCut) \/ (Strict /\ HasFirewall))
     /\ ReaderBecomes([reader EXCEPT !.view[p] = "replaced"])
 
 (* Only a sender that waits has a use for the reader's absence. *)

@@ -16,7 +16,9 @@ CONSTANTS
     Reset,      \* the voters whose connections are reset and refused, while their datagrams pass
     Walled,     \* the voters behind a firewall that also rejects datagrams, and lets no request through
     Rejected,   \* the voters that look ended to all others in spite of R20.11, and do not notice it
-    Evidence,   \* the parts of R20.11 and R22.9 that are on: "port", "witness" and "revival"
+    Renewing,   \* the voters whose rows the others see change at a database witness
+    Evidence,   \* the parts of R20.11, R22.9 and R24.6 that are on: "port", "witness", "revival" and "row"
+    Strict,     \* whether the voters have StrictGuarantees
     Leaving,    \* the voters that are known to have left, although their run may not have ended
     ClocksAgree \* whether the time of day puts each claim's number above all earlier ones
 
@@ -56,8 +58,13 @@ SeemsEnded(observer, subject) ==
     /\ "port" \in Evidence => IsBetween(Walled, observer, subject)
     /\ "witness" \in Evidence => HasWitness(observer, subject)
 
-SeemGone(observer) ==
-    gone \cup {v \in Voters : SeemsEnded(observer, v)} \cup (IF observer \in hearers THEN {} ELSE Rejected \ {observer})
+Forged(observer) == {v \in Voters : SeemsEnded(observer, v)} \cup (IF observer \in hearers THEN {} ELSE Rejected \ {observer})
+
+(* R24.6: a row that is renewed refutes the signs.  R25.1: a strict voter believes none. *)
+SeemGone(observer) == gone \cup (IF Strict THEN {} ELSE Forged(observer) \ (IF "row" \in Evidence THEN Renewing ELSE {}))
+
+(* R25.2: a strict voter says that it has left only after its run has ended. *)
+KnownToLeave(observer) == IF Strict THEN {} ELSE Leaving \ {observer}
 
 Init ==
     /\ gone = {}
@@ -94,7 +101,7 @@ IsReleased(given) == given.number < tenure[given.to].number \/ tenure[given.to].
 
 TakeRelease(v) == v \in Running /\ promise[v] # NoPromise /\ IsReleased(promise[v]) /\ EndPromise(v)
 
-LearnHolderEnded(v) == v \in Running /\ promise[v].to \in SeemGone(v) /\ EndPromise(v)
+LearnHolderEnded(v) == ~Strict /\ v \in Running /\ promise[v].to \in SeemGone(v) /\ EndPromise(v)
 
 Renew(h, granters) ==
     /\ h \in Holders /\ h \in granters
@@ -125,7 +132,7 @@ Claim(m) ==
     /\ \E n \in Numbers(m) :
         /\ Promise({m}, m, n)
         /\ tenure' = [tenure EXCEPT ![m] =
-            [phase |-> "claiming", number |-> n, grants |-> {m}, knownGone |-> SeemGone(m) \cup (Leaving \ {m}),
+            [phase |-> "claiming", number |-> n, grants |-> {m}, knownGone |-> SeemGone(m) \cup KnownToLeave(m),
              bound |-> UNION {tenure[h].grants : h \in Holders}]]
     /\ claims' = claims + 1
     /\ UNCHANGED <<gone, lastNumber, hasNumberFallen>>
@@ -162,7 +169,7 @@ Go(m) ==
 (* R22.9: a voter hears the first holder, which it took for ended.  If that lease still rests on its *)
 (* promise, the promise binds again, and the voter gives up what it has claimed or won meanwhile.    *)
 Revive(v) ==
-    /\ 1 \in Rejected /\ v \in Running \ (Rejected \cup hearers)
+    /\ ~Strict /\ 1 \in Rejected /\ v \in Running \ (Rejected \cup hearers)
     /\ hearers' = hearers \cup {v}
     /\ IF "revival" \in Evidence /\ v \in tenure[1].grants
        THEN /\ promise' = [promise EXCEPT ![v] = [to |-> 1, number |-> tenure[1].number]]

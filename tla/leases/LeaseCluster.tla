@@ -11,6 +11,8 @@ CONSTANTS
     Mortal,      \* those that may leave or crash
     Slow,        \* those whose clock misses every tenth tick
     Witnessed,   \* those that have a witness
+    Strict,      \* those that have StrictGuarantees
+    Replaceable, \* those that are of no earlier release
     ClocksAgree, \* whether the time of day puts each claim's number above all earlier ones
     Lies         \* what members may wrongly believe: that another has "ended" or was "removed", or that they may go "alone"
 
@@ -36,7 +38,7 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
      heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {},
-     witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
+     isStrict |-> m \in Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
 
 Init ==
     /\ members = [m \in Members |-> [NewMember(m) EXCEPT !.jobs = 1]]
@@ -96,12 +98,17 @@ Poll(m, other) ==
     /\ other # m /\ members[m].role = "waiting" /\ ~IsBound(members[m])
     /\ Take(m, views[m], NoInput, "Tick", 0, LAMBDA unused : calls \cup {Call(m, other, Request(members[m], "poll", 0))})
 
+(* R22.2: unless it is strict, a member that may have been replaced discounts voters only after it has met their successors. *)
+MayDiscount(s) ==
+    \/ s.me \in Strict \/ s.me \notin Replaceable \/ VotersOf(s) \cap Gone(s) = {}
+    \/ \A other \in Running : ~IsNewer(members[other].electorate.version, s.electorate.version)
+
 (* R22.7: the first electorate is safe only if its founder knows of all members that run. *)
 GroundsOf(s, view, willing) ==
-    IF ClaimHasQuorum(s, willing, 0) THEN "quorum"
+    IF ClaimHasQuorum(s, willing, 0) THEN (IF MayDiscount(s) THEN "quorum" ELSE "none")
     ELSE IF MayBegin(s, view, willing) THEN (IF Running \subseteq willing THEN "noVoters" ELSE "none")
-    ELSE IF MayInherit(s, view, willing) THEN "noVoters"
-    ELSE IF "alone" \in Lies /\ s.electorate.new.tiebreaker \notin view.candidates \ willing THEN "alone"
+    ELSE IF MayInherit(s, view, willing) THEN (IF MayDiscount(s) THEN "noVoters" ELSE "none")
+    ELSE IF "alone" \in Lies /\ (~view.isStrict \/ view.removed = {}) /\ s.electorate.new.tiebreaker \notin view.candidates \ willing THEN "alone"
     ELSE "none"
 
 Highest == CHOOSE n \in {members[v].highest : v \in Members} : \A v \in Members : members[v].highest <= n
@@ -129,11 +136,17 @@ Quit(m) ==
 (* What members see.  Membership may miss anyone across a cut, and the news of an end may come at any time. *)
 See(m, view) == view # views[m] /\ Take(m, view, NoInput, "Tick", 0, LAMBDA unused : calls)
 
+Without(view, leaver) == [view EXCEPT !.left = @ \cup {leaver}, !.active = @ \ {leaver}, !.candidates = @ \ {leaver}]
+
 Notice(m) ==
     \/ \E present \in {Running, {other \in Running : Reaches(m, other)}} :
-        See(m, [views[m] EXCEPT !.active = present, !.candidates = present])
+        See(m, [views[m] EXCEPT !.active = present \ views[m].left, !.candidates = present \ views[m].left])
     \/ \E other \in down : See(m, [views[m] EXCEPT !.ended = @ \cup {other}])
     \/ \E other \in down : members[other].jobs = 0 /\ See(m, [views[m] EXCEPT !.left = @ \cup {other}])
+    \/ \E other \in Members : other \in views[other].left /\ See(m, Without(views[m], other))
+
+(* R25.2: a strict member may leave the cluster during its run, and the others may learn that first from membership. *)
+Leave(m) == m \in Strict \cap Mortal /\ lastNumber > 0 /\ See(m, Without(views[m], m))
 
 (* The filter no longer chooses a member. *)
 Filter(m) == \E other \in views[m].candidates : See(m, [views[m] EXCEPT !.candidates = @ \ {other}])
@@ -192,7 +205,7 @@ Next ==
     \/ \E weight \in 1..2 : \E m \in Running : Consult(m)
     \/ \E m \in Running, other \in Running : Poll(m, other)
     \/ \E m \in Running : Work(m)
-    \/ \E m \in Running : Quit(m) \/ Filter(m)
+    \/ \E m \in Running : Quit(m) \/ Filter(m) \/ Leave(m)
     \/ \E ticks \in {1, 2, 3, LeaseTime \div 2, LeaseTime - 3} : Pass(ticks)
     \/ \E weight \in 1..2 : Disturb
 

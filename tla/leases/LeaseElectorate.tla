@@ -12,18 +12,23 @@ CONSTANTS
     Changes,
     Mortal,         \* the members that may leave or crash
     Unchosen,       \* the members that the filter no longer chooses; they vote, and may be chosen again
-    RemovesSilent,  \* whether a voter may be silent for so long that it is removed
+    Replaceable,    \* the members that are of no earlier release, and so may be replaced as soon as they are silent
+    Strict,         \* whether those have StrictGuarantees
+    RemovesSilent,  \* whether any other voter may be silent for so long that it is removed
+    OutlastsTimeout, \* whether a partition may last longer than MaxPartitionTime
+    Safeguards,     \* "told": R22.2 and R25.2 for outdated members; "patience": R22.3 for members of earlier releases
     FounderReaches  \* "all" members that run, "most" members, or "any"
 
 VARIABLES
     gone,
     known,          \* each member's electorate
+    told,           \* the departures that a replaceable member knows of together with the electorate of that time
     lease,
     hasRival,       \* whether a second member has won the lease
     claims,
     changes
 
-vars == <<gone, known, lease, hasRival, claims, changes>>
+vars == <<gone, known, told, lease, hasRival, claims, changes>>
 
 Members == 1..Size
 Running == Members \ gone
@@ -42,6 +47,7 @@ NoLease == [holder |-> 0, grants |-> {}, isGranted |-> FALSE]
 Init ==
     /\ gone = {}
     /\ known = [m \in Members |-> IF m \in FirstVoters THEN Founded(1, Side(FirstVoters, 1)) ELSE NoElectorate]
+    /\ told = [m \in Members |-> {}]
     /\ lease = IF FirstVoters = {} THEN NoLease ELSE [holder |-> 1, grants |-> FirstVoters, isGranted |-> TRUE]
     /\ hasRival = FALSE
     /\ claims = 0
@@ -49,11 +55,19 @@ Init ==
 
 Told(listeners, news) == [v \in Members |-> IF v \in listeners /\ IsNewer(news, known[v]) THEN news ELSE known[v]]
 
+Informed(informed, departures) == [v \in Members |-> IF v \in informed \cap Replaceable THEN told[v] \cup departures ELSE told[v]]
+
 Tell(from, to) ==
-    /\ to \in Running /\ IsNewer(known[from], known[to])
+    /\ to \in Running /\ (IsNewer(known[from], known[to]) \/ Informed({to}, told[from]) # told)
     /\ known' = Told({to}, known[from])
-    /\ lease' = IF lease.holder = to THEN NoLease ELSE lease
+    /\ told' = Informed({to}, told[from])
+    /\ lease' = IF lease.holder = to /\ known' # known THEN NoLease ELSE lease
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
+
+(* The voters that a member may discount after a poll which these members have answered.  One that is not strict may use all *)
+(* signs of an end, if it has first met the members that run.                                                                *)
+Discountable(poller, pollees) ==
+    IF poller \notin Replaceable \/ "told" \notin Safeguards \/ (~Strict /\ pollees = Running) THEN gone ELSE told[poller]
 
 Accept(voters, sent) == \A v \in voters : ~IsNewer(known[v], sent)
 
@@ -70,15 +84,19 @@ Renew(granters) ==
     /\ \E heard \in SUBSET gone :
         /\ RenewalHolds(known[lease.holder], heard, granters)
         /\ IsKnownToOldVoters(lease.holder, known[lease.holder], heard, granters)
+        /\ told' = Informed(granters, heard \cup told[lease.holder])
     /\ known' = Told(granters, known[lease.holder])
     /\ lease' = [lease EXCEPT !.grants = granters, !.isGranted = TRUE]
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
 
-Lapse == lease # NoLease /\ lease' = NoLease /\ UNCHANGED <<gone, known, hasRival, claims, changes>>
+Lapse == lease # NoLease /\ lease' = NoLease /\ UNCHANGED <<gone, known, told, hasRival, claims, changes>>
 
+(* The farewell is a message like any other, so a crash is a departure of which no one is told.  Members that are not strict *)
+(* also count an end that they notice while they still grant renewals.                                                       *)
 Go(m) ==
     /\ m \in Running
     /\ gone' = gone \cup {m}
+    /\ told' = Informed({m} \cup (IF Strict THEN {} ELSE lease.grants), {m})
     /\ lease' = IF lease.holder = m THEN NoLease ELSE lease
     /\ UNCHANGED <<known, hasRival, claims, changes>>
 
@@ -89,20 +107,23 @@ held == known[lease.holder]
 TakeStep(newSide, oldSide) ==
     /\ known' = [known EXCEPT ![lease.holder] = [@ EXCEPT !.step = @ + 1, !.new = newSide, !.old = oldSide]]
     /\ lease' = [lease EXCEPT !.isGranted = FALSE]
-    /\ UNCHANGED <<gone, hasRival, claims>>
+    /\ UNCHANGED <<gone, told, hasRival, claims>>
+
+(* The voters that a change need not wait for. *)
+Dispensable == gone \cup ((IF RemovesSilent \/ "patience" \notin Safeguards THEN Members ELSE Replaceable) \ lease.grants)
 
 BeginChange(voters) ==
     /\ changes < Changes /\ lease.isGranted /\ ~IsJoint(held)
     /\ lease.holder \in voters /\ Side(voters, lease.holder) # held.new
     /\ (voters \ held.new.voters) \subseteq lease.grants
-    /\ (held.new.voters \ voters) \subseteq (IF RemovesSilent THEN gone \cup (Members \ lease.grants) ELSE gone)
+    /\ (held.new.voters \ voters) \subseteq Dispensable
     /\ TakeStep(Side(voters, lease.holder), held.new)
     /\ changes' = changes + 1
 
 (* A voter that missed the change would be a quorum of the old electorate once the others are gone. *)
 EndChange ==
     /\ lease.isGranted /\ IsJoint(held)
-    /\ \A v \in (held.old.voters \cap held.new.voters) \ gone : known[v] = held
+    /\ \A v \in (held.old.voters \cap held.new.voters) \ (gone \cup (Replaceable \ lease.grants)) : known[v] = held
     /\ TakeStep(held.new, NoSide)
     /\ UNCHANGED changes
 
@@ -115,7 +136,7 @@ Take(winner, backers) ==
     /\ claims' = claims + 1
     /\ hasRival' = (hasRival \/ lease # NoLease)
     /\ lease' = [holder |-> winner, grants |-> backers, isGranted |-> FALSE]
-    /\ UNCHANGED <<gone, changes>>
+    /\ UNCHANGED <<gone, told, changes>>
 
 ClaimHolds(claimant, found, missing, backing) ==
     /\ claimant \in found.new.voters
@@ -127,14 +148,14 @@ ClaimHolds(claimant, found, missing, backing) ==
 Claim(m, granters) ==
     /\ m \in granters /\ AreFree(granters)
     /\ Accept(granters, known[m])
-    /\ \E heard \in SUBSET gone : ClaimHolds(m, known[m], heard, granters)
+    /\ \E heard \in SUBSET Discountable(m, granters) : ClaimHolds(m, known[m], heard, granters)
     /\ known' = [Told(granters, known[m]) EXCEPT ![m] = [@ EXCEPT !.number = claims + 2, !.step = 0]]
     /\ Take(m, granters)
 
 (* No voter can claim, and each that still runs answers. *)
-IsVoid(remembered, present) ==
-    /\ remembered.new.voters \subseteq (gone \cup Unchosen)
-    /\ (remembered.new.voters \cup remembered.old.voters) \subseteq (gone \cup present)
+IsVoid(remembered, present, lost) ==
+    /\ remembered.new.voters \subseteq (lost \cup Unchosen)
+    /\ (remembered.new.voters \cup remembered.old.voters) \subseteq (lost \cup present)
 
 MayBeAllThatAnswer(reached) ==
     CASE FounderReaches = "all" -> reached = Running
@@ -143,7 +164,7 @@ MayBeAllThatAnswer(reached) ==
 
 MayFound(founder, repliers) ==
     /\ Accept(repliers, known[founder])
-    /\ IsVoid(known[founder], repliers)
+    /\ IsVoid(known[founder], repliers, Discountable(founder, repliers))
 
 (* The founder could be a quorum of its own electorate, so all that answer must grant, *)
 (* and its half wins only when the others know the electorate.                         *)
@@ -155,7 +176,14 @@ Found(m, answering) ==
        IN  known' = [known EXCEPT ![m] = [Founded(claims + 2, Side(first, m)) EXCEPT !.old = before]]
     /\ Take(m, answering)
 
+(* R25.1: a strict member never continues without a quorum. *)
+GoAlone(m) ==
+    /\ OutlastsTimeout /\ ~Strict /\ AreFree({m})
+    /\ known' = [known EXCEPT ![m] = Founded(claims + 2, Side({m}, m))]
+    /\ Take(m, {m})
+
 Next ==
+    \/ \E m \in Candidates : GoAlone(m)
     \/ \E from \in Members, to \in Members : Tell(from, to)
     \/ \E granters \in SUBSET Running : Renew(granters)
     \/ \E voters \in SUBSET Members : BeginChange(voters)

@@ -1,96 +1,85 @@
 --------------------------- MODULE LeaseExchange ---------------------------
-(* A holder repeats a renewal at one voter without naming it (R22.11).     *)
-(* Exchanges arrive in order or never, also after their caller has given   *)
-(* up.  The count of the exchanges is the clock.  Those that name nothing  *)
+(* A holder repeats a renewal at one voter without naming it (R22.11),     *)
+(* by the operators of LeaseRepetition.  Exchanges arrive in order or      *)
+(* never, also after their caller has given up.  Those that name nothing   *)
 (* stand for the beats, and for the requests of all other leases.          *)
-EXTENDS Naturals, Sequences
+EXTENDS LeaseRepetition, Sequences
 
-CONSTANTS
-    Exchanges,
-    Safeguards  \* "lapse": replies name lapsed renewals; "skip": after a failure the holder skips a number, and reuses none
+CONSTANT Exchanges
 
 VARIABLES
     holder,
     voter,
+    sent,       \* the count of the exchanges, which is the clock
+    call,       \* the open exchange
     underWay,   \* the exchanges that may still arrive
-    reply       \* the reply to the open call, if it has been sent
+    reply,      \* the reply to the open exchange, if it has been sent
+    promised    \* the last exchange from which a step of the voter's lease has extended its promise
 
-vars == <<holder, voter, underWay, reply>>
+vars == <<holder, voter, sent, call, underWay, reply, promised>>
 
 NoCall == [at |-> 0, sequence |-> 0, withdraws |-> FALSE, renews |-> FALSE]
-NoReply == [isSent |-> FALSE, isRepeated |-> FALSE, hasLapsed |-> FALSE, isGranted |-> FALSE]
+NoReply == [at |-> 0, isRepeated |-> FALSE, hasLapsed |-> FALSE, isGranted |-> FALSE]
+Later(one, other) == IF one > other THEN one ELSE other
 
-(* `renewal` is "none", "due", "sent" or "stands".  `counted` and `promised` are the exchanges of the latest grant. *)
-Init ==
-    /\ holder = [renewal |-> "due", withdraws |-> FALSE, sequence |-> 0, sent |-> 0, call |-> NoCall, counted |-> 0]
-    /\ voter = [stands |-> FALSE, hasLapsed |-> FALSE, sequence |-> 99, promised |-> 0]
-    /\ underWay = <<>>
-    /\ reply = NoReply
+Init == holder = NewHolder /\ voter = NewVoter /\ sent = 0 /\ call = NoCall /\ underWay = <<>> /\ reply = NoReply /\ promised = 0
 
-Send ==
-    /\ holder.call = NoCall /\ holder.sent < Exchanges
-    /\ LET exchange == [at |-> holder.sent + 1, sequence |-> holder.sequence + 1,
-                        withdraws |-> holder.withdraws, renews |-> holder.renewal = "due"]
-       IN  /\ holder' = [holder EXCEPT !.sent = exchange.at, !.sequence = exchange.sequence, !.call = exchange,
-                                       !.withdraws = FALSE, !.renewal = IF exchange.renews THEN "sent" ELSE @]
-           /\ underWay' = Append(underWay, exchange)
-    /\ UNCHANGED <<voter, reply>>
+(* An exchange may have no room for a renewal that is due. *)
+Call(hasRoom) ==
+    /\ call = NoCall /\ sent < Exchanges
+    /\ holder' = Send(holder, hasRoom)
+    /\ sent' = sent + 1
+    /\ call' = [at |-> sent', sequence |-> holder'.sequence, withdraws |-> holder.withdraws, renews |-> holder'.renewal = "sent"]
+    /\ underWay' = Append(underWay, call')
+    /\ UNCHANGED <<voter, reply, promised>>
 
-Withdraw ==
-    /\ holder.renewal # "none"
-    /\ holder' = [holder EXCEPT !.renewal = "none", !.withdraws = TRUE]
-    /\ UNCHANGED <<voter, underWay, reply>>
+(* The lease ends, or the holder has a new lease or other news for the voter. *)
+Change ==
+    /\ holder' \in {Renew(holder)} \cup (IF holder.renewal = "none" THEN {} ELSE {Withdraw(holder)})
+    /\ UNCHANGED <<voter, sent, call, underWay, reply, promised>>
 
-(* The holder has a new lease, or other news for the voter. *)
-RenewAnew == holder' = [holder EXCEPT !.renewal = "due"] /\ UNCHANGED <<voter, underWay, reply>>
-
-Answer(isWilling) ==
+(* The step that answers a renewal may grant it, and may at once have other news for the holder. *)
+Answer(isWilling, hasNews) ==
     /\ underWay # <<>>
     /\ LET arrived == Head(underWay)
-           follows == arrived.sequence = voter.sequence + 1
            grants == arrived.renews /\ isWilling
-           repeats == grants \/ (follows /\ voter.stands /\ ~arrived.withdraws)
-       IN  /\ voter' = [stands |-> repeats, hasLapsed |-> FALSE, sequence |-> arrived.sequence,
-                        promised |-> IF repeats THEN arrived.at ELSE voter.promised]
-           /\ reply' = IF arrived = holder.call
-                       THEN [isSent |-> TRUE, isRepeated |-> follows, isGranted |-> grants,
-                             hasLapsed |-> follows /\ voter.hasLapsed /\ ~grants]
+           present == Arrive(voter, arrived)
+           decided == IF ~grants THEN present ELSE IF hasNews THEN Lapse(Grant(present)) ELSE Grant(present)
+       IN  /\ voter' = Reply(decided, arrived.at)
+           /\ promised' = IF grants THEN arrived.at ELSE promised
+           /\ reply' = IF arrived = call
+                       THEN [at |-> arrived.at, isRepeated |-> Follows(voter, arrived.sequence),
+                             hasLapsed |-> decided.hasLapsed, isGranted |-> grants]
                        ELSE reply
     /\ underWay' = Tail(underWay)
-    /\ UNCHANGED holder
+    /\ UNCHANGED <<holder, sent, call>>
 
-(* The voter would no longer grant the renewal, for example because it has promised itself to another member. *)
-Lapse ==
-    /\ voter.stands
-    /\ voter' = [voter EXCEPT !.stands = FALSE, !.hasLapsed = "lapse" \in Safeguards]
-    /\ UNCHANGED <<holder, underWay, reply>>
+(* A step takes the last repetition, and the voter would then no longer grant the renewal. *)
+Refuse ==
+    /\ RepeatedAt(voter) > 0
+    /\ promised' = Later(promised, RepeatedAt(voter))
+    /\ voter' = Lapse(voter)
+    /\ UNCHANGED <<holder, sent, call, underWay, reply>>
 
-TakeReply ==
-    /\ reply.isSent
-    /\ LET counts == \/ holder.renewal = "stands" /\ reply.isRepeated /\ ~reply.hasLapsed
-                     \/ holder.renewal = "sent" /\ reply.isGranted
-       IN  holder' = [holder EXCEPT !.call = NoCall, !.counted = IF counts THEN holder.call.at ELSE @,
-                                    !.renewal = IF counts THEN "stands" ELSE IF @ = "none" THEN @ ELSE "due"]
-    /\ reply' = NoReply
-    /\ UNCHANGED <<voter, underWay>>
+EndCall ==
+    /\ call # NoCall
+    /\ holder' \in {Failed(holder)} \cup (IF reply = NoReply THEN {} ELSE {Answered(holder, reply)})
+    /\ call' = NoCall /\ reply' = NoReply
+    /\ UNCHANGED <<voter, sent, underWay, promised>>
 
-TimeOut ==
-    /\ holder.call # NoCall
-    /\ holder' = [holder EXCEPT !.call = NoCall, !.sequence = IF "skip" \in Safeguards THEN @ + 1 ELSE @ - 1,
-                                !.renewal = IF @ = "none" THEN @ ELSE "due"]
-    /\ reply' = NoReply
-    /\ UNCHANGED <<voter, underWay>>
+Lose == underWay # <<>> /\ underWay' = Tail(underWay) /\ UNCHANGED <<holder, voter, sent, call, reply, promised>>
 
-Lose == underWay # <<>> /\ underWay' = Tail(underWay) /\ UNCHANGED <<holder, voter, reply>>
-
-Next == Send \/ Withdraw \/ RenewAnew \/ Answer(TRUE) \/ Answer(FALSE) \/ Lapse \/ TakeReply \/ TimeOut \/ Lose
+Next ==
+    \/ \E room \in BOOLEAN : Call(room)
+    \/ \E willing \in BOOLEAN, news \in BOOLEAN : Answer(willing, news)
+    \/ Change \/ Refuse \/ EndCall \/ Lose
 
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-(* Lease and LeaseClocks assume this of each grant that a holder counts. *)
-GrantsRestOnPromises == holder.counted <= voter.promised
+(* The step of a lease takes `repeated` as its input at the holder, and RepeatedAt at the voter, before it decides anything. *)
+GrantsRestOnPromises == holder.repeated <= Later(promised, RepeatedAt(voter))
 
 (* Once the voter has answered an exchange that was sent after the withdrawal, its promise is extended no more. *)
-WithdrawalsTakeEffect == (holder.renewal = "none" /\ ~holder.withdraws /\ reply.isSent) => ~voter.stands
+WithdrawalsTakeEffect == (holder.renewal = "none" /\ ~holder.withdraws /\ reply # NoReply) => ~voter.stands
 =============================================================================

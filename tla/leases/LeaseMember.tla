@@ -8,7 +8,7 @@ EXTENDS LeaseVoter
 Sides(s) == {s.electorate.new, s.electorate.old}
 
 -----------------------------------------------------------------------------
-(* The holder (Holding) *)
+(* The holder (Grants, Reconfiguring, Holding) *)
 
 (* A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them. *)
 HolderHasQuorum(s, supporters) ==
@@ -52,20 +52,25 @@ Renew(s, e) ==
                                                             !.grants = {g \in s.tenure.grants : g.from \in others}]], e)
 
 IsSilent(s, e, voter) ==
-    LET limit == IF voter \in e.removed THEN PromiseTime ELSE SilentTime
+    LET limit == IF voter \in e.removed \cup e.replaceable THEN PromiseTime ELSE SilentTime
     IN  IF voter \in Granters(s.tenure.grants) THEN \E g \in s.tenure.grants : g.from = voter /\ g.age >= limit ELSE s.tenure.age >= limit
 
 WrittenOff(s, e) == Gone(s) \cup {voter \in VotersOf(s) : IsSilent(s, e, voter)}
 
+Answering(s) == Granters({g \in s.tenure.grants : g.age < 3 * Second})
+
+(* No change waits for these voters, or keeps them. *)
+Down(s, e) == e.replaceable \ (e.active \cup Answering(s))
+
 Fit(s, e) ==
-    (Granters({g \in s.tenure.grants : g.age < 3 * Second /\ ~g.isOfStopping}) \cap e.candidates) \ (Gone(s) \cup s.stopping \cup {s.me})
+    (Answering(s) \cap e.candidates) \ (Gone(s) \cup s.stopping \cup {s.me} \cup Granters({g \in s.tenure.grants : g.isOfStopping}))
 
 (* R24.2: the holder's own seat, if each other voter could win it. *)
 SeatFor(s, e, rivals) ==
     IF rivals # {} /\ rivals \subseteq e.witnessed /\ (e.openSeat = s.electorate.new.seat \/ rivals \subseteq Fit(s, e)) THEN e.openSeat ELSE 0
 
-WantedSide(s, e) ==
-    LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (WrittenOff(s, e) \cup Jobless(s, e)))) \ {s.me}
+WantedSide(s, e, dropped) ==
+    LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (WrittenOff(s, e) \cup Jobless(s, e) \cup dropped))) \ {s.me}
     IN  [Side({s.me} \cup staying, s.me) EXCEPT !.seat = SeatFor(s, e, staying)]
 
 (* R22.3: the next step of a change, once a quorum has the last one. *)
@@ -75,11 +80,11 @@ NextElectorate(s, e) ==
         next == Version(present.version.number, present.version.count + 1)
     IN  IF s.tenure.isYielding \/ ~HolderHasQuorum(s, knowing) THEN present
         ELSE IF present.old # NoSide
-        THEN IF present.old.voters \subseteq (knowing \cup WrittenOff(s, e))
+        THEN IF present.old.voters \subseteq (knowing \cup WrittenOff(s, e) \cup Down(s, e))
              THEN [version |-> next, new |-> present.new, old |-> NoSide]
              ELSE present
-        ELSE IF WantedSide(s, e) = present.new THEN present
-        ELSE [version |-> next, new |-> WantedSide(s, e), old |-> present.new]
+        ELSE IF WantedSide(s, e, {}) = present.new THEN present
+        ELSE [version |-> next, new |-> WantedSide(s, e, Down(s, e)), old |-> present.new]
 
 RECURSIVE Change(_, _)
 Change(s, e) ==
@@ -107,7 +112,9 @@ ReleaseEnded(s, e) ==
 
 (* R22.13: a move is a release between runs. *)
 MayMoveTo(s, e, successor) ==
-    s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0 /\ successor \in Fit(s, e) \cap s.electorate.new.voters
+    /\ s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0
+    /\ successor \in Fit(s, e) \cap s.electorate.new.voters
+    /\ HolderHasQuorum([s EXCEPT !.wonSeats = {}], Answering(s))
 
 (* R22.6 *)
 IsReported(s) == s.role = "holding" /\ HolderHasQuorum(s, Granters({g \in s.tenure.grants : g.progress = s.progress}))
@@ -163,7 +170,8 @@ BeginClaim(s, e, others, firstSide, sideBefore) ==
 (* New electorates (Founder, R22.5).  `willing` are the members that have granted the poll. *)
 NoteMembers(s, e) ==
     IF NeedsFirstElectorate(s)
-    THEN [s EXCEPT !.seen = (@ \cup e.candidates) \ (Gone(s) \cup Bystanders(s, e)), !.strangers = ((@ \cup e.strangers) \cap e.nameless) \ Gone(s)]
+    THEN [s EXCEPT !.seen = (@ \cup e.candidates) \ (Gone(s) \cup e.left \cup Bystanders(s, e)),
+                   !.strangers = ((@ \cup e.strangers) \cap e.nameless) \ (Gone(s) \cup e.left)]
     ELSE [s EXCEPT !.seen = {}, !.strangers = {}]
 
 FirstVoters(s) == {s.me} \cup (s.seen \ s.stopping)
@@ -186,12 +194,15 @@ Found(s, e, grounds, willing) ==
 
 NoChoice == [grounds |-> "none", willing |-> {}]
 
-(* The long waits of the grounds "alone" are not modelled. *)
+(* R25.1: a strict member continues without a quorum only if an operator has removed the others. *)
+MayGoAlone(s, e, willing) == ~e.isStrict \/ (e.removed # {} /\ VotersOf(s) \subseteq (Gone(s) \cup willing \cup e.removed))
+
+(* The long waits of the grounds "alone" are not modelled, nor that of a member whose electorate may be outdated. *)
 MayClaim(s, e, choice) ==
     /\ s.role = "waiting" /\ IsCandidate(s, e) /\ IsFreeFor(s, s.me) /\ s.me \in choice.willing
     /\ CASE choice.grounds = "quorum"   -> ClaimHasQuorum(s, choice.willing, 0)
          [] choice.grounds = "noVoters" -> MayBegin(s, e, choice.willing) \/ MayInherit(s, e, choice.willing)
-         [] OTHER                       -> choice.grounds = "alone"
+         [] OTHER                       -> choice.grounds = "alone" /\ MayGoAlone(s, e, choice.willing)
 
 Claim(s, e, choice) ==
     IF s.role = "claiming" THEN JudgeClaim(s, e)
@@ -202,7 +213,10 @@ Claim(s, e, choice) ==
 
 -----------------------------------------------------------------------------
 (* The step (LeaseProtocol) *)
-BeforeClaims(s, e) == NoteMembers(ReleaseEnded(Hold(Follow(s, e), e), e), e)
+(* R25.2: a strict member tells the others that it has left. *)
+SayFarewell(earlier, s, e) == IF e.isStrict /\ s.me \in Named(s.left) \ Named(earlier.left) THEN Release(s, e, s.released) ELSE s
+
+BeforeClaims(s, e) == NoteMembers(SayFarewell(s, ReleaseEnded(Hold(Follow(s, e), e), e), e), e)
 
 (* Does all that the state, the time and the facts call for. *)
 Proceed(s, e, choice) == IF e.hasJoined THEN Claim(BeforeClaims(s, e), e, choice) ELSE s

@@ -10,7 +10,7 @@ CONSTANTS
     LeaseTime,
     PromiseTime,
     SettleTime,
-    SilentTime, \* after which a holder removes a silent voter
+    SilentTime, \* after which a holder removes a silent voter of an earlier release
     MaxAge      \* ages stop there, which is above all other times
 
 Greater(one, other) == IF one > other THEN one ELSE other
@@ -96,10 +96,11 @@ Revive(s, e) ==
         THEN [Lose(s) EXCEPT !.ended = living, !.promise = cut, !.cutShort = NoPromise]
         ELSE [s EXCEPT !.ended = living, !.cutShort = cut]
 
+(* R25.1: a strict member believes no end. *)
 NoteGone(s, e, leavers, enders) ==
     [s EXCEPT
         !.left = Marked(s.left, leavers \cap OfInterest(s)),
-        !.ended = Marked(s.ended, (enders \cap OfInterest(s)) \ (e.heard \cup {s.me}))]
+        !.ended = IF e.isStrict THEN s.ended ELSE Marked(s.ended, (enders \cap OfInterest(s)) \ (e.heard \cup {s.me}))]
 
 ForgetOthers(s, e) ==
     [s EXCEPT
@@ -107,7 +108,11 @@ ForgetOthers(s, e) ==
         !.ended = {mark \in s.ended : mark.who \in OfInterest(s)},
         !.stopping = s.stopping \cap e.candidates]
 
-Follow(s, e) == ForgetOthers(NoteGone(Revive(s, e), e, e.left, e.ended), e)
+(* R25.2: a strict member takes a departure from membership only as the holder, and its own only after its run. *)
+BelievedLeavers(s, e) ==
+    {other \in e.left : ~e.isStrict \/ IF other = s.me THEN s.runs = 0 ELSE (s.role = "holding" /\ s.tenure.left > 0)}
+
+Follow(s, e) == LET revived == Revive(s, e) IN ForgetOthers(NoteGone(revived, e, BelievedLeavers(revived, e), e.ended), e)
 
 -----------------------------------------------------------------------------
 (* Requests and replies (Voting) *)
@@ -161,8 +166,12 @@ Judge(s, sender, asked) ==
                    [] OTHER -> s
     IN  [state |-> bound, reply |-> [isGranted |-> isGranted, highest |-> s.highest, isRunning |-> s.runs > 0, news |-> NewsOf(s)]]
 
+(* R22.4: two holders with the same number both give up. *)
+YieldToEqual(s, sender, asked) ==
+    IF sender # s.me /\ (asked.released = s.tenure.number \/ (asked.kind = "renew" /\ asked.number = s.tenure.number)) THEN Lose(s) ELSE s
+
 (* Answers a request of another member, or of this one. *)
-Decide(s, e, sender, asked) == Judge(Hear(s, e, sender, asked), sender, asked)
+Decide(s, e, sender, asked) == Judge(Hear(YieldToEqual(s, sender, asked), e, sender, asked), sender, asked)
 
 (* R22.11: the member has granted a renewal again, `ago` ticks before this step. *)
 RepeatPromise(s, again) ==

@@ -172,6 +172,19 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
         else
             Some(Verdict.VotersSilent silent)
 
+/// R22.2: a poll discounts the voters that were gone by this time.
+///
+/// A member that has long heard no holder may have been replaced as a voter. If the voters that it knows have gone since, it would be
+/// a quorum of an outdated electorate. So it first gives their successors time to find it, and needs an answer from each that it has found.
+let private discountsUntil (step: LeaseContext<'Id>) (poll: Round<'Id>) : int64 =
+    let hasAnswered (other: 'Id) : bool = isGone step other || (replyOf poll other).IsSome
+
+    match step.Vote.Heard with
+    | None -> step.Now
+    | Some(struct (_, heardAt)) when Array.forall hasAnswered step.FirstCandidates ->
+        min step.Now (max (heardAt + LeaseState.PauseTime) (step.Now - step.Times.SettleTime))
+    | Some(struct (_, heardAt)) -> min step.Now (heardAt + LeaseState.PauseTime)
+
 let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let running = poll.Asked |> Array.tryFind (replyOf poll >> Option.exists _.IsRunning)
     noteDoubts step poll
@@ -179,7 +192,7 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 
     if running.IsSome || not step.IsCandidate || not (isFreeFor step step.Self) then
         step.State <- { step.State with Refusal = Option.map Verdict.StillRunning running }
-    elif hasQuorum step poll step.Now then
+    elif hasQuorum step poll (discountsUntil step poll) then
         beginClaim step None (Voting.addressees step)
     else
         match Founder.after step poll with

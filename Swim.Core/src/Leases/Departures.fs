@@ -71,10 +71,11 @@ let noteLeft (step: LeaseContext<'Id>) (other: 'Id) : unit =
     if not (isIn step.Roster.Left other) then
         step.Roster <- { step.Roster with Left = struct (other, step.Now) :: step.Roster.Left }
 
-/// Another member's report does not count against a process that this one hears.
+/// Another member's report does not count against a process that this one hears. A strict member believes no end at all (R25.1).
 let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
     if
         other <> step.Self
+        && not step.Surroundings.IsStrict
         && not (isIn step.Roster.Ended other)
         && not (step.Is(Facts.Heard, other))
     then
@@ -108,6 +109,18 @@ let private forgetOthers (step: LeaseContext<'Id>) (relevant: 'Id list) : unit =
                 Stopping = List.filter isCandidate roster.Stopping
             }
 
+/// R25.2: whether membership's word is enough for this member to count another as having left.
+///
+/// A voter that has left no longer counts, so a member with an outdated electorate could become a quorum of it. A strict member therefore
+/// learns of a departure only from a message of the lease, which also brings the latest electorate that the other has known. A holder
+/// has the latest one anyway. A strict member says that it has left only after its own run has ended.
+let private believesMembership (step: LeaseContext<'Id>) (other: 'Id) : bool =
+    match step.Role with
+    | _ when not step.Surroundings.IsStrict -> true
+    | _ when other = step.Self -> step.State.Runs = 0
+    | Role.Holding tenure -> step.HolderNow < tenure.Until
+    | _ -> false
+
 /// Brings the lists of those that are gone in line with the facts.
 let follow (step: LeaseContext<'Id>) : unit =
     if step.Vote.CutShort |> Option.exists (fun promise -> step.Now >= promise.Until) then
@@ -122,7 +135,7 @@ let follow (step: LeaseContext<'Id>) : unit =
     for other in relevant do
         let facts = step.Surroundings.FactsOf.Invoke other
 
-        if facts.HasFlag Facts.Left then
+        if facts.HasFlag Facts.Left && believesMembership step other then
             noteLeft step other
 
         if facts.HasFlag Facts.Ended then

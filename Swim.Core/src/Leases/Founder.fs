@@ -44,8 +44,9 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
 
     if isNeeded then
         let strangers = Array.truncate Electorate.MaxVoters step.Surroundings.Strangers
-        let isMember (other: 'Id) : bool = not (isGone step other || isBystander step other)
-        let isStranger (other: 'Id) : bool = not (isGone step other) && step.Is(Facts.LacksMetadata, other)
+        let isThere (other: 'Id) : bool = not (isGone step other || step.Is(Facts.Left, other))
+        let isMember (other: 'Id) : bool = isThere other && not (isBystander step other)
+        let isStranger (other: 'Id) : bool = isThere other && step.Is(Facts.LacksMetadata, other)
 
         step.Roster <-
             { roster with
@@ -223,6 +224,7 @@ let after (step: LeaseContext<'Id>) (poll: Round<'Id>) : Founding<'Id> option =
     | _ ->
         match onlyRemoved step poll with
         | Some removed -> anew willing (Grounds.WithoutRemoved removed)
+        | None when step.Surroundings.IsStrict -> None
         | None when Option.exists (mayGoAlone step poll) step.Times.MaxPartitionTime ->
             anew willing Grounds.Alone
         | None -> None

@@ -16,6 +16,8 @@ type internal Facts =
     | HasWitness = 128
     /// R24.3: its row at the witness has changed lately.
     | RenewsRow = 256
+    /// R22.3: it allows for having been replaced as a voter, which members of earlier releases do not.
+    | Replaceable = 512
 
 /// The options of a lease, in ticks.
 [<ReferenceEquality>]
@@ -36,6 +38,8 @@ type internal LeaseTimes =
 type internal Surroundings<'Id> =
     {
         Self: 'Id
+        /// R25: whether the member has `StrictGuarantees`.
+        IsStrict: bool
         /// Whether the member has joined, or acts alone.
         HasJoined: bool
         /// Whether other members may be running that do not hear this one, such as its seeds.
@@ -116,6 +120,8 @@ type internal LeaseEvent<'Id> =
     | MoveTo of successor: 'Id
     /// Asks whether that voter could take the lease now.
     | MayMoveTo of successor: 'Id
+    /// R22.6: asks whether the holder may repeat a run that it last knew to be under way at that member.
+    | MayRepeatRunOf of other: 'Id
     | Reported of progress: ILeaseProgress
 
 [<RequireQualifiedAccess; NoEquality; NoComparison>]
@@ -127,7 +133,7 @@ type internal LeaseEffect<'Id> =
     | StopRenewing of voter: 'Id
     /// The reply to the request of this step. Without it, the request fails.
     | Answer of reply: Reply<'Id>
-    /// The `RunBegins`, `HandOver`, `MoveTo` or `MayMoveTo` of this step has succeeded.
+    /// The `RunBegins`, `HandOver` or `MoveTo` of this step has succeeded, or the answer to its question is yes.
     | Accepted
     /// A poll is due, and waits for `MayPoll`.
     | WantsToPoll

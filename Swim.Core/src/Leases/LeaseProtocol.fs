@@ -9,6 +9,7 @@ let private proceed (step: LeaseContext<'Id>) : unit =
     step.DueAt <- Int64.MaxValue
 
     if step.Surroundings.HasJoined then
+        let hadLeft = isIn step.Roster.Left step.Self
         Departures.follow step
 
         match step.Role with
@@ -18,6 +19,10 @@ let private proceed (step: LeaseContext<'Id>) : unit =
         match step.Role with
         | Role.Ending ended when step.State.Runs = 0 -> Holding.releaseEnded step ended
         | _ -> ()
+
+        // R25.2: strict members learn only from such a message that this one has left.
+        if step.Surroundings.IsStrict && not hadLeft && isIn step.Roster.Left step.Self then
+            Holding.release step step.Vote.Released None
 
         Claiming.proceed step
 
@@ -53,7 +58,7 @@ let private summaryOf (step: LeaseContext<'Id>) : LeaseSummary<'Id> =
         Verdict = verdictOf step
         IsReported =
             match step.Role with
-            | Role.Holding tenure -> Holding.isReported state tenure
+            | Role.Holding tenure -> Grants.isReported state tenure
             | _ -> false
         IsReleased = isReleased
         IsOldest = Option.contains step.Self oldest
@@ -77,7 +82,7 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
         | Ticket.OfRelease false -> ()
     | LeaseEvent.RenewalAnswered(voter, renewal, sentAt, reply) ->
         Voting.takeReply step voter reply
-        Holding.takeGrant step voter renewal sentAt reply
+        Grants.takeGrant step voter renewal sentAt reply
     | LeaseEvent.JobAdded -> step.State <- { state with Jobs = state.Jobs + 1 }
     | LeaseEvent.JobRemoved -> step.State <- { state with Jobs = state.Jobs - 1 }
     | LeaseEvent.RunBegins number ->
@@ -90,6 +95,9 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
     | LeaseEvent.MoveTo successor -> Holding.moveTo step successor
     | LeaseEvent.MayMoveTo successor ->
         if Holding.mayMoveTo step successor then
+            step.Emit LeaseEffect.Accepted
+    | LeaseEvent.MayRepeatRunOf other ->
+        if Reconfiguring.mayRepeatRunOf step other then
             step.Emit LeaseEffect.Accepted
     | LeaseEvent.Reported progress -> Voting.takeProgress step progress
 
@@ -106,7 +114,7 @@ let private catchUp (before: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseSt
         | ValueSome own -> Voting.repeatPromise state own.Holder own.Renewal own.At
         | ValueNone -> state
 
-    Holding.repeatGrants promised input.Times input.Repetitions
+    Grants.repeatGrants promised input.Times input.Repetitions
 
 /// Brings the lease up to the present, handles an event, and does what follows from it.
 let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'Id>) : LeaseOutcome<'Id> =
@@ -128,11 +136,6 @@ let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'I
         Summary = summaryOf context
         DueAt = context.DueAt
     }
-
-/// R22.6: whether a run at that member can no longer succeed, or is not waited for any more.
-let isWrittenOff (state: LeaseState<'Id>) (other: 'Id) : bool =
-    isIn state.Roster.Ended other
-    || not (Array.contains other (Electorate.members state.Electorate))
 
 /// R22.13: whether a member is a voter that is neither gone nor stopping.
 let isStaying (state: LeaseState<'Id>) (other: 'Id) : bool =

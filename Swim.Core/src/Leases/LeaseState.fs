@@ -109,6 +109,8 @@ type internal Tenure<'Id> =
     {
         Number: int64
         Since: int64
+        /// Whether it has begun with a new electorate (R22.5).
+        IsFounded: bool
         /// When the lease runs out, by the time that includes sleep.
         Until: int64
         /// Whether its run is to end, so that it can be released.

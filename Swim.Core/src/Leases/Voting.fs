@@ -148,9 +148,21 @@ let private promiseTo (step: LeaseContext<'Id>) (sender: 'Id) (granted: Request<
             HighestGranted = max vote.HighestGranted granted.Number
         }
 
+/// R22.4: both sides of a long partition may have chosen the same number, so that neither electorate is newer. The holder that gets the
+/// other's renewal gives up, and its release makes the other give up too.
+let private yieldToEqual (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : unit =
+    match step.Role with
+    | Role.Holding tenure when sender <> step.Self ->
+        let isRival = asked.Kind = RequestKind.Renew && asked.Number = tenure.Number
+
+        if isRival || asked.Released = tenure.Number then
+            step.Lose Loss.TakenOver
+    | _ -> ()
+
 /// Answers a request of another member, or of this one.
 let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply<'Id> =
     let isOutdated = Electorate.isNewer step.State.Electorate asked.News.Electorate
+    yieldToEqual step sender asked
     takeNews step sender asked.News
     takeReleased step asked.Released
 

@@ -4,14 +4,14 @@ namespace Swim.Host;
 
 /// <summary>
 /// What the production checks of one member have found. The findings from before its start are logged together, and later ones as they
-/// come. Each that is not acknowledged is also a hint. Any thread may use it.
+/// come. Each that is not acknowledged is also a hint, unless it is only advice. Any thread may use it.
 /// </summary>
 /// <param name="logger">The member's log.</param>
 /// <param name="setHint">Gives the hint of a check by its id, or withdraws it if the text is null.</param>
 internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint)
 {
     private readonly Lock _lock = new();
-    private readonly OrderedDictionary<string, (string Text, Action? Log)> _findings = [];
+    private readonly OrderedDictionary<string, (string Text, Action? Log, bool IsAdvice)> _findings = [];
 
     // It is null until the member starts.
     private IReadOnlyCollection<string>? _acknowledged;
@@ -35,7 +35,7 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
         }
 
         var isNews = _findings.GetValueOrDefault(check.Id).Text != text;
-        _findings[check.Id] = (text, log);
+        _findings[check.Id] = (text, log, check.IsAdvice);
 
         if (isNews && _acknowledged is not null)
         {
@@ -76,7 +76,7 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
     {
         using var scope = _lock.EnterScope();
 
-        foreach (var (id, finding) in _findings.Where(pair => !IsAcknowledged(pair.Key)))
+        foreach (var (id, finding) in _findings.Where(pair => !pair.Value.IsAdvice && !IsAcknowledged(pair.Key)))
         {
             setHint(id, $"{id}: {finding.Text}");
         }
@@ -89,18 +89,21 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
     {
         foreach (var id in ids.Where(id => !IsAcknowledged(id)))
         {
-            var (text, log) = _findings[id];
+            var (text, log, isAdvice) = _findings[id];
+            var entry = $"{id}: {text} If this is deliberate, add {id} to the setting AcknowledgedChecks.";
 
             if (log is not null)
             {
                 log();
-                continue;
             }
-
-            Log.DoubtfulSetting(
-                logger,
-                $"{id}: {text} If this is deliberate, add {id} to the setting AcknowledgedChecks."
-            );
+            else if (isAdvice)
+            {
+                Log.Advice(logger, entry);
+            }
+            else
+            {
+                Log.DoubtfulSetting(logger, entry);
+            }
         }
     }
 }

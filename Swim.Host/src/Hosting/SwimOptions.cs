@@ -181,6 +181,9 @@ public sealed class SwimOptions
     /// <inheritdoc cref="SwimNodeOptions.LeasesWaitForSeeds"/>
     public bool LeasesWaitForSeeds { get; set; }
 
+    /// <inheritdoc cref="SwimNodeOptions.StrictGuarantees"/>
+    public bool StrictGuarantees { get; set; }
+
     /// <inheritdoc cref="SwimNodeOptions.SeedWarningDelay"/>
     public TimeSpan SeedWarningDelay { get; set; } = SwimNodeOptions.DefaultSeedWarningDelay;
 

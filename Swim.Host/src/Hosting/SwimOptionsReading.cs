@@ -47,6 +47,7 @@ internal static class SwimOptionsReading
             JoinRetryMax = options.JoinRetryMax,
             AloneAfter = options.AloneAfter,
             LeasesWaitForSeeds = options.LeasesWaitForSeeds,
+            StrictGuarantees = options.StrictGuarantees,
             SeedWarningDelay = options.SeedWarningDelay,
             SeedRefreshPeriod = options.SeedRefreshPeriod,
             LeaveTimeout = options.LeaveTimeout,

@@ -66,6 +66,9 @@ internal abstract record Finding
         string[] FailedProviders
     ) : Finding;
 
+    /// <summary>R25.4: this member is in a cluster of more than half as many members as it has seeds.</summary>
+    public sealed record SeedQuorum : Finding;
+
     /// <summary>No process listens at any seed, so this member is the first instance.</summary>
     public sealed record NoSeedRuns : Finding;
 

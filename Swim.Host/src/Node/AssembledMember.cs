@@ -48,7 +48,7 @@ internal sealed class AssembledMember
         var silent = new SilentSeeds(Member);
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
-        (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local));
+        (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local, Joiner is not null));
         FirstSync = new FirstSync(Member, Joiner is not null);
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
@@ -68,6 +68,7 @@ internal sealed class AssembledMember
             Joiner,
             silent,
             Joiner is null ? null : new VacantSeeds(Member),
+            options.HasKeys ? null : new MergeWarning(Member, address => Joiner?.IsSeed(address) == true),
             new ReverseJoin(Member),
             JoinRequests = new(Member),
             Removed = new(Member),

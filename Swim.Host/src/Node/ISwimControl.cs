@@ -55,7 +55,8 @@ public interface ISwimControl
     /// until then a job may run on both sides.
     /// </remarks>
     /// <param name="member">
-    /// The name of the member, its address such as <c>10.0.0.3:7946</c>, or its identity.
+    /// The name of the member, its address such as <c>10.0.0.3:7946</c>, or its identity. With
+    /// <see cref="SwimNodeOptions.StrictGuarantees"/>, the identity may also be that of a process that is no longer a member.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
     /// <returns>The identity of the member. It is no error if that has left, or was removed before.</returns>

@@ -19,6 +19,14 @@ internal static class MemberChecks
             CheckKeys(options, local, board);
         }
 
+        if (options is { StrictGuarantees: true, Streams: false })
+        {
+            board.Set(
+                ProductionCheck.MixedGuarantees,
+                "This member has StrictGuarantees, but Streams is off, so its jobs have no lease and run on each side of a partition. Turn Streams on."
+            );
+        }
+
         if (!board.IsDevelopment)
         {
             CheckDeployment(options, local, isReachable, board);
@@ -73,6 +81,14 @@ internal static class MemberChecks
             board.Set(
                 ProductionCheck.NoSettings,
                 $"Neither Bind nor Seeds is set, so this member listens only at {local}, and each instance is a cluster of its own that shares nothing. In the section Swim, set Bind to :{local.Port}, Seeds to the addresses of the instances, and KeysFile."
+            );
+        }
+
+        if (isReachable && hasSeeds && !options.HasKeys && options.ClusterName == SwimNodeOptions.DefaultClusterName)
+        {
+            board.Set(
+                ProductionCheck.DefaultName,
+                "This cluster has the default name and no key, so it merges with any other such cluster whose instance gets the address of an earlier member. Set ClusterName to a name for this environment alone."
             );
         }
 

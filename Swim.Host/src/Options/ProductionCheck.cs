@@ -2,7 +2,8 @@ namespace Swim.Host;
 
 /// <summary>A check of a member's set-up. The table in <c>docs/production.md</c> lists them all.</summary>
 /// <param name="Id">The name by which settings and pipelines refer to it. It never changes.</param>
-internal sealed record ProductionCheck(string Id)
+/// <param name="IsAdvice">Whether its finding is only logged. A hint would fail deployments that passed before the check was added.</param>
+internal sealed record ProductionCheck(string Id, bool IsAdvice)
 {
     // It comes first, because the initializers below fill it in their order.
     private static readonly List<string> Defined = [];
@@ -21,10 +22,13 @@ internal sealed record ProductionCheck(string Id)
     public static ProductionCheck LoginKeysOpen { get; } = Define("login-keys-open");
     public static ProductionCheck LoginKeysPlain { get; } = Define("login-keys-plain");
     public static ProductionCheck UnmappedHub { get; } = Define("unmapped-hub");
+    public static ProductionCheck MixedGuarantees { get; } = Define("mixed-guarantees");
+    public static ProductionCheck DefaultName { get; } = Define("default-name", isAdvice: true);
+    public static ProductionCheck HiddenCrashes { get; } = Define("hidden-crashes", isAdvice: true);
 
-    private static ProductionCheck Define(string id)
+    private static ProductionCheck Define(string id, bool isAdvice = false)
     {
         Defined.Add(id);
-        return new(id);
+        return new(id, isAdvice);
     }
 }

@@ -50,7 +50,9 @@ public sealed partial record SwimNodeOptions
     /// The name of the cluster, of 1 to 80 characters. The default is <c>swim</c>. Packets with another
     /// cluster name are rejected, which keeps clusters on one network apart.
     /// </summary>
-    public string ClusterName { get; init; } = "swim";
+    public string ClusterName { get; init; } = DefaultClusterName;
+
+    internal static string DefaultClusterName => "swim";
 
     /// <summary>
     /// Additional cluster names whose packets the member accepts, at most 7. They let you rename a running
@@ -170,6 +172,16 @@ public sealed partial record SwimNodeOptions
     /// <see cref="AloneAfter"/> is set to another time above zero. The default is false.
     /// </summary>
     public bool LeasesWaitForSeeds { get; init; }
+
+    /// <summary>
+    /// Whether jobs, leaders, workers and caches keep their guarantees in every network fault, because this
+    /// member never infers that a silent process has ended. The default is false.
+    /// </summary>
+    /// <remarks>
+    /// Give it to all instances. A job then moves about 21 seconds after a crash instead of 4, and stops while it has no quorum, whatever
+    /// its <c>MaxPartitionTime</c> says. After a crash, caches keep entries only briefly until a witness or an operator confirms the end.
+    /// </remarks>
+    public bool StrictGuarantees { get; init; }
 
     /// <summary>
     /// How long the first instance waits before it warns that no seed answers, if no process listens at its

@@ -275,6 +275,17 @@ internal static partial class Log
     [LoggerMessage(84, LogLevel.Warning, "{Text}")]
     public static partial void DoubtfulSetting(ILogger logger, string text);
 
+    [LoggerMessage(62, LogLevel.Warning, "{Text}")]
+    public static partial void Advice(ILogger logger, string text);
+
+    [LoggerMessage(
+        63,
+        LogLevel.Warning,
+        "A process at {Address}, the address of an earlier member, has connected this cluster with members that were already running, such as {Other}. "
+            + "No seed led to them. If they are another environment, give each environment its own ClusterName and key, and restart it"
+    )]
+    public static partial void MergedThroughOldAddress(ILogger logger, IPEndPoint address, IPEndPoint other);
+
     [LoggerMessage(
         85,
         LogLevel.Information,

@@ -26,8 +26,10 @@ internal sealed record MemberOffer(
 
     private const string Version = "v1";
 
-    // It is no capability, because the released readers refuse an offer with more of those than the application alone may have.
+    // These are no capabilities, because the released readers refuse an offer with more of those than the application alone may have.
     private const string DatagramsWord = "udp";
+    private const string ReplaceableWord = "joint";
+    private const string StrictWord = "strict";
 
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
@@ -38,6 +40,12 @@ internal sealed record MemberOffer(
     /// <summary>R20.14: whether it accepts connections of datagrams.</summary>
     public bool TakesDatagrams { get; init; }
 
+    /// <summary>R22.3: whether the holder of a lease may replace it as a voter without the long wait.</summary>
+    public bool IsReplaceableVoter { get; init; }
+
+    /// <summary>R25.5: whether it has <see cref="SwimNodeOptions.StrictGuarantees"/>.</summary>
+    public bool IsStrict { get; init; }
+
     public bool SpeaksChannels => Capabilities.Contains(Channels);
 
     /// <summary>The same offer without its aliases, for when the tags need their room; null if it has none. It is not part of the tag.</summary>
@@ -46,11 +54,13 @@ internal sealed record MemberOffer(
     /// <summary>The length of the longest form of a name in the tag, with its word and its serial number.</summary>
     public static int LengthOf(string name) => Uri.EscapeDataString(name).Length + 16;
 
-    /// <summary>Adds as many of these names to the subscriptions as fit.</summary>
+    public MemberOffer AsStrict() => this with { IsStrict = true, WithoutAliases = WithoutAliases?.AsStrict() };
+
+    /// <summary>Adds as many of these names to the subscriptions as fit, also if the offer is then made strict.</summary>
     public MemberOffer WithAliases(IEnumerable<string> aliases)
     {
         var subscriptions = new Dictionary<string, uint>(Subscriptions, StringComparer.Ordinal);
-        var room = MaxLength - ToTag().Length;
+        var room = MaxLength - AsStrict().ToTag().Length;
 
         foreach (var alias in aliases.Take(MessagingOptions.MaxNames - Subscriptions.Count))
         {
@@ -79,6 +89,8 @@ internal sealed record MemberOffer(
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
             .. TakesDatagrams ? [DatagramsWord] : Array.Empty<string>(),
+            .. IsReplaceableVoter ? [ReplaceableWord] : Array.Empty<string>(),
+            .. IsStrict ? [StrictWord] : Array.Empty<string>(),
         ];
         return string.Join(' ', words.Order(StringComparer.Ordinal).Prepend(Version));
     }
@@ -124,6 +136,8 @@ internal sealed record MemberOffer(
             : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications)
             {
                 TakesDatagrams = words.Contains(DatagramsWord),
+                IsReplaceableVoter = words.Contains(ReplaceableWord),
+                IsStrict = words.Contains(StrictWord),
             };
     }
 

@@ -86,6 +86,19 @@ internal static class MemberRemovals
     public static bool Cover(SwimSnapshot<NodeIdentity> snapshot, MemberRecord<NodeIdentity> record) =>
         Read(snapshot, KeyOf(record.Identity)).Exists(removal => removal.Covers(record));
 
+    /// <summary>
+    /// Whether leases and caches need not wait for a process, because it was removed. One that is no longer a member cannot refute that. It
+    /// is also covered by the removal of a later process at its address, because a key keeps only one removal for each address.
+    /// </summary>
+    public static bool CoverProcess(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity process) =>
+        snapshot.StandingOf(process) switch
+        {
+            Standing.Active or Standing.Silent => false,
+            Standing.Removed => true,
+            _ => Read(snapshot, KeyOf(process))
+                .Exists(one => one.Identity.HasSameAddress(process) && one.Identity.Generation >= process.Generation),
+        };
+
     /// <summary>Whether the last process that is known at an address was removed. A member that has restarted has no record of it.</summary>
     public static bool IsRemovedAt(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity address) =>
         snapshot.TryGetMember(address, out var record)

@@ -12,7 +12,8 @@ internal sealed record WitnessSeats(long? Open, long[] Won);
 /// <param name="IsRenewed">Whether the row has changed within <see cref="WatchedRows.Lifetime"/>.</param>
 /// <param name="ChangedAt">The process may have made removals until this time.</param>
 /// <param name="QuietUntil">It has made none from then until this time; null if that is not known yet.</param>
-internal sealed record WatchedRow(bool IsRenewed, long ChangedAt, long? QuietUntil);
+/// <param name="StillFor">How long the reads have shown it unchanged.</param>
+internal sealed record WatchedRow(bool IsRenewed, long ChangedAt, long? QuietUntil, TimeSpan StillFor);
 
 /// <summary>
 /// The witness of a member, as leases and caches see it. Any thread may use it, and no call waits. A member without a witness has one too,
@@ -24,25 +25,24 @@ internal sealed class MemberWitness
 
     private volatile ExtensionDriver<WitnessKeeper>? _keeper;
     private volatile WitnessSeats _seats = new(null, []);
-    private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow> _rows = FrozenDictionary<
-        NodeIdentity,
-        WatchedRow
-    >.Empty;
+    private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow>? _lastRead;
     private long _removals;
 
-    /// <summary>Is raised in a turn of the witness, so a handler must only post.</summary>
-    public event Action? SeatsChanged;
+    /// <summary>Is raised when the seats or the rows change. That happens in a turn of the witness, so a handler must only post.</summary>
+    public event Action? Changed;
 
     public bool IsPresent => _keeper is not null;
 
     public WitnessSeats Seats => _seats;
 
-    /// <summary>The rows of the other processes. It is empty unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
-    public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows
-    {
-        get => _rows;
-        set => _rows = value;
-    }
+    /// <summary>Whether the member has a witness, and can use it.</summary>
+    public bool Works => _seats.Open is not null;
+
+    /// <summary>The rows of the other processes; null unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
+    public IReadOnlyDictionary<NodeIdentity, WatchedRow>? LastRead => _lastRead;
+
+    /// <summary>The rows of the last read, or none.</summary>
+    public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows => _lastRead ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
 
     public long Removals => Volatile.Read(ref _removals);
 
@@ -79,12 +79,13 @@ internal sealed class MemberWitness
     /// <summary>Has the witness asked for a seat. The caller repeats this while it needs the seat.</summary>
     public void AskForSeat(NodeIdentity owner, long seat) => Post(keeper => keeper.AskForSeat(owner, seat));
 
-    public void Publish(WitnessSeats seats)
+    public void Publish(WitnessSeats seats, IReadOnlyDictionary<NodeIdentity, WatchedRow>? lastRead)
     {
-        if (seats != _seats)
+        if (seats != _seats || lastRead != _lastRead)
         {
-            _seats = seats;
-            SeatsChanged?.Invoke();
+            _seats = seats == _seats ? _seats : seats;
+            _lastRead = lastRead;
+            Changed?.Invoke();
         }
     }
 

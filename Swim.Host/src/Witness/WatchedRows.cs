@@ -14,13 +14,14 @@ internal sealed class WatchedRows(TimeProvider clock)
 
     private Dictionary<NodeIdentity, History> _histories = [];
 
-    public Dictionary<NodeIdentity, WatchedRow> Conclusions { get; private set; } = [];
+    /// <summary>Null while nothing is known.</summary>
+    public Dictionary<NodeIdentity, WatchedRow>? Conclusions { get; private set; }
 
     /// <summary>The reads have stopped or failed, so nothing is known of the time since the last one.</summary>
     public void Forget()
     {
         _histories = [];
-        Conclusions = [];
+        Conclusions = null;
     }
 
     /// <param name="rows">The rows of the other processes.</param>
@@ -32,7 +33,7 @@ internal sealed class WatchedRows(TimeProvider clock)
             .ToDictionary(row => row.Member, row => Follow(row, beganAt, endedAt));
         Conclusions = _histories.ToDictionary(
             one => one.Key,
-            one => new WatchedRow(one.Value.IsRenewed, one.Value.ChangedAt, one.Value.QuietUntil)
+            one => new WatchedRow(one.Value.IsRenewed, one.Value.ChangedAt, one.Value.QuietUntil, clock.GetElapsedTime(one.Value.StillSince, beganAt))
         );
     }
 

@@ -45,10 +45,16 @@ internal sealed class WitnessKeeper(
     // The identity that may have a row, and the seat of that row if it is known.
     private NodeIdentity? _registered;
     private long? _seat;
+
+    // The seat that leases may use. It stays while the row's is unknown, because each change makes all leases change their voters.
+    private long? _offered;
     private long _renewals;
     private Moment? _renewedAt;
     private double? _statementSeconds;
     private long? _failsAt;
+
+    // When the witness counts as failed because reads keep showing an old state; null if the last read was current.
+    private long? _staleAt;
     private long _renewAt;
     private long _readAt;
     private long _watchUntil;
@@ -59,6 +65,15 @@ internal sealed class WitnessKeeper(
     private bool _isStopped;
 
     private string Cluster => Member.Options!.ClusterName;
+
+    private bool HasFailed => Now.Ticks >= _failsAt || Now.Ticks >= _staleAt;
+
+    private bool IsWatching => Now.Ticks < _watchUntil || _staleAt is not null;
+
+    private string Symptom =>
+        Now.Ticks >= _staleAt
+            ? "Reads do not show what this member has written, as happens with a replica. Connect to the primary server"
+            : "The database does not answer in time";
 
     private NodeIdentity Self => View.Snapshot!.Identity;
 
@@ -100,7 +115,7 @@ internal sealed class WitnessKeeper(
         _requests.DropOld(Now.Ticks);
 
         // A statement may hang without end, and the last read must not speak for all that time.
-        if ((Now.Ticks >= _watchUntil || Now.Ticks >= _failsAt) && _rows.Conclusions.Count > 0)
+        if ((!IsWatching || HasFailed) && _rows.Conclusions is not null)
         {
             _rows.Forget();
         }
@@ -118,7 +133,7 @@ internal sealed class WitnessKeeper(
     {
         var request = _requests.Next;
         var askAt = request?.DueAt ?? MemberClock.Never;
-        var readAt = Now.Ticks < _watchUntil ? _readAt : MemberClock.Never;
+        var readAt = IsWatching ? _readAt : MemberClock.Never;
         var first = Math.Min(_renewAt, Math.Min(askAt, readAt));
         var dueAt = Math.Max(first, _retryAt);
 
@@ -147,8 +162,11 @@ internal sealed class WitnessKeeper(
     {
         var self = Self;
 
-        // The row of an earlier identity would expire, and so say that this process changes no data.
-        if (_registered is { } earlier && earlier != self)
+        // The row of an earlier identity would expire, and so say that this process changes no data. A row with a seat that must not be
+        // offered is replaced too, but not while this member still asks for a seat, which may be that one.
+        var hasOldSeat = _seat is not null && _seat != _offered && _requests.Next is null;
+
+        if (_registered is { } earlier && (earlier != self || hasOldSeat))
         {
             _seat = null;
             Run(table.DeleteAsync(earlier), _ => _registered = null);
@@ -164,7 +182,18 @@ internal sealed class WitnessKeeper(
             _registered = self;
             var row = new WitnessRow(self, _renewals, witness.Removals);
             var first = NewSeat(self, Now.TimeOfDay);
-            Run(table.RegisterAsync(Cluster, row, first, Now.TimeOfDay), present => _seat = present);
+            Run(table.RegisterAsync(Cluster, row, first, Now.TimeOfDay), present => Registered(present, first));
+        }
+    }
+
+    /// <summary>R24.2: a database that was restored may have a seat that has been decided since, and whose winner would still count it.</summary>
+    private void Registered(long present, long first)
+    {
+        _seat = present;
+
+        if (_offered is null || present == first || present == _offered + 1)
+        {
+            _offered = present;
         }
     }
 
@@ -191,10 +220,21 @@ internal sealed class WitnessKeeper(
         var self = Self;
         var beganAt = Member.Clock.GetTimestamp();
         _readAt = Now.Ticks + ReadPeriod;
-        Run(
-            table.ReadAsync(Cluster),
-            rows => _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp())
-        );
+        Run(table.ReadAsync(Cluster), Take);
+
+        // R24.1: a replica that is late shows running processes as gone. This member's own row is late there too.
+        void Take(WitnessRow[] rows)
+        {
+            if (Array.Exists(rows, row => row.Member == _registered && row.Renewals >= _renewals))
+            {
+                _staleAt = null;
+                _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp());
+            }
+            else
+            {
+                _staleAt ??= Now.Ticks + FailureTime;
+            }
+        }
     }
 
     private void Run<T>(Task<T> statement, Action<T> take)
@@ -227,24 +267,18 @@ internal sealed class WitnessKeeper(
 
     private void Publish()
     {
-        var hasFailed = Now.Ticks >= _failsAt;
-
-        // A seat that is unknown for a moment stays, because each change makes all leases change their voters.
-        var open = hasFailed ? null : _seat ?? witness.Seats.Open;
+        var hasFailed = HasFailed;
 
         if (_requests.Won != witness.Seats.Won)
         {
             Log.SeatWon(logger);
         }
 
-        witness.Publish(new WitnessSeats(open, _requests.Won));
-        witness.Rows = _rows.Conclusions;
+        witness.Publish(new WitnessSeats(hasFailed ? null : _offered, _requests.Won), _rows.Conclusions);
 
         if (hasFailed == (_trouble is null))
         {
-            _trouble = hasFailed
-                ? $"{_error?.TrimEnd('.') ?? "The database does not answer in time"}."
-                : null;
+            _trouble = hasFailed ? $"{_error?.TrimEnd('.') ?? Symptom}." : null;
             var hint = hasFailed
                 ? $"This member cannot use its witness, the table {table.Name}, and keeps trying. Until then, jobs and caches work as they do without a witness. {_trouble}"
                 : null;

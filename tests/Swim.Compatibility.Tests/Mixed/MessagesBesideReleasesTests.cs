@@ -38,7 +38,7 @@ public sealed class MessagesBesideReleasesTests
         );
         Assert.Contains("a release without messages", failure.Message);
 
-        var expected = "receiver swim:offer=v1 can=swim:channels sub=news=1 udp zone=a";
+        var expected = "receiver swim:offer=v1 can=swim:channels joint sub=news=1 udp zone=a";
         await seed.Member.UntilAsync(
             view => view.Members.GetValueOrDefault($"{receiver.Identity}") == expected,
             $"the released member shows {expected}"

@@ -21,10 +21,12 @@ internal sealed class Diagnosis : Feature
     private long? _arrivedAt;
     private ulong _generation;
     private long _expectsOthersUntil = long.MinValue;
+    private volatile bool _awaitsSeedQuorum;
 
-    public Diagnosis(HostedMember member, IPEndPoint local)
+    public Diagnosis(HostedMember member, IPEndPoint local, bool hasSeeds)
     {
         _member = member;
+        _awaitsSeedQuorum = hasSeeds && member.Options.StrictGuarantees;
         Hints = new HintBoard(member);
         Evidence = new EvidenceLog(member.Clock, Judge);
         Joining = new JoinHints(
@@ -45,16 +47,18 @@ internal sealed class Diagnosis : Feature
     private NodeIdentity Self => _member.Identity;
 
     /// <summary>Whether this member hears no other, although others may be running. Any thread may read it.</summary>
-    public bool MayBeCutOff => Joining.HasSilentSeeds || HasLostAll;
+    public bool MayBeCutOff => _awaitsSeedQuorum || Joining.HasSilentSeeds || HasLostAll;
 
     /// <summary>
     /// Whether other members may be running that do not hear this one: it is cut off, or it knows of others and none has answered a probe. It
-    /// is false if the options say not to wait for others. Seeds do not count if the options say how long to wait for them. Any thread may read it.
+    /// is false if the options say not to wait for others. Seeds do not count if the options say how long to wait for them. Neither applies to a
+    /// strict member. Any thread may read it.
     /// </summary>
     public bool MayBeUnheard =>
-        _member.Options.AloneAfter > TimeSpan.Zero
+        (_member.Options.AloneAfter > TimeSpan.Zero || _member.Options.StrictGuarantees)
         && (
-            (Joining.HasSilentSeeds && WaitsForSeeds)
+            _awaitsSeedQuorum
+            || (Joining.HasSilentSeeds && WaitsForSeeds)
             || HasLostAll
             || (KnowsOfOthers && _member.Telemetry.LastAnsweredProbe is null)
         );
@@ -86,6 +90,9 @@ internal sealed class Diagnosis : Feature
             case Finding.NoSeedRuns:
                 Joining.AreSeedsVacant = true;
                 _expectsOthersUntil = _member.Clock.After(_member.Options.SeedWarningDelay);
+                break;
+            case Finding.SeedQuorum:
+                _awaitsSeedQuorum = false;
                 break;
             case Finding.OnlySeed:
                 Joining.IsOnlySeed = true;

@@ -55,6 +55,17 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
             _provided.GetValueOrDefault(provider) is { Seeds.Count: > 0, Fault: null }
         ) && All.All(seed => EndPointsOf(seed).Count > 0);
 
+    /// <summary>
+    /// How many other instances the seeds stand for; null while an answer is missing. A name without addresses counts as one. An instance may
+    /// have an address of each family, so only those of this member's family count.
+    /// </summary>
+    public int? OtherInstances =>
+        IsWaiting
+            ? null
+            : Seeds.Count(seed => seed.IsIPv4 == member.Instance.Identity.IsIPv4 && !IsOwnByLoopback(seed))
+                + Unresolved.Length
+                + _failed.Count;
+
     private IEnumerable<SeedAddress> All =>
         given
             .Where(seed => !IsRemovedSinceRemembered(seed))

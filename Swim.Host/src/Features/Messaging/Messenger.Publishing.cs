@@ -117,6 +117,7 @@ internal sealed partial class Messenger
         )
         {
             TakesDatagrams = true,
+            IsReplaceableVoter = true,
             IsDispensable = _capabilities.Concat(_inboxes.Keys).Concat(_publications.Keys).All(HasFallback),
         };
         effects.Declare(_offer.WithAliases(_shown.Values.SelectMany(shown => shown.Aliases)));

@@ -260,6 +260,7 @@ internal sealed partial class Messenger
             var mark = new SwimMessage(kind, inbox.Name, channel.Peer.Identity, default)
             {
                 HasSenderEnded = isFarewell || channel.HasPeerEnded,
+                HasSenderSaidFarewell = isFarewell,
             };
             inbox.Subscribers.ForEach(subscriber => subscriber.Add(mark));
 

@@ -100,7 +100,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             return;
         }
 
-        member.Metadata.SetOffer(offer);
+        member.Metadata.SetOffer(member.Options.StrictGuarantees ? offer.AsStrict() : offer);
         _undeclared = null;
     }
 

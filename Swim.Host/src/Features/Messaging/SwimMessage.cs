@@ -97,6 +97,9 @@ public sealed class SwimMessage
     /// </summary>
     public bool HasSenderEnded { get; init; }
 
+    /// <summary>Whether the sender has itself said that it ends, so that no network fault can have forged it.</summary>
+    internal bool HasSenderSaidFarewell { get; init; }
+
     /// <summary>The trace context of the sender, or the default value if it had none.</summary>
     public ActivityContext TraceContext =>
         ActivityContext.TryParse(Trace.Parent, Trace.State is "" ? null : Trace.State, true, out var context)

@@ -19,6 +19,17 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     /// <exception cref="InvalidOperationException">The member is this one, or is active.</exception>
     public NodeIdentity Remove(string nameOrAddress)
     {
+        // R25.3: a strict member may wait for a process that has left unheard, was replaced at its address, or is forgotten.
+        if (
+            member.Options.StrictGuarantees
+            && NodeIdentity.TryParse(nameOrAddress, out var former)
+            && member.Snapshot.StandingOf(former) is Standing.Left or Standing.Replaced or Standing.Unknown
+        )
+        {
+            RemoveFormer(former);
+            return former;
+        }
+
         var record = RemovalChoice.Choose(member.Snapshot, nameOrAddress);
 
         if (!record.HasLeft && !member.Snapshot.IsRemoved(record.Identity))
@@ -65,6 +76,14 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
         var identities = _changedMembers.ToList();
         _changedMembers.Clear();
         identities.ForEach(Review);
+    }
+
+    private void RemoveFormer(NodeIdentity process)
+    {
+        if (!MemberRemovals.CoverProcess(member.Snapshot, process))
+        {
+            Publish(new MemberRemoval(process, Incarnation: 0));
+        }
     }
 
     private void Publish(MemberRemoval removal)

@@ -14,12 +14,12 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
     private readonly BlockingCollection<Action> _statements = new(new ConcurrentQueue<Action>());
-    private readonly DbDataSource _source;
+    private readonly WitnessConnector _connector;
     private DbConnection? _connection;
 
     public WitnessDatabase(DbDataSource source, string name)
     {
-        _source = source;
+        _connector = new WitnessConnector(source);
         Name = name;
 
         // The thread must not inherit a transaction or a trace of the code that starts the host.
@@ -64,7 +64,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 
     public Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now) =>
         Begin(() =>
-            Execute(
+            Change(
                 $"UPDATE {Name} SET renewals = @renewals, removals = @removals, renewed_at = @now "
                     + "WHERE member_id = @member AND seat = @seat AND renewals <= @renewals",
                 ValuesOf(row, seat, now)
@@ -74,7 +74,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     /// <summary>It counts the requests, because some drivers of MySQL report only the rows that have changed.</summary>
     public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
         Begin(() =>
-            Execute(
+            Change(
                 $"UPDATE {Name} SET seat = @next, winner = @asker, requests = requests + 1 "
                     + "WHERE member_id = @member AND (seat = @seat OR (seat = @next AND winner = @asker))",
                 ("@member", $"{owner}"),
@@ -110,7 +110,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         });
 
     public Task<bool> DeleteAsync(NodeIdentity member) =>
-        Begin(() => Execute($"DELETE FROM {Name} WHERE member_id = @member", ("@member", $"{member}")));
+        Begin(() => Change($"DELETE FROM {Name} WHERE member_id = @member", ("@member", $"{member}")));
 
     /// <summary>It does not wait for a statement that is under way. The thread closes the connection after that.</summary>
     public void Dispose()
@@ -143,7 +143,8 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             return seat;
         }
 
-        var creationError = Try(() => Execute(Create));
+        // A connection outside the pool lacks what the data source does to prepare one, and so may be in another schema.
+        var creationError = _connector.IsOutsidePool ? null : Try(() => Execute(Create));
         return Try(Read) is { } error
             ? throw new InvalidOperationException(
                 $"The table must exist, and allow SELECT, INSERT, UPDATE and DELETE. {(creationError ?? error).Message}",
@@ -174,12 +175,19 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         }
     }
 
-    /// <summary>Returns whether a row has matched.</summary>
-    private bool Execute(string sql, params (string, object)[] parameters)
+    private int Execute(string sql, params (string, object)[] parameters)
     {
         using var command = Command(sql, parameters);
-        return command.ExecuteNonQuery() > 0;
+        return command.ExecuteNonQuery();
     }
+
+    /// <summary>Returns whether a row has matched.</summary>
+    private bool Change(string sql, params (string, object)[] parameters) =>
+        Execute(sql, parameters) is >= 0 and var rows
+            ? rows > 0
+            : throw new InvalidOperationException(
+                "The database does not report how many rows a statement has changed, as with SET NOCOUNT ON. Turn that off for this connection."
+            );
 
     private DbCommand Command(string sql, params (string, object)[] parameters)
     {
@@ -188,14 +196,23 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         return command;
     }
 
-    /// <summary>A server of MySQL may have autocommit off. No other member would then see a statement, and reads would never change.</summary>
+    /// <summary>
+    /// A server of MySQL may have autocommit off, so that no other member would see a statement. One of SQL Server may have NOCOUNT on, so that
+    /// no update would tell whether its condition held.
+    /// </summary>
     private DbConnection Open()
     {
-        _connection = _source.OpenConnection();
-
-        if (_connection.GetType().Name == "MySqlConnection")
+        _connection = _connector.Open();
+        var preparation = _connection.GetType().Name switch
         {
-            Execute("SET autocommit = 1");
+            "MySqlConnection" => "SET autocommit = 1",
+            "SqlConnection" => "SET NOCOUNT OFF",
+            _ => null,
+        };
+
+        if (preparation is not null)
+        {
+            Execute(preparation);
         }
 
         return _connection;
@@ -239,6 +256,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         }
 
         Close();
+        _connector.Abandon();
     }
 
     private void Close()

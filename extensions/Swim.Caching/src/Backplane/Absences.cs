@@ -4,15 +4,20 @@ namespace Swim.Caching;
 
 /// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
 /// <param name="options">The options of the cache.</param>
+/// <param name="ends">Judges the signs that an instance has ended.</param>
 /// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
 /// <param name="returned">Is called with each instance that is back after that.</param>
 internal sealed class Absences(
     ClusterCacheOptions options,
+    ProcessEnds ends,
     Action<NodeIdentity> ended,
     Action<NodeIdentity> returned
 )
 {
     private const int MaxWrittenOff = 1024;
+
+    // R25.3: it must be shorter than the hour after which the witness deletes a row.
+    private static readonly TimeSpan StrictTime = TimeSpan.FromMinutes(30);
 
     private readonly Dictionary<NodeIdentity, Absence> _absent = [];
 
@@ -29,13 +34,17 @@ internal sealed class Absences(
 
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
 
-    public void Add(NodeIdentity instance, bool hasLeft, long now) =>
-        _absent.TryAdd(instance, new Absence(now, hasLeft));
+    /// <param name="instance">The instance.</param>
+    /// <param name="hasLeft">Whether it has left the cluster.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="seemsEnded">Whether it shows the signs of an end, which are not believed yet.</param>
+    public void Add(NodeIdentity instance, bool hasLeft, long now, bool seemsEnded = false) =>
+        _absent.TryAdd(instance, new Absence(now, hasLeft, seemsEnded));
 
     /// <summary>R24.4: another instance misses this one since that time.</summary>
     public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, long since)
     {
-        if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance))
+        if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance) && !MemberRemovals.CoverProcess(snapshot, instance))
         {
             Add(instance, hasLeft: false, since);
         }
@@ -69,9 +78,9 @@ internal sealed class Absences(
 
             foreach (var (instance, absence) in _absent)
             {
-                var isBack = IsBack(instance, snapshot);
+                var isBack = IsBack(instance, snapshot) || (absence.SeemsEnded && ends.BelievesEnd(instance));
 
-                if (isBack || snapshot.IsRemoved(instance) || IsOver(absence, isMinority, now))
+                if (isBack || MemberRemovals.CoverProcess(snapshot, instance) || IsOver(absence, isMinority, cover, now))
                 {
                     _absent.Remove(instance);
                     ended(instance);
@@ -107,16 +116,32 @@ internal sealed class Absences(
         return isOver;
     }
 
-    /// <summary>Another identity at its address counts too: either the process has ended, or that identity is its new one.</summary>
-    private static bool IsBack(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot) =>
-        snapshot.StandingOf(instance) is Standing.Active or Standing.Replaced;
+    /// <summary>Another identity at its address counts too, if that sign of an end is believed. It may also be the new identity of the same process.</summary>
+    public bool IsBack(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot) =>
+        snapshot.StandingOf(instance) switch
+        {
+            Standing.Active => true,
+            Standing.Replaced => ends.BelievesEnd(instance),
+            _ => false,
+        };
 
-    private bool IsOver(Absence absence, bool isMinority, long now) =>
-        absence.HasLeft
-            ? now - absence.Since >= Leaving.UsualTime.Ticks
-            : !isMinority
-                && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
-                && now - Math.Max(absence.Since, _runningAt) >= options.MaxPartitionTime.Ticks;
+    private bool IsOver(Absence absence, bool isMinority, WitnessCover cover, long now)
+    {
+        var silence = TimeSpan.FromTicks(now - Math.Max(absence.Since, _runningAt));
+
+        if (absence.HasLeft)
+        {
+            return now - absence.Since >= Leaving.UsualTime.Ticks;
+        }
+
+        // R25.3: time alone ends no absence, but a row that has long expired does.
+        if (ends.IsStrict)
+        {
+            return cover.QuietUntil is not null && silence >= StrictTime;
+        }
+
+        return !isMinority && options.MaxPartitionTime != Timeout.InfiniteTimeSpan && silence >= options.MaxPartitionTime;
+    }
 
     private void WriteOff(NodeIdentity instance)
     {
@@ -128,5 +153,5 @@ internal sealed class Absences(
         }
     }
 
-    private readonly record struct Absence(long Since, bool HasLeft);
+    private readonly record struct Absence(long Since, bool HasLeft, bool SeemsEnded);
 }

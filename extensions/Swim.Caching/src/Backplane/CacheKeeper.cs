@@ -39,6 +39,7 @@ internal sealed class CacheKeeper : Extension
         _instances = new CacheInstances(effects);
         _absences = new Absences(
             options,
+            ProcessEnds.Of(Member),
             AbsenceEnded,
             returned: instance => NoteReturn(instance, "is back")
         );
@@ -297,6 +298,8 @@ internal sealed class CacheKeeper : Extension
         {
             null => "its member has not started",
             _ when _isStopped => "its member has stopped",
+            _ when !_absences.IsEmpty && ProcessEnds.Of(Member).IsStrict =>
+                $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data. If its process has ended, run: swim remove {_absences.Instances.First()}",
             _ when !_absences.IsEmpty =>
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",

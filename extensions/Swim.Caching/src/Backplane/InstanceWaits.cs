@@ -89,9 +89,8 @@ internal sealed class InstanceWaits(
         {
             // An instance that has stopped serves nothing any more.
             var hasStopped =
-                end.Failure
-                is SwimMessageException { HasReceiverEnded: true }
-                    or SwimMessageException { Error: MessageError.NoReceiver };
+                end.Failure is SwimMessageException { Error: MessageError.NoReceiver }
+                || (end.Failure is SwimMessageException { HasReceiverEnded: true } && ProcessEnds.Of(effects.Member).BelievesEnd(other));
 
             if ((end.Reply is not null || hasStopped) && wait.Open.Remove(other))
             {

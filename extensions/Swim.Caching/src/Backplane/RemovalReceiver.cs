@@ -93,15 +93,17 @@ internal sealed class RemovalReceiver(
     private void ReceiveMark(SwimMessage mark)
     {
         var sender = mark.Sender;
+        var hasEnded =
+            mark.HasSenderSaidFarewell || (mark.HasSenderEnded && ProcessEnds.Of(effects.Member).BelievesEnd(sender));
 
         if (mark.Kind != SwimMessageKind.Farewell)
         {
             relay.AddGap(sender);
             relay.ForwardGap(sender);
-            ClearForLoss(mark);
+            ClearForLoss(mark, hasEnded);
         }
 
-        if (mark.HasSenderEnded)
+        if (hasEnded)
         {
             absences.Remove(sender);
             events.Ended(sender);
@@ -116,7 +118,7 @@ internal sealed class RemovalReceiver(
         }
     }
 
-    private void ClearForLoss(SwimMessage mark)
+    private void ClearForLoss(SwimMessage mark, bool hasEnded)
     {
         var sender = mark.Sender;
 
@@ -131,17 +133,17 @@ internal sealed class RemovalReceiver(
             return;
         }
 
-        var fate = mark.HasSenderEnded ? "has ended without a normal shutdown" : "does not answer";
+        var fate = hasEnded ? "has ended without a normal shutdown" : "does not answer";
         memory.Clear(ClearReason.Vanished, $"{NameOf(sender)} {fate}, and its last removals may be lost");
 
-        if (!mark.HasSenderEnded)
+        if (!hasEnded)
         {
-            Lose(sender);
+            Lose(sender, seemsEnded: mark.HasSenderEnded);
         }
     }
 
     /// <summary>The process of an instance may still be running, but its removals no longer arrive.</summary>
-    private void Lose(NodeIdentity instance)
+    private void Lose(NodeIdentity instance, bool seemsEnded)
     {
         var snapshot = effects.View.Snapshot!;
         var standing = snapshot.StandingOf(instance);
@@ -159,9 +161,9 @@ internal sealed class RemovalReceiver(
         }
 
         // One that is active has only lost its channel, which begins again.
-        if (standing is not (Standing.Active or Standing.Replaced))
+        if (!absences.IsBack(instance, snapshot))
         {
-            absences.Add(instance, standing == Standing.Left, memory.Trust.Now);
+            absences.Add(instance, standing == Standing.Left, memory.Trust.Now, seemsEnded);
         }
     }
 }

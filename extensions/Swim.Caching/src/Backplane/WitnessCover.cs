@@ -14,6 +14,7 @@ internal sealed class WitnessCover(
     private static readonly TimeSpan MaxStopTime = Leaving.UsualTime * 1.5;
 
     private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
+    private readonly ProcessEnds _ends = ProcessEnds.Of(effects.Member);
     private readonly HashSet<NodeIdentity> _asked = [];
 
     // Since when each unheard process has been seen to renew its row.
@@ -51,11 +52,15 @@ internal sealed class WitnessCover(
 
     /// <summary>
     /// An instance has refused a catch-up, perhaps because it misses one that this instance has never known. With the name of that one, this
-    /// instance can watch its row, and need not wait until the absence is over.
+    /// instance can watch its row, and need not wait until the absence is over. A strict instance always asks, because the absence must
+    /// outlast the instances that have seen it begin (R25.3).
     /// </summary>
     public void AskWhoIsAbsent(NodeIdentity other)
     {
-        if (IsUsed && MemberWitness.IsUsedBy(effects.View.Snapshot!.GetMetadata(other)) && _asked.Add(other))
+        var metadata = effects.View.Snapshot!.GetMetadata(other);
+        var isUseful = (IsUsed && MemberWitness.IsUsedBy(metadata)) || (_ends.IsStrict && metadata.Offer.IsStrict);
+
+        if (isUseful && _asked.Add(other))
         {
             effects.Call(other, CacheMessages.WhoIsAbsent, CatchUp.Timeout, Answered);
         }
@@ -67,7 +72,7 @@ internal sealed class WitnessCover(
 
             foreach (var (instance, age) in CacheMessages.ReadAbsent(end.Reply.GetValueOrDefault().Span))
             {
-                if (!instance.HasSameAddress(snapshot.Identity))
+                if (instance != snapshot.Identity)
                 {
                     absences.Adopt(instance, snapshot, Trust.Now - age.Ticks);
                 }
@@ -117,7 +122,7 @@ internal sealed class WitnessCover(
 
     private bool IsUnheard(NodeIdentity process) =>
         absences.Contains(process)
-        || effects.Member.StateOf(process) is { Standing: not Standing.Active, HasEnded: false };
+        || (effects.Member.StateOf(process) is { Standing: not Standing.Active } state && !_ends.HasEnded(process, state));
 
     private long? TimeOf(long? timestamp) =>
         timestamp is { } known ? Trust.TimeOf(effects.Member.Clock.GetElapsedTime(known)) : null;

@@ -16,6 +16,9 @@ internal enum JobPhase
 /// <summary>Begins the runs of a job while it is this member's turn, deals with their ends, and tells the others of them.</summary>
 internal sealed class JobRuns
 {
+    // R22.6: how often the holder asks whether it may repeat a run of a silent member.
+    private static readonly TimeSpan DoubtPeriod = TimeSpan.FromSeconds(1);
+
     private readonly JobIdentity _job;
     private readonly ClusterJobOptions _options;
     private readonly JobElection _election;
@@ -285,13 +288,13 @@ internal sealed class JobRuns
             var self = view.Snapshot.Identity;
             var latest = _progress?.Run ?? _ownLatest;
             var isInDoubt =
-                latest is { IsOpen: true } && latest.Member != self && !Lease!.IsWrittenOff(latest.Member);
+                latest is { IsOpen: true } && latest.Member != self && !Lease!.MayRepeatRunOf(latest.Member);
             _log.InDoubt(isInDoubt ? latest : null, view);
             var (due, wait) = _schedule.Plan(self, latest, isInDoubt);
 
             if (due is null)
             {
-                return wait;
+                return isInDoubt && !(wait < DoubtPeriod) ? DoubtPeriod : wait;
             }
 
             _announced = (due, number);

@@ -76,7 +76,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
         if (isNews || !outcome.Summary.Verdict.Equals(_summary.Verdict))
         {
-            _status = LeaseReasons.Of(outcome.Summary.Verdict, Settings, members.Snapshot);
+            _status = LeaseReasons.Of(outcome.Summary.Verdict, Settings, members);
         }
 
         _summary = isSame ? _summary : outcome.Summary;

@@ -61,9 +61,6 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <summary>Whether this member knows that some member holds it.</summary>
     public bool IsHeld => kept.Summary.Verdict is { IsHolds: true } or { IsHeldBy: true };
 
-    /// <summary>R22.6: whether a run at that member can no longer succeed, or is not waited for any more.</summary>
-    public bool IsWrittenOff(NodeIdentity member) => LeaseProtocol.isWrittenOff(kept.State, member);
-
     /// <summary>Looks at the clock, so that the status is right also just after a pause of the process.</summary>
     public LeaseStatus Refresh()
     {
@@ -93,6 +90,9 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
 
     /// <summary>Whether that member could take the lease now.</summary>
     public bool MayMoveTo(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMayMoveTo(member));
+
+    /// <summary>R22.6: whether a run at that member can no longer succeed, or is not waited for any more. No event tells when that wait ends.</summary>
+    public bool MayRepeatRunOf(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMayRepeatRunOf(member));
 
     /// <summary>R22.6: reports the begin or the end of a scheduled run.</summary>
     public void Report(long number, string? mark, LatestRun run, int failures)

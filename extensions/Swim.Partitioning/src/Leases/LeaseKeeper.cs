@@ -41,10 +41,11 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         _lists = new LeaseLists(effects, () => Follow(isNews: false));
         _lists.Announce();
         _lists.Follow(View.Snapshot!);
-        _members = new LeaseMembers(Member, View, _lists);
+        _members = new LeaseMembers(Member, View, _lists, earlier: null);
         _beatAt = Now;
         _witness = MemberWitness.Of(Member);
-        _witness.SeatsChanged += () => effects.Post(FollowSeats);
+        _witness.Changed += () => effects.Post(() => CatchUp(mayHaveNews: true));
+        LeaseChecks.CheckPlatform(Member, OperatingSystem.IsWindows());
     }
 
     /// <summary>A member that has left has cancelled its runs. If they end in time, a successor need not wait for the settle time.</summary>
@@ -133,12 +134,12 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
     public StepResult Step(KeptLease lease, Event happened) => Step(lease, happened, isNews: false);
 
-    /// <summary>A lease that has run out must end before a late reply can renew it.</summary>
-    public void CallEnded(bool hasFailed)
+    /// <summary>A lease that has run out must end before a late reply or a seat can renew it.</summary>
+    public void CatchUp(bool mayHaveNews)
     {
         TakeDueSteps();
 
-        if (hasFailed && _members.IsOutdated)
+        if (mayHaveNews && _members.IsOutdated)
         {
             Follow(isNews: false);
         }
@@ -153,12 +154,6 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             _isFlushing = true;
             Effects.Post(Flush);
         }
-    }
-
-    private void FollowSeats()
-    {
-        TakeDueSteps();
-        Follow(isNews: false);
     }
 
     private void Flush()
@@ -185,7 +180,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             lease.Candidates,
             _members.Surroundings,
             MayPoll,
-            lease.Standing?.Latest ?? default,
+            StandingRenewals.LatestOf(lease),
             RepetitionsOf(lease)
         );
         var outcome = LeaseProtocol.step(before, input, happened);
@@ -334,7 +329,8 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     private void Follow(bool isNews)
     {
         _lists.Follow(View.Snapshot!);
-        _members = new LeaseMembers(Member, View, _lists);
+        _members = new LeaseMembers(Member, View, _lists, _members);
+        LeaseChecks.CheckGuarantees(Member, View);
 
         foreach (var (peer, link) in _links)
         {

@@ -10,8 +10,8 @@ internal interface ILeaseSteps
 {
     StepResult Step(KeptLease lease, LeaseEvent<NodeIdentity> happened);
 
-    /// <summary>Comes before the steps that the end of a call causes.</summary>
-    void CallEnded(bool hasFailed);
+    /// <summary>Comes before the steps that the end of a call causes. A call that has failed may have brought news of a process.</summary>
+    void CatchUp(bool mayHaveNews);
 
     /// <summary>Has the links send what waits, in a later turn. Requests of many leases then share a call.</summary>
     void FlushSoon();
@@ -20,9 +20,8 @@ internal interface ILeaseSteps
 /// <summary>
 /// R22.11: carries the requests of all leases to one other member.
 /// <para>
-/// A renewal that was granted <i>stands</i>: each later exchange repeats it without naming it. Neither member takes a step for that. They only
-/// note the time in their <see cref="Chain"/>, and a lease catches up with it before its next step. So an exchange costs the same for any
-/// number of idle leases. If a reply is lost, the two may disagree on what stands, so both begin a new chain.
+/// A renewal that was granted <i>stands</i>: each later exchange repeats it without naming it, and neither member takes a step for that.
+/// <see cref="Outgoing"/> has the rules for what stands and since when. This class only decides when to call, and what a call has room for.
 /// </para>
 /// <para>A member that has no exchange gets a call for each request, and none of its renewals stands.</para>
 /// </summary>
@@ -37,15 +36,12 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private const long ContactPeriod = 20 * TimeSpan.TicksPerSecond;
 
     private readonly Queue<Item> _asks = [];
-    private readonly Dictionary<LeaseId, Renewal> _renewals = [];
 
     // The renewals that do not stand: those to send at once, and those to send again with the next beat.
     private readonly Queue<Renewal> _due = [];
     private readonly List<Renewal> _later = [];
-    private readonly List<LeaseId> _withdrawn = [];
+    private OutgoingRenewals<LeaseId, Renewal> _outgoing = Outgoing.empty<LeaseId, Renewal>();
     private MemberOffer _offer = MemberOffer.None;
-    private Chain _chain = new();
-    private long _sequence;
     private long _calledAt = long.MinValue / 2;
     private bool _isCalling;
     private bool _hasFailed;
@@ -60,7 +56,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     /// <summary>A member that does not answer holds up no other lease.</summary>
     public bool IsCongested => !_hasFailed && _asks.Count + _due.Count > MaxBacklog;
 
-    public bool IsIdle => !_isCalling && _asks.Count + _renewals.Count + Promises == 0;
+    public bool IsIdle => !_isCalling && _asks.Count + _outgoing.Renewals.Count + Promises == 0;
 
     /// <summary>An offer that was withdrawn for lack of room does not end what the member speaks.</summary>
     public void Follow(MemberOffer offer) => _offer = offer.SpeaksChannels ? offer : _offer;
@@ -74,23 +70,22 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     public void Renew(KeptLease lease, Request<NodeIdentity> request)
     {
         var renewal = new Renewal(lease, request);
-        _renewals[lease.Id] = renewal;
+        _outgoing = Outgoing.renew(_outgoing, lease.Id, renewal);
         _due.Enqueue(renewal);
         keeper.FlushSoon();
     }
 
     public void StopRenewing(KeptLease lease)
     {
-        _renewals.Remove(lease.Id);
-        _withdrawn.Add(lease.Id);
+        _outgoing = Outgoing.withdraw(_outgoing, lease.Id);
         _wantsCall = true;
         keeper.FlushSoon();
     }
 
     /// <summary>The last time at which the other member has repeated its grant of that lease; null if the renewal has never stood.</summary>
     public Repetition<NodeIdentity>? RepetitionOf(KeptLease lease) =>
-        _renewals.GetValueOrDefault(lease.Id)?.Chain is { } chain
-            ? new(peer, chain.SentAt, chain.GrantedAt)
+        Outgoing.repeatedIn(_outgoing, lease.Id) is { IsSome: true } times
+            ? new(peer, times.Value.SentAt, times.Value.GrantedAt)
             : null;
 
     /// <summary>Is called once a second.</summary>
@@ -104,7 +99,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         // Only a call finds out that the process of a holder has ended.
         var isLate = Promises > 0 && now - Incoming.HeardAt >= 3 * LeaseState.RenewalPeriod / 2;
         var isQuiet = isActive && now - Math.Max(_calledAt, Incoming.HeardAt) >= ContactPeriod;
-        _wantsCall |= _renewals.Count > 0 || isLate || isQuiet;
+        _wantsCall |= _outgoing.Renewals.Count > 0 || isLate || isQuiet;
     }
 
     public void Flush()
@@ -119,8 +114,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         }
     }
 
-    private bool IsWanted(Renewal renewal) =>
-        ReferenceEquals(_renewals.GetValueOrDefault(renewal.Lease.Id), renewal);
+    private bool IsDue(Renewal renewal) =>
+        Outgoing.tryFind(_outgoing, renewal.Lease.Id) is { IsSome: true, Value.Stage: RenewalStage.Due } found
+        && ReferenceEquals(found.Value.Renewal, renewal);
 
     private List<Item> TakeItems(int most)
     {
@@ -134,7 +130,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
         while (items.Count < most && _due.TryDequeue(out var renewal))
         {
-            if (IsWanted(renewal))
+            if (IsDue(renewal))
             {
                 items.Add(renewal);
             }
@@ -146,13 +142,14 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private void CallForAll()
     {
         var items = TakeItems(ExchangeCodec.MaxRequests);
+        LeaseId[] withdrawn = [.. _outgoing.Withdrawn];
+        _outgoing = Outgoing.send(_outgoing, [.. items.OfType<Renewal>().Select(one => one.Lease.Id)]);
         var exchange = new Exchange(
-            ++_sequence,
-            [.. _withdrawn],
+            _outgoing.Sequence,
+            withdrawn,
             [.. items.Select(item => (item.Lease.Id, item.Request))]
         );
         var sentAt = effects.Now.Ticks + effects.Slept;
-        _withdrawn.Clear();
         _calledAt = effects.Now.Ticks;
         _wantsCall = false;
         _isCalling = true;
@@ -163,7 +160,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             var reply = end.Reply is { } bytes ? ExchangeCodec.ReadReply(bytes) : null;
             _isCalling = false;
             _hasFailed = reply?.Replies.Length != items.Count;
-            keeper.CallEnded(_hasFailed);
+            keeper.CatchUp(mayHaveNews: _hasFailed);
 
             if (_hasFailed)
             {
@@ -178,40 +175,32 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     private void Take(ExchangeReply reply, List<Item> items, long sentAt)
     {
-        if (!reply.IsRepeated)
+        var answers = items.Zip(reply.Replies).ToList();
+        var granted = answers.Where(one => one is (Renewal, { IsGranted: true }));
+        (_outgoing, var again) = Outgoing.answered(
+            _outgoing,
+            reply.IsRepeated,
+            reply.Lapsed,
+            [.. granted.Select(one => one.First.Lease.Id)],
+            new ExchangeTimes(sentAt, effects.Now.Ticks)
+        );
+
+        foreach (var renewal in again)
         {
-            BreakChain(_due.Enqueue);
+            _due.Enqueue(renewal);
         }
 
-        foreach (var lease in reply.Lapsed)
+        foreach (var (item, answer) in answers)
         {
-            if (_renewals.GetValueOrDefault(lease) is { } renewal && ReferenceEquals(renewal.Chain, _chain))
-            {
-                renewal.Chain = _chain.Copy();
-                _due.Enqueue(renewal);
-            }
-        }
-
-        _chain.SentAt = sentAt;
-        _chain.GrantedAt = effects.Now.Ticks;
-        var lapsed = reply.Lapsed.ToHashSet();
-
-        foreach (var (item, answer) in items.Zip(reply.Replies))
-        {
-            Deliver(
-                item,
-                answer,
-                sentAt,
-                stands: answer is { IsGranted: true } && !lapsed.Contains(item.Lease.Id)
-            );
+            Deliver(item, answer, sentAt);
         }
     }
 
     /// <summary>The requests that have waited throughout the call fail with it, so that a silent member does not delay them further.</summary>
     private void Fail(List<Item> items)
     {
-        _sequence++;
-        BreakChain(_later.Add);
+        (_outgoing, var again) = Outgoing.failed(_outgoing);
+        _later.AddRange(again);
         _later.AddRange(_due);
         _due.Clear();
 
@@ -220,20 +209,10 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             items.Add(_asks.Dequeue());
         }
 
-        items.ForEach(item => Deliver(item, reply: null, sentAt: 0, stands: false));
+        items.ForEach(item => Deliver(item, reply: null, sentAt: 0));
     }
 
-    private void BreakChain(Action<Renewal> sendAgain)
-    {
-        foreach (var renewal in _renewals.Values.Where(renewal => ReferenceEquals(renewal.Chain, _chain)))
-        {
-            sendAgain(renewal);
-        }
-
-        _chain = new Chain();
-    }
-
-    private void Deliver(Item item, Reply<NodeIdentity>? reply, long sentAt, bool stands)
+    private void Deliver(Item item, Reply<NodeIdentity>? reply, long sentAt)
     {
         if (item is Question question)
         {
@@ -250,11 +229,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             );
         }
 
-        if (stands)
-        {
-            ((Renewal)item).Chain = _chain;
-        }
-        else
+        if (IsDue((Renewal)item))
         {
             _later.Add((Renewal)item);
         }
@@ -263,8 +238,10 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private void CallForEach()
     {
         var items = TakeItems(int.MaxValue);
-        var isContact = _wantsCall && _renewals.Count + items.Count == 0;
-        _withdrawn.Clear();
+        var isContact = _wantsCall && _outgoing.Renewals.Count + items.Count == 0;
+
+        // This member reads no withdrawals, because none of its renewals stands.
+        _outgoing = Outgoing.send(_outgoing, []);
         _wantsCall = false;
         items.ForEach(CallFor);
 
@@ -289,11 +266,11 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
                 item.Request.ToJson(),
                 LeaseJson.Default.LeaseRequest
             );
-            Call(name, request, reply => Deliver(item, reply, sentAt, stands: false));
+            Call(name, request, reply => Deliver(item, reply, sentAt));
         }
         else
         {
-            Deliver(item, reply: null, sentAt, stands: false);
+            Deliver(item, reply: null, sentAt);
         }
     }
 
@@ -308,7 +285,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             var reply = end.Reply is { } bytes
                 ? LeaseJson.Read(bytes.Span, LeaseJson.Default.LeaseReply)
                 : null;
-            keeper.CallEnded(hasFailed: end.Failure is not null);
+            keeper.CatchUp(mayHaveNews: end.Failure is not null);
             ended(reply?.News.IsInBounds() == true ? reply.ToStep() : null);
         }
     }
@@ -323,18 +300,5 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         long AskedAt
     ) : Item(Lease, Request);
 
-    private sealed record Renewal(KeptLease Lease, Request<NodeIdentity> Request) : Item(Lease, Request)
-    {
-        /// <summary>The chain in which it stands or has stood; null if it never has.</summary>
-        public Chain? Chain { get; set; }
-    }
-
-    /// <summary>Exchanges that have followed each other without a loss, and the times of the last one.</summary>
-    private sealed class Chain
-    {
-        public long SentAt { get; set; }
-        public long GrantedAt { get; set; }
-
-        public Chain Copy() => (Chain)MemberwiseClone();
-    }
+    private sealed record Renewal(KeptLease Lease, Request<NodeIdentity> Request) : Item(Lease, Request);
 }

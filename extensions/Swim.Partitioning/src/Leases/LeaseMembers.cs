@@ -9,15 +9,26 @@ internal sealed class LeaseMembers
     private readonly IMemberContext _member;
     private readonly LeaseLists _lists;
     private readonly MemberWitness _witness;
+    private readonly ProcessEnds _ends;
     private readonly WitnessSeats _seats;
     private readonly Dictionary<string, Chosen> _byFilter = [];
 
     // A step must see the same facts throughout, and all leases must take a step when one of them changes.
     private readonly Dictionary<NodeIdentity, Facts> _facts = [];
 
-    public LeaseMembers(IMemberContext member, MemberView view, LeaseLists lists)
+    // Membership forgets the offer of a process when another one takes its address.
+    private readonly HashSet<NodeIdentity> _wereReplaceable;
+
+    public LeaseMembers(IMemberContext member, MemberView view, LeaseLists lists, LeaseMembers? earlier)
     {
         _member = member;
+        _ends = ProcessEnds.Of(member);
+        _wereReplaceable =
+        [
+            .. from known in earlier?._facts ?? []
+            where known.Value.HasFlag(Facts.Replaceable)
+            select known.Key,
+        ];
         _lists = lists;
         _witness = MemberWitness.Of(member);
         _seats = _witness.Seats;
@@ -26,6 +37,7 @@ internal sealed class LeaseMembers
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
         Surroundings = new Surroundings<NodeIdentity>(
             self,
+            _ends.IsStrict,
             hasJoined: !view.IsJoining,
             mayBeUnheard: view.Reach.HasFlag(Reach.MayBeUnheard),
             isAlone: Snapshot.Members.Count == 0,
@@ -107,15 +119,17 @@ internal sealed class LeaseMembers
     private Facts Read(NodeIdentity process)
     {
         var state = _member.StateOf(process) with { Standing = Snapshot.StandingOf(process) };
+        var metadata = Snapshot.GetMetadata(process);
         return If(state.Standing == Standing.Active, Facts.Active)
             | If(state.Standing == Standing.Left, Facts.Left)
-            | If(Snapshot.IsRemoved(process), Facts.Removed)
+            | If(MemberRemovals.CoverProcess(Snapshot, process), Facts.Removed)
             | If(LacksMetadata(process), Facts.LacksMetadata)
-            | If(state.HasEnded, Facts.Ended)
-            | If(state.IsHeard, Facts.Heard)
+            | If(_ends.HasEnded(process, state), Facts.Ended)
+            | If(state.IsHeard || _ends.IsRunning(process), Facts.Heard)
             | If(state.Fate == Fate.Rejected, Facts.Rejected)
-            | If(MemberWitness.IsUsedBy(Snapshot.GetMetadata(process)), Facts.HasWitness)
-            | If(_witness.Rows.GetValueOrDefault(process) is { IsRenewed: true }, Facts.RenewsRow);
+            | If(MemberWitness.IsUsedBy(metadata), Facts.HasWitness)
+            | If(_witness.Rows.GetValueOrDefault(process) is { IsRenewed: true }, Facts.RenewsRow)
+            | If(metadata.Offer.IsReplaceableVoter || _wereReplaceable.Contains(process), Facts.Replaceable);
 
         static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;
     }

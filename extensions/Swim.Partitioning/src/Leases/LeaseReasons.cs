@@ -9,31 +9,38 @@ internal static class LeaseReasons
 {
     public static readonly LeaseStatus NotJoined = new(null, "this member has not joined yet");
 
-    public static LeaseStatus Of(
-        Verdict verdict,
-        LeaseSettings settings,
-        SwimSnapshot<NodeIdentity> snapshot
-    ) =>
+    public static LeaseStatus Of(Verdict verdict, LeaseSettings settings, LeaseMembers members) =>
         verdict switch
         {
+            Verdict.VotersSilent { silent: var silent } when members.Surroundings.IsStrict => new(
+                null,
+                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. With StrictGuarantees it waits for a quorum. "
+                    + $"If those processes have ended, run: {string.Join("; ", silent.Select(one => $"swim remove {one}"))}",
+                IsStuck: true
+            ),
+            { IsSeedsSilent: true } when members.Surroundings.IsStrict => new(
+                null,
+                "it may be running at the seeds or other members, which do not answer. With StrictGuarantees, a new cluster needs more than half as many instances as it has seeds",
+                IsStuck: true
+            ),
             Verdict.Holds holds => new(holds.number, "this member holds its lease"),
             Verdict.Lost lost => new(null, TextOf(lost.loss)),
             Verdict.HeldBy held => new(
                 null,
-                $"it runs at {snapshot.Describe(held.holder)}, which holds its lease"
+                $"it runs at {members.Snapshot.Describe(held.holder)}, which holds its lease"
             ),
             Verdict.StillRunning running => new(
                 null,
-                $"it is still running at {snapshot.Describe(running.at)}"
+                $"it is still running at {members.Snapshot.Describe(running.at)}"
             ),
             Verdict.VotersSilent { silent: var silent } => new(
                 null,
-                $"it may be running at {NamesOf([.. silent], snapshot)}, which this member cannot reach over TCP. {Outlook(settings)}",
+                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach over TCP. {Outlook(settings)}",
                 IsStuck: true
             ),
             Verdict.VotersCutOff { running: var running } => new(
                 null,
-                $"it may be running at {NamesOf([.. running], snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals",
+                $"it may be running at {NamesOf([.. running], members.Snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals",
                 IsStuck: true
             ),
             { IsSeedsSilent: true } => new(

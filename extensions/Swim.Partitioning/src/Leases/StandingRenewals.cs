@@ -7,36 +7,28 @@ namespace Swim.Partitioning;
 /// <param name="Holder">The holder.</param>
 /// <param name="Request">The renewal.</param>
 /// <param name="Reply">What the holder takes the reply to be.</param>
-/// <param name="Chain">The exchanges that repeat it.</param>
+/// <param name="Source">Answers the exchanges that repeat it.</param>
 internal sealed record StandingRenewal(
     NodeIdentity Holder,
     Request<NodeIdentity> Request,
     Reply<NodeIdentity> Reply,
-    IncomingChain Chain
-)
-{
-    public FSharpValueOption<OwnRepetition<NodeIdentity>> Latest =>
-        new OwnRepetition<NodeIdentity>(Holder, Request, Chain.RepeatedAt);
-}
+    StandingRenewals Source
+);
 
-/// <summary>Exchanges of one member that have followed each other without a loss.</summary>
-internal sealed class IncomingChain
-{
-    /// <summary>When the last one has repeated the standing renewals.</summary>
-    public long RepeatedAt { get; set; }
-
-    /// <summary>The leases whose renewals no longer stand, of which the holder has yet to be told.</summary>
-    public HashSet<LeaseId> Lapsed { get; } = [];
-}
-
-/// <summary>R22.11: answers the exchanges of one other member.</summary>
+/// <summary>R22.11: answers the exchanges of one other member. <see cref="Incoming"/> has the rules for what stands.</summary>
 internal sealed class StandingRenewals
 {
-    private IncomingChain _chain = new();
-    private long _sequence = -1;
+    private IncomingRenewals<LeaseId> _state = Incoming.empty<LeaseId>();
 
     /// <summary>When the other member last sent a request.</summary>
     public long HeardAt { get; set; } = long.MinValue / 2;
+
+    /// <summary>The last repetition of the renewal that a lease has granted, for its next step.</summary>
+    public static FSharpValueOption<OwnRepetition<NodeIdentity>> LatestOf(KeptLease lease) =>
+        lease.Standing is { } standing
+        && Incoming.repeatedAt(standing.Source._state, lease.Id) is { IsSome: true } time
+            ? new OwnRepetition<NodeIdentity>(standing.Holder, standing.Request, time.Value)
+            : default(FSharpValueOption<OwnRepetition<NodeIdentity>>);
 
     /// <summary>Ends a standing renewal that would now get another reply. It must come after each step.</summary>
     public static void Review(KeptLease lease, long now)
@@ -46,7 +38,7 @@ internal sealed class StandingRenewals
             && !Voting.wouldRepeat(lease.State, now, standing.Holder, standing.Request, standing.Reply)
         )
         {
-            standing.Chain.Lapsed.Add(lease.Id);
+            standing.Source._state = Incoming.lapse(standing.Source._state, lease.Id);
             lease.Standing = null;
         }
     }
@@ -64,29 +56,16 @@ internal sealed class StandingRenewals
         ILeaseSteps keeper
     )
     {
-        var isRepeated = exchange.Sequence == _sequence + 1;
-        _chain = isRepeated ? _chain : new IncomingChain();
-        _sequence = exchange.Sequence;
+        var isRepeated = Incoming.follows(_state, exchange.Sequence);
+        _state = Incoming.arrive(_state, exchange.Sequence, exchange.Withdrawn);
         HeardAt = now;
-
-        foreach (var id in exchange.Withdrawn)
-        {
-            if (leases.GetValueOrDefault(id) is { } lease && lease.Standing?.Holder == sender)
-            {
-                // The step takes the last repetition, on which the holder may still count.
-                keeper.Step(lease, LeaseEvent<NodeIdentity>.Tick);
-                lease.Standing = null;
-            }
-        }
-
         var replies = Array.ConvertAll(
             exchange.Requests,
             one => leases.GetValueOrDefault(one.Lease) is { } lease ? Answer(lease, one.Request) : null
         );
-        _chain.RepeatedAt = now;
-        LeaseId[] lapsed = [.. _chain.Lapsed];
-        _chain.Lapsed.Clear();
-        return new ExchangeReply(isRepeated, lapsed, replies);
+        var answer = new ExchangeReply(isRepeated, [.. _state.Lapsed], replies);
+        _state = Incoming.reply(_state, now);
+        return answer;
 
         Reply<NodeIdentity>? Answer(KeptLease lease, Request<NodeIdentity> request)
         {
@@ -94,8 +73,8 @@ internal sealed class StandingRenewals
 
             if (request.Kind == RequestKind.Renew && reply is { IsGranted: true })
             {
-                _chain.Lapsed.Remove(lease.Id);
-                lease.Standing = new StandingRenewal(sender, request, reply, _chain);
+                _state = Incoming.grant(_state, lease.Id);
+                lease.Standing = new StandingRenewal(sender, request, reply, this);
                 Review(lease, now);
             }
 

@@ -1,0 +1,119 @@
+/// How a holder counts the grants of its renewals (R22.1, R22.2, R22.11).
+module internal Swim.Core.Leases.Grants
+
+open Swim.Core.Leases.Departures
+
+let grantOf (tenure: Tenure<'Id>) (other: 'Id) : Grant<'Id> option =
+    tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other) |> Option.bind _.Grant
+
+let hasQuorumWith (wonSeats: int64[]) (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
+    let counts (voter: 'Id) : bool = not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
+
+    // A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them.
+    let isWon (voters: LeaseVoters<'Id>) : bool =
+        if Array.contains state.Self voters.Members then
+            Electorate.hasQuorum wonSeats hasGranted counts voters
+        else
+            voters.Members |> Array.forall (fun voter -> not (counts voter) || hasGranted voter)
+
+    state.Electorate |> Option.exists (Electorate.forBoth isWon)
+
+let hasQuorum (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
+    hasQuorumWith state.WonSeats state hasGranted
+
+let hasGranted (tenure: Tenure<'Id>) (isWanted: Grant<'Id> -> bool) (voter: 'Id) : bool =
+    grantOf tenure voter |> Option.exists isWanted
+
+/// R22.6: whether a quorum has the holder's last report.
+let isReported (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : bool =
+    hasQuorum
+        state
+        (hasGranted tenure (fun grant -> obj.ReferenceEquals(grant.Renewal.News.Progress, state.Progress)))
+
+/// R22.1: takes the latest grants. The lease lasts as long as those of a quorum all do.
+let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Peer<'Id>[]) : LeaseState<'Id> =
+    let next = { tenure with Peers = peers }
+    let mutable until = tenure.Until
+
+    for peer in peers do
+        match peer.Grant with
+        | Some own when
+            own.Until > until
+            && hasQuorum state (hasGranted next (fun grant -> grant.Until >= own.Until))
+            ->
+            until <- own.Until
+        | _ -> ()
+
+    { state with Role = Role.Holding { next with Until = until } }
+
+let takeGrant
+    (step: LeaseContext<'Id>)
+    (voter: 'Id)
+    (renewal: Request<'Id>)
+    (sentAt: int64)
+    (reply: Reply<'Id>)
+    : unit =
+    match step.Role with
+    | Role.Holding tenure when reply.IsGranted && renewal.Number = tenure.Number ->
+        let grant =
+            {
+                Renewal = renewal
+                At = step.Now
+                Until = sentAt + step.Times.LeaseTime
+                IsOfStopping = reply.News.IsStopping
+            }
+
+        let granted (peer: Peer<'Id>) : Peer<'Id> =
+            if peer.Member = voter then { peer with Grant = Some grant } else peer
+
+        step.State <- withPeers step.State tenure (Array.map granted tenure.Peers)
+    | _ -> ()
+
+/// R22.11: the voters have granted again what they granted last. The holder itself is one of them.
+let repeatGrants
+    (state: LeaseState<'Id>)
+    (times: LeaseTimes)
+    (repetitions: Repetition<'Id>[])
+    : LeaseState<'Id> =
+    match state.Role with
+    | Role.Holding tenure ->
+        let mutable next = state
+        let peers = Array.copy tenure.Peers
+
+        for repeated in repetitions do
+            match peers |> Array.tryFindIndex (fun peer -> peer.Member = repeated.Voter) with
+            | Some index ->
+                match peers[index].Grant with
+                | Some grant when grant.At < repeated.GrantedAt ->
+                    let until = max grant.Until (repeated.SentAt + times.LeaseTime)
+
+                    peers[index] <-
+                        { peers[index] with
+                            Grant = Some { grant with At = repeated.GrantedAt; Until = until }
+                        }
+
+                    if repeated.Voter = state.Self then
+                        next <- Voting.repeatPromise next state.Self grant.Renewal repeated.GrantedAt
+                    else
+                        next <-
+                            { next with
+                                Roster =
+                                    { next.Roster with NewsAt = max repeated.GrantedAt next.Roster.NewsAt }
+                            }
+                | _ -> ()
+            | None -> ()
+
+        withPeers next tenure peers
+    | _ -> state
+
+/// Whether a voter has granted one of the last three renewals.
+let isAnswering (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
+    hasGranted tenure (fun grant -> step.Now - grant.At < 3L * LeaseState.RenewalPeriod) voter
+
+/// Whether another member could be a voter, or take the lease.
+let isFit (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =
+    other <> step.Self
+    && not (isGone step other)
+    && not (isStopping step other)
+    && isAnswering step tenure other
+    && not (hasGranted tenure _.IsOfStopping other)

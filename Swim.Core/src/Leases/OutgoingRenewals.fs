@@ -1,0 +1,134 @@
+namespace Swim.Core.Leases
+
+open System.Collections.Immutable
+
+/// When an exchange was sent, by the time that includes sleep, and when its reply came.
+[<Struct>]
+type internal ExchangeTimes = { SentAt: int64; GrantedAt: int64 }
+
+type internal RenewalStage =
+    /// It has yet to be sent, or to be sent again.
+    | Due = 0
+    /// The open exchange names it.
+    | Sent = 1
+    /// The voter has granted it, and each exchange repeats it.
+    | Stands = 2
+
+[<Struct; NoEquality; NoComparison>]
+type internal OutgoingRenewal<'Renewal> =
+    {
+        Renewal: 'Renewal
+        Stage: RenewalStage
+        /// The last exchange that repeated it before it stopped standing.
+        StoodUntil: ExchangeTimes voption
+    }
+
+/// R22.11: the renewals of all leases of a holder at one voter. `tla/leases/LeaseRepetition.tla` has the same operations.
+///
+/// An exchange changes only the renewals that it names. All that stand share the times of the last exchange, so it costs the same for any
+/// number of idle leases.
+[<ReferenceEquality>]
+type internal OutgoingRenewals<'Lease, 'Renewal when 'Lease: not null> =
+    {
+        Renewals: ImmutableDictionary<'Lease, OutgoingRenewal<'Renewal>>
+        /// The leases that the next exchange withdraws.
+        Withdrawn: 'Lease list
+        /// The leases whose renewals the open exchange names.
+        Named: 'Lease[]
+        /// The number of the last exchange.
+        Sequence: int64
+        /// The last exchange that was answered.
+        Last: ExchangeTimes
+    }
+
+[<RequireQualifiedAccess>]
+module internal Outgoing =
+
+    let empty () : OutgoingRenewals<'Lease, 'Renewal> =
+        {
+            Renewals = ImmutableDictionary.Empty
+            Withdrawn = []
+            Named = [||]
+            Sequence = 0L
+            Last = { SentAt = 0L; GrantedAt = 0L }
+        }
+
+    let tryFind
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        (lease: 'Lease)
+        : OutgoingRenewal<'Renewal> voption =
+        match state.Renewals.TryGetValue lease with
+        | true, found -> ValueSome found
+        | _ -> ValueNone
+
+    /// The last exchange with which the voter has granted the present renewal of a lease again.
+    let repeatedIn (state: OutgoingRenewals<'Lease, 'Renewal>) (lease: 'Lease) : ExchangeTimes voption =
+        match tryFind state lease with
+        | ValueSome { Stage = RenewalStage.Stands } -> ValueSome state.Last
+        | ValueSome found -> found.StoodUntil
+        | ValueNone -> ValueNone
+
+    /// Replaces any earlier renewal of that lease.
+    let renew
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        (lease: 'Lease)
+        (renewal: 'Renewal)
+        : OutgoingRenewals<'Lease, 'Renewal> =
+        let due = { Renewal = renewal; Stage = RenewalStage.Due; StoodUntil = ValueNone }
+        { state with Renewals = state.Renewals.SetItem(lease, due) }
+
+    let withdraw
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        (lease: 'Lease)
+        : OutgoingRenewals<'Lease, 'Renewal> =
+        { state with Renewals = state.Renewals.Remove lease; Withdrawn = lease :: state.Withdrawn }
+
+    /// Moves those of these renewals that are in one stage to another, and returns them.
+    let private move
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        (leases: 'Lease seq)
+        (before: RenewalStage)
+        (after: RenewalStage)
+        : struct (OutgoingRenewals<'Lease, 'Renewal> * 'Renewal list) =
+        let mutable renewals = state.Renewals
+
+        let moved =
+            [
+                for lease in leases do
+                    match tryFind state lease with
+                    | ValueSome found when found.Stage = before -> lease, found
+                    | _ -> ()
+            ]
+
+        for lease, found in moved do
+            renewals <- renewals.SetItem(lease, { found with Stage = after; StoodUntil = repeatedIn state lease })
+
+        struct ({ state with Renewals = renewals }, [ for _, found in moved -> found.Renewal ])
+
+    /// An exchange is sent with the next number. It withdraws what `state` has to withdraw, and names the due renewals of these leases.
+    let send (state: OutgoingRenewals<'Lease, 'Renewal>) (named: 'Lease[]) : OutgoingRenewals<'Lease, 'Renewal> =
+        let struct (sent, _) = move state named RenewalStage.Due RenewalStage.Sent
+        { sent with Withdrawn = []; Named = named; Sequence = state.Sequence + 1L }
+
+    /// Takes the reply to the open exchange. Returns the state, and the renewals that have stopped standing and are to be sent again.
+    let answered
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        (isRepeated: bool)
+        (lapsed: 'Lease[])
+        (granted: 'Lease[])
+        (times: ExchangeTimes)
+        : struct (OutgoingRenewals<'Lease, 'Renewal> * 'Renewal list) =
+        let unrepeated = if isRepeated then Seq.ofArray lapsed else state.Renewals.Keys
+        let struct (current, again) = move state unrepeated RenewalStage.Stands RenewalStage.Due
+        let struct (kept, _) = move current lapsed RenewalStage.Sent RenewalStage.Due
+        let struct (standing, _) = move kept granted RenewalStage.Sent RenewalStage.Stands
+        let struct (refused, _) = move standing state.Named RenewalStage.Sent RenewalStage.Due
+        struct ({ refused with Named = [||]; Last = times }, again)
+
+    /// The open exchange has failed, so the two members may disagree on what stands. The skipped number makes the voter forget all of it too.
+    /// Returns the state, and the renewals that have stopped standing.
+    let failed
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        : struct (OutgoingRenewals<'Lease, 'Renewal> * 'Renewal list) =
+        let struct (next, again) = answered state false [||] [||] state.Last
+        struct ({ next with Sequence = state.Sequence + 1L }, again)

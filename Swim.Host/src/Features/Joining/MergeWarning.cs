@@ -1,0 +1,49 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Warns when two running clusters merge through the address of an earlier member. A member keeps asking such an address (R8.4), and an
+/// instance of another environment that has got it answers if both clusters have the same name and no key.
+/// </summary>
+/// <param name="member">The member.</param>
+/// <param name="isSeed">Returns whether an address is one of its seeds, through which a merge is wanted.</param>
+internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool> isSeed) : Feature
+{
+    // A cluster learns of a newcomer within this time, so an unknown member that is older has run in another cluster.
+    private static readonly TimeSpan SpreadTime = TimeSpan.FromSeconds(10);
+
+    // The members of the other cluster arrive with a sync or by gossip, within this time.
+    private static readonly TimeSpan MergeTime = TimeSpan.FromSeconds(30);
+
+    private (NodeIdentity Process, long Until)? _atOldAddress;
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (occurred.Kind is not (SwimEventKind.MemberUp or SwimEventKind.MemberRenamed))
+        {
+            return;
+        }
+
+        var process = occurred.Identity;
+
+        if (occurred.HasBefore && occurred.Before.Identity != process)
+        {
+            _atOldAddress = isSeed(process) ? _atOldAddress : (process, member.Clock.After(MergeTime));
+        }
+        else if (
+            !occurred.HasBefore
+            && _atOldAddress is { } link
+            && member.Clock.Now < link.Until
+            && HasRunLong(process)
+            && HasRunLong(member.Identity)
+            && !isSeed(process)
+        )
+        {
+            _atOldAddress = null;
+            Log.MergedThroughOldAddress(member.Logger, link.Process.EndPoint, process.EndPoint);
+        }
+    }
+
+    /// <summary>A generation is the time of a process's start, in microseconds (R12.12).</summary>
+    private bool HasRunLong(NodeIdentity process) =>
+        process.Generation + SpreadTime.TotalMicroseconds < member.Clock.Generation;
+}

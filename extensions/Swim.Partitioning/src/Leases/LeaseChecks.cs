@@ -1,0 +1,56 @@
+using System.Net;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The production checks of a member that has leases.</summary>
+internal static class LeaseChecks
+{
+    private const int MaxNamed = 3;
+
+    /// <summary>R25.5: a strict member reports the members with leases that are not strict, because any of them may begin a second lease.</summary>
+    public static void CheckGuarantees(IMemberContext member, MemberView view)
+    {
+        if (member.Options is not { StrictGuarantees: true })
+        {
+            return;
+        }
+
+        var snapshot = view.Snapshot!;
+        var others = snapshot
+            .Members.Select(other => other.Identity)
+            .Where(other => snapshot.GetMetadata(other).Offer is { IsStrict: false } offer && HasLeases(offer))
+            .Order()
+            .ToList();
+        var names = string.Join(", ", others.Take(MaxNamed).Select(view.NameOf));
+        var more = others.Count > MaxNamed ? " and more" : "";
+        member.Checks.Set(
+            ProductionCheck.MixedGuarantees,
+            others.Count == 0
+                ? null
+                : $"This member has StrictGuarantees, but it is off at {names}{more}. Jobs and workers have only the default guarantee until all instances have it."
+        );
+    }
+
+    /// <summary>R20.11 needs the resets and ICMP errors that the firewall of Windows does not send.</summary>
+    public static void CheckPlatform(IMemberContext member, bool isWindows)
+    {
+        if (
+            isWindows
+            && !member.Checks.IsDevelopment
+            && !MemberWitness.Of(member).IsPresent
+            && member.View.Snapshot is { Identity.EndPoint.Address: var address }
+            && !IPAddress.IsLoopback(address)
+        )
+        {
+            member.Checks.Set(
+                ProductionCheck.HiddenCrashes,
+                "The firewall of Windows sends neither resets nor ICMP errors by default, so a crash here looks like a lost machine. "
+                    + "A job then moves after about 21 s, and between two instances it may stop for minutes. Call AddDatabaseWitness, or run at least three instances."
+            );
+        }
+    }
+
+    private static bool HasLeases(MemberOffer offer) =>
+        offer.Subscriptions.Keys.Any(name => name == LeaseKeeper.TopicName || LeaseId.Parse(name) is not null);
+}
