@@ -64,10 +64,19 @@ Tell(from, to) ==
     /\ lease' = IF lease.holder = to /\ known' # known THEN NoLease ELSE lease
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
 
+(* No message of a process arrives later than SettleTime after its end. *)
+Settle ==
+    /\ Replaceable # {} /\ ~Strict
+    /\ known' = [v \in Members |-> IF v \in gone THEN NoElectorate ELSE known[v]]
+    /\ told' = [v \in Members |-> IF v \in gone THEN {} ELSE told[v]]
+    /\ UNCHANGED <<gone, lease, hasRival, claims, changes>>
+
+HasSettled == \A v \in gone : known[v] = NoElectorate
+
 (* The voters that a member may discount after a poll which these members have answered.  One that is not strict may use all *)
-(* signs of an end, if it has first met the members that run.                                                                *)
+(* signs of an end, if it has waited for SettleTime, and has met the members that run.                                       *)
 Discountable(poller, pollees) ==
-    IF poller \notin Replaceable \/ "told" \notin Safeguards \/ (~Strict /\ pollees = Running) THEN gone ELSE told[poller]
+    IF poller \notin Replaceable \/ "told" \notin Safeguards \/ (~Strict /\ HasSettled /\ pollees = Running) THEN gone ELSE told[poller]
 
 Accept(voters, sent) == \A v \in voters : ~IsNewer(known[v], sent)
 
@@ -187,7 +196,7 @@ Next ==
     \/ \E from \in Members, to \in Members : Tell(from, to)
     \/ \E granters \in SUBSET Running : Renew(granters)
     \/ \E voters \in SUBSET Members : BeginChange(voters)
-    \/ EndChange \/ Lapse
+    \/ EndChange \/ Lapse \/ Settle
     \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters)
     \/ \E m \in Candidates, granters \in SUBSET Running : Found(m, granters)
     \/ \E m \in Mortal : Go(m)
@@ -201,7 +210,7 @@ NoRivalWins == ~hasRival
 (* keep it, or found an electorate, without waiting for MaxPartitionTime.             *)
 SurvivorsCanHold ==
     \A m \in Running :
-        (Candidates # {} /\ lease = NoLease /\ Accept(Running, known[m])) =>
+        (Candidates # {} /\ lease = NoLease /\ (Replaceable = {} \/ HasSettled) /\ Accept(Running, known[m])) =>
             \/ MayFound(m, Running)
             \/ /\ \E next \in Candidates : ClaimHolds(next, known[m], gone, Running)
                /\ RenewalHolds(known[m], gone, Running)

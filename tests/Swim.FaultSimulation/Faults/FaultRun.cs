@@ -9,6 +9,7 @@ internal sealed class FaultRun
     // Members ask those that are down, and their seeds, often enough to be one cluster again by then.
     private const double MergeSeconds = 120;
 
+    private const double UnattendedSeconds = 40;
     private const double RecoverySeconds = 300;
     private const double WatchSeconds = 0.25;
 
@@ -62,6 +63,12 @@ internal sealed class FaultRun
         return true;
     }
 
+    /// <summary>R24.6: whether a witness has worked for all instances throughout a fault that forges the signs of an end.</summary>
+    public bool WitnessRefutes(InjectedFault forgery) =>
+        Scenario.HasWitness
+        && !Timeline.Has(Harm.DatabaseOutage | Harm.DatabaseLoss, forgery.From - 6, forgery.Until)
+        && !Timeline.During(Harm.Silence, forgery.From - 6, forgery.Until).Any(one => one.Kind == ProcessFaults.Pause);
+
     public void Play()
     {
         Fleet.Form(Scenario.Size, Scenario.IsEncrypted || _workloads.Exists(workload => workload.NeedsKey));
@@ -80,6 +87,14 @@ internal sealed class FaultRun
             () => !Fleet.Running.Exists(one => one.IsStopping),
             "A stop does not end"
         );
+
+        // Strict instances first get the time to show that they need no operator while a quorum runs.
+        if (Scenario.IsStrict)
+        {
+            Cluster.Run(UnattendedSeconds);
+            RunUntil(MergeSeconds, Fleet.TryRemoveEnded, "A process that has ended stays active");
+        }
+
         CalmSince = Cluster.Seconds;
         Timeline.TellDetail("all faults are over");
 

@@ -110,6 +110,12 @@ internal sealed class Fleet(FaultRun run)
             return false;
         }
 
+        // R25.1
+        if (run.Scenario.IsStrict && !process.IsStopping)
+        {
+            return true;
+        }
+
         // A connection that a firewall has just cut shows no end, and is not replaced at once.
         var from = process.StoppingSince ?? end;
         var until = process.IsStopping ? end : end + DetectionSeconds;
@@ -120,6 +126,22 @@ internal sealed class Fleet(FaultRun run)
             )
             || run.Timeline.During(Harm.BrokenTcp, from - DetectionSeconds, until)
                 .Any(one => one.From > from - DetectionSeconds);
+    }
+
+    /// <summary>An operator removes each process that has ended, as strict instances may need (R25.3). Returns false if one is still active.</summary>
+    public bool TryRemoveEnded()
+    {
+        var asked = Serving.FirstOrDefault()?.Machine;
+        var ended = All.FindAll(one => one.EndedAt is not null);
+
+        if (asked is null || ended.Exists(one => asked.Member.Snapshot.StandingOf(one.Identity) == Standing.Active))
+        {
+            return asked is null;
+        }
+
+        run.Timeline.Tell("an operator removes the processes that have ended");
+        ended.ForEach(one => asked.Remove(one.Identity));
+        return true;
     }
 
     public void Unlist(VirtualMachine machine)
@@ -140,6 +162,7 @@ internal sealed class Fleet(FaultRun run)
             Defaults with
             {
                 Seeds = [SeedAddress.Parse(SeedName)],
+                StrictGuarantees = run.Scenario.IsStrict,
                 Messaging = new() { ResumeTime = TimeSpan.FromSeconds(run.Scenario.ResumeSeconds) },
             }
         );

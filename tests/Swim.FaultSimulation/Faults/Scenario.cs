@@ -27,6 +27,9 @@ internal sealed record Scenario(
     // By then the cluster has formed, and its first lease has been granted.
     private const double FirstFaultAt = 18;
 
+    /// <summary>Whether all instances have <see cref="SwimNodeOptions.StrictGuarantees"/>. The faults of a seed are the same in both modes.</summary>
+    public bool IsStrict { get; init; }
+
     public static Scenario Of(int randomSeed)
     {
         var random = new Random(randomSeed);
@@ -68,7 +71,7 @@ internal sealed record Scenario(
         };
 
     public override string ToString() =>
-        $"{Size} instances, {(HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
+        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
 
     private static List<Fault> DrawFaults(
         Random random,

@@ -12,6 +12,9 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
     /// <inheritdoc cref="FaultRun.Denied"/>
     public Exemption? Denied { get; init; }
 
+    /// <inheritdoc cref="Scenario.IsStrict"/>
+    public bool IsStrict { get; init; }
+
     public void Play(int first, int last, [CallerMemberName] string test = "")
     {
         List<Exemption> used = [];
@@ -93,7 +96,7 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
     {
         var isReplay = Environment.GetEnvironmentVariable("SWIM_SEED") is not null;
         var chosen = isReplay ? ChosenFaults() : null;
-        var scenario = Scenario.Of(randomSeed);
+        var scenario = Scenario.Of(randomSeed) with { IsStrict = IsStrict };
         var (run, failure) = Try(chosen is null ? scenario : scenario.With(chosen), keepsLogs: isReplay);
 
         if (isReplay)

@@ -129,6 +129,8 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
 
     public void Remove(VirtualMachine other) => Do(() => Parts.Removed.Remove($"{other.EndPoint}"));
 
+    public void Remove(NodeIdentity process) => Do(() => Parts.Removed.Remove($"{process}"));
+
     public bool HasRemoved(VirtualMachine other) => Member.Snapshot.IsRemoved(other.Identity);
 
     public SwimKey Rotate()

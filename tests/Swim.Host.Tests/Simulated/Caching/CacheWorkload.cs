@@ -138,13 +138,13 @@ internal sealed class CacheWorkload : Workload
         var readerStart = reader.Process.StartedAt;
         var isReaderJoining =
             Now < readerStart + 8 && Timeline.Has(Harm.BrokenTcp, readerStart, readerStart + 3);
-        return Run.Excuses(Exemptions.CacheLongPartition, isLong && !isWitnessed)
+        return Run.Excuses(Exemptions.CacheLongPartition, isLong && !isWitnessed && !Run.Scenario.IsStrict)
             || Run.Excuses(Exemptions.CacheSlowJoin, isReaderJoining)
             || Run.Excuses(
                 Exemptions.CacheClockJump,
                 silences.Count > 0 && Timeline.Has(Harm.WrongClock, silences[0].From, Now)
             )
-            || Run.Excuses(Exemptions.ForgedEnd, silences.Exists(one => one.Harm.HasFlag(Harm.ForgedEnd)))
+            || Run.Excuses(Exemptions.ForgedEnd, !Run.Scenario.IsStrict && silences.Exists(one => one.Harm.HasFlag(Harm.ForgedEnd) && !Run.WitnessRefutes(one)))
             || Run.Excuses(
                 Exemptions.CacheStartsApart,
                 !haveMet && silences.Exists(one => JoinsDuring(writer, one) || JoinsDuring(reader, one))
@@ -221,6 +221,12 @@ internal sealed class CacheWorkload : Workload
     {
         var unseen = Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
         var fearedSince = since - 30 - PartitionSeconds;
+
+        // R25.3
+        if (Run.Scenario.IsStrict && unseen.Count > 0 && since < Run.CalmSince + 3)
+        {
+            return true;
+        }
 
         // A new process at the address of a silent one counts as its return, and TCP that passes again shows a crash late.
         return Timeline.Has(Harm.Outage, since - 12, Now)

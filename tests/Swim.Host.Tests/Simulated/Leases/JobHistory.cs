@@ -94,7 +94,7 @@ internal sealed class JobHistory(FaultRun run)
             )
             || run.Excuses(
                 Exemptions.RejectingFirewall,
-                outages.Exists(one =>
+                !run.Scenario.IsStrict && outages.Exists(one =>
                     one.Kind == TransportFaults.RejectingFirewall && earlier.BeganAt <= one.From + 0.1
                 )
             );

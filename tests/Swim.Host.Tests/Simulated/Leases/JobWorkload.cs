@@ -33,15 +33,7 @@ internal sealed class JobWorkload : Workload
 
     public override double Pace => 0.25;
 
-    public override bool HasRecovered =>
-        (Job.Holders is [_] && Job.Runners.Length <= 1 && HasRunSinceFaults)
-        || Run.Excuses(Exemptions.EqualNumbers, HaveHoldersOneNumber);
-
-    private bool HaveHoldersOneNumber =>
-        Job.Holders is [var one, var other, ..]
-        && Timeline.Has(Harm.WrongClock, 0, Now)
-        && Job.History.FindLast(run => run.Process == one.Process)?.Occasion.HolderNumber
-            == Job.History.FindLast(run => run.Process == other.Process)?.Occasion.HolderNumber;
+    public override bool HasRecovered => Job.Holders is [_] && Job.Runners.Length <= 1 && HasRunSinceFaults;
 
     private bool HasRunSinceFaults =>
         _isScheduled ? Job.History is [.., var last] && last.BeganAt > Run.CalmSince : Job.Runners is [_];

@@ -11,34 +11,13 @@ internal sealed class LeaseOverlaps(FaultRun run)
     public bool AllowsTwoHolders(VirtualProcess earlier, VirtualProcess later, double from, double to)
     {
         var since = from - SilenceSeconds;
-        var forged = Timeline.During(Harm.ForgedEnd, since, to).ToList();
-        var isWitnessed =
-            run.Scenario.HasWitness
-            && !Timeline.Has(Harm.DatabaseOutage | Harm.Replacement, from - PartitionSeconds, to);
-        var isLong =
-            Timeline.LongestStretch(Harm.Silence, since, to, gap: SilenceSeconds) >= PartitionSeconds - 1;
-        var hasFormedApart =
-            to >= PartitionSeconds
-            && Timeline
-                .During(Harm.Silence, since, to)
-                .Any(one => one.From < run.Fleet.FormedAt + SettleSeconds);
-        return run.Excuses(Exemptions.LongPartition, (isLong || hasFormedApart) && !isWitnessed)
-            || run.Excuses(
-                Exemptions.ReusedAddress,
-                forged.Exists(one => one.Kind == TransportFaults.ReusedAddress)
-            )
-            || run.Excuses(
-                Exemptions.RejectingFirewall,
-                forged.Exists(one => one.Kind == TransportFaults.RejectingFirewall && !IsNoticed(one))
-            )
-            || run.Excuses(
-                Exemptions.StartsWhileCutOff,
-                HasStartedApart(earlier, since, to) || HasStartedApart(later, since, to)
-            )
-            || run.Excuses(
-                Exemptions.DatabaseLoss,
-                Timeline.Has(Harm.DatabaseLoss, since, to) && Timeline.Has(Harm.Silence, since, to)
-            );
+        var hasLostWrites = Timeline.Has(Harm.DatabaseLoss, since, to) && Timeline.Has(Harm.Silence, since, to);
+        var hasStartedApart = HasStartedApart(earlier, since, to) || HasStartedApart(later, since, to);
+        return (
+                run.Scenario.IsStrict
+                    ? run.Excuses(Exemptions.StrictFounders, hasStartedApart && AreMostNew(to))
+                    : AllowsInference(from, to) || run.Excuses(Exemptions.StartsWhileCutOff, hasStartedApart)
+            ) || run.Excuses(Exemptions.DatabaseLoss, hasLostWrites);
     }
 
     /// <summary>Whether the manual allows that a run has ended only after its successor began.</summary>
@@ -66,13 +45,47 @@ internal sealed class LeaseOverlaps(FaultRun run)
             )
             || run.Excuses(
                 Exemptions.RejectingFirewall,
-                isCancelledInTime && own.Exists(one => one.Kind == TransportFaults.RejectingFirewall)
+                !run.Scenario.IsStrict && isCancelledInTime && own.Exists(one => one.Kind == TransportFaults.RejectingFirewall)
             )
             || run.Excuses(
                 Exemptions.StopInSplit,
-                process.StoppingSince <= successorAt && Timeline.Has(Harm.Silence, successorAt, successorAt)
+                !run.Scenario.IsStrict && process.StoppingSince <= successorAt && Timeline.Has(Harm.Silence, successorAt, successorAt)
             );
     }
+
+    /// <summary>Whether the default mode may have taken a running instance for gone, by the time that has passed or by the signs of an end.</summary>
+    private bool AllowsInference(double from, double to)
+    {
+        var since = from - SilenceSeconds;
+        var forged = Timeline.During(Harm.ForgedEnd, since, to).Where(one => !run.WitnessRefutes(one)).ToList();
+        var isWitnessed =
+            run.Scenario.HasWitness && !Timeline.Has(Harm.DatabaseOutage | Harm.Replacement, from - PartitionSeconds, to);
+        var isLong =
+            Timeline.LongestStretch(Harm.Silence, since, to, gap: SilenceSeconds) >= PartitionSeconds - 1;
+        var hasFormedApart =
+            to >= PartitionSeconds
+            && Timeline
+                .During(Harm.Silence, since, to)
+                .Any(one => one.From < run.Fleet.FormedAt + SettleSeconds);
+        return run.Excuses(Exemptions.LongPartition, (isLong || hasFormedApart) && !isWitnessed)
+            || run.Excuses(
+                Exemptions.ReusedAddress,
+                forged.Exists(one => one.Kind == TransportFaults.ReusedAddress)
+            )
+            || run.Excuses(
+                Exemptions.RejectingFirewall,
+                forged.Exists(one => one.Kind == TransportFaults.RejectingFirewall && !IsNoticed(one))
+            );
+    }
+
+    /// <summary>Whether more than half of the instances that the seeds list have started since a network fault began.</summary>
+    private bool AreMostNew(double time) =>
+        Timeline
+            .During(Harm.Silence, time - SilenceSeconds, time)
+            .Any(silence =>
+                run.Fleet.RunningAt(time) is var running
+                && 2 * running.Count(one => one.StartedAt >= silence.From - 3) > running.Count
+            );
 
     /// <summary>R22.7: one of at least three members notices a firewall that rejects all its packets, if nothing else happens.</summary>
     private bool IsNoticed(InjectedFault firewall) =>

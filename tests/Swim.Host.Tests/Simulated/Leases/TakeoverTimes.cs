@@ -1,9 +1,7 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>How long <c>docs/jobs.md</c> lets a lease with the default options be without a holder, in terms of the faults of a run. Jobs and workers share it.</summary>
-/// <param name="run">The run.</param>
-/// <param name="movesForBalance">Whether the lease also moves between running instances, as that of workers does.</param>
-internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
+internal sealed class TakeoverTimes(FaultRun run)
 {
     public const double PartitionSeconds = 120;
 
@@ -13,6 +11,8 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
 
     // A successor that knows nothing of its predecessor's end waits for SettleTime, as the first holder does.
     public const double SettleSeconds = 13;
+
+    private const double ReplacementSeconds = 19;
 
     private const double HandoverSeconds = 1.5;
 
@@ -33,10 +33,7 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
             return false;
         }
 
-        // Each new holder counts the two minutes of a silent voter anew.
-        var silent = All.FindAll(one =>
-            one.EndedAt > since - (2 * (PartitionSeconds + SilenceSeconds)) && run.Fleet.HasEndedUnseen(one)
-        );
+        var silent = All.FindAll(one => run.Fleet.HasEndedUnseen(one) && since < ReplacedBy(one));
         var lastEnd = All.Max(one => one.EndedAt) ?? 0;
         var lastChange = Timeline
             .During(Harm.Outage, since, now)
@@ -46,16 +43,25 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
             .Max();
         var isAfterEnd =
             silent.Count > 0 && last is not { IsServing: true } && now <= lastEnd + SilenceSeconds;
-        var isAfterMove = silent.Count > 0 && movesForBalance && now <= since + SettleSeconds;
+
+        // Strict instances that have lost their quorum wait for an operator.
+        var givesUpAt = run.Scenario.IsStrict ? run.CalmSince : lastChange + PartitionSeconds;
         var isInTime =
             now <= UsualDeadline(since, last, silent)
             || run.Excuses(Exemptions.EndBesideSilence, isAfterEnd)
-            || run.Excuses(Exemptions.FutileMove, isAfterMove)
             || (
-                now <= lastChange + PartitionSeconds + SilenceSeconds
+                now <= givesUpAt + SilenceSeconds
                 && MayWaitForPartitionTime(tenure, silent)
             );
         return !isInTime;
+    }
+
+    /// <summary>R22.3: a holder that is not disturbed has replaced a silent voter by this time.</summary>
+    private double ReplacedBy(VirtualProcess silent)
+    {
+        var end = silent.EndedAt!.Value;
+        var outages = Timeline.During(Harm.Silence, end, end + SilenceSeconds);
+        return outages.Select(one => one.RecoveredAt).Append(end).Max() + SilenceSeconds;
     }
 
     /// <summary>The latest of the times that the manual gives for each thing that has happened since shortly before the last holder went.</summary>
@@ -121,8 +127,9 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
 
         if (silent.Count == 0)
         {
-            // The crashes of all others can look like a firewall around the survivor.
+            // The crashes of all others can look like a firewall around the survivor, unless a witness tells them apart.
             return crashes > 1
+                && (!run.Scenario.HasWitness || Timeline.Has(Harm.DatabaseOutage, since - SilenceSeconds, run.Cluster.Seconds))
                 && run.Fleet.RunningAt(since - 12).Count(one => one.IsRunning && !one.IsStopping) <= 1;
         }
 
@@ -132,7 +139,7 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
             );
     }
 
-    /// <summary>A holder adds no voter while one is silent, so the voters are those that were running when <paramref name="first"/> fell silent.</summary>
+    /// <summary>The voters are taken to be those that were running when <paramref name="first"/> fell silent.</summary>
     private bool LacksQuorum(VirtualProcess first, Tenure tenure, List<VirtualProcess> silent)
     {
         var (last, heldFrom, since) = tenure;
@@ -149,14 +156,14 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
                 one.StartedAt < silentSince - 3 || silentSince < run.Fleet.FormedAt + SettleSeconds
             );
 
-        // An instance that was taken for ended, or was silent for two minutes, has lost its vote.
+        // An instance that was taken for ended, or was silent for twenty seconds, has lost its vote.
         voters.RemoveAll(voter =>
             !silent.Contains(voter)
             && Timeline
                 .During(Harm.Silence, silentSince - 3, silentSince)
                 .Any(one =>
                     one.Victims.Contains(voter)
-                    && (one.Harm.HasFlag(Harm.ForgedEnd) || one.Seconds > PartitionSeconds)
+                    && (one.Harm.HasFlag(Harm.ForgedEnd) || one.Seconds > ReplacementSeconds)
                 )
         );
         var remaining = voters.FindAll(one => one.IsRunning && !one.IsStopping);
@@ -188,9 +195,9 @@ internal sealed class TakeoverTimes(FaultRun run, bool movesForBalance = false)
             return false;
         }
 
-        // The lost ones alone left a majority. The others have ended later, and their successors do not count yet.
+        // The lost ones alone left a majority. The others have ended before a holder could replace those.
         return 2 * silent.Count < voters.Count
-            ? run.Excuses(Exemptions.DeploymentAfterLoss, applies: true)
+            ? run.Excuses(Exemptions.StopBeforeReplacement, applies: true)
             : !(isTie && run.Scenario.HasWitness);
     }
 }

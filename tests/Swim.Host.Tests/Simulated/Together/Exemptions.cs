@@ -50,9 +50,9 @@ internal static class Exemptions
         "docs/jobs.md",
         "An instance is cut off, and another machine gets its address while it still runs."
     );
-    public static readonly Exemption EqualNumbers = new(
+    public static readonly Exemption StrictFounders = new(
         "docs/jobs.md",
-        "A holder's clock was ahead, and a partition then lasts longer than `MaxPartitionTime`."
+        "more than half of them start anew while they are cut off from the rest"
     );
     public static readonly Exemption ClockSetBack = new(
         "docs/jobs.md",
@@ -74,13 +74,9 @@ internal static class Exemptions
         "docs/jobs.md",
         "crashes or shuts down while another instance does not answer, and a majority remains"
     );
-    public static readonly Exemption DeploymentAfterLoss = new(
+    public static readonly Exemption StopBeforeReplacement = new(
         "docs/jobs.md",
-        "and the rest are no majority, as in a deployment after a lost machine"
-    );
-    public static readonly Exemption FutileMove = new(
-        "docs/workers.md",
-        "a move can fail, and the workers then start again in place"
+        "A silent instance keeps its vote for up to 21 seconds"
     );
     public static readonly Exemption StarvedWorker = new(
         "docs/workers.md",
@@ -88,7 +84,7 @@ internal static class Exemptions
     );
     public static readonly Exemption WitnessDownAtTie = new(
         "docs/witness.md",
-        "After a machine is lost, a tie needs the database."
+        "If the holder of a job loses half of the instances and the database"
     );
     public static readonly Exemption DatabaseLoss = new(
         "docs/witness.md",

@@ -14,7 +14,7 @@ internal sealed class WorkerWorkload : Workload
         : base(run)
     {
         _overlaps = new LeaseOverlaps(run);
-        var times = new TakeoverTimes(run, movesForBalance: true);
+        var times = new TakeoverTimes(run);
         _workers = new VirtualWorkers(Cluster, Keys)
         {
             CancelSeconds = _ => 2 * Random.NextDouble(),
