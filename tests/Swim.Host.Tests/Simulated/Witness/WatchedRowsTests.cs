@@ -19,12 +19,12 @@ public sealed class WatchedRowsTests
     public void R24_4_A_row_expires_ten_seconds_after_its_last_change_and_changes_by_that_once()
     {
         Assert.True(Read(5, 6, 6, 6, 6, 6, 6, 6, 6, 6, 6).IsRenewed);
-        Assert.Equal(new WatchedRow(false, TicksOf(12), TicksOf(9)), Read(6, 6));
+        Assert.Equal(new WatchedRow(false, TicksOf(12), TicksOf(9), default), Read(6, 6) with { StillFor = default });
     }
 
     [Fact]
     public void R24_4_A_row_that_a_failover_has_set_back_is_read_as_a_new_one() =>
-        Assert.Equal(new WatchedRow(false, TicksOf(4), null), Read(5, 6, 7, 6));
+        Assert.Equal(new WatchedRow(false, TicksOf(4), null, default), Read(5, 6, 7, 6));
 
     private WatchedRow Read(params long[] renewals)
     {
@@ -34,6 +34,6 @@ public sealed class WatchedRowsTests
             _rows.Take([new(Other, number, 0)], now, now);
         }
 
-        return _rows.Conclusions[Other];
+        return _rows.Conclusions![Other];
     }
 }
