@@ -187,6 +187,7 @@ type internal Concretion(transition: Value) =
             "removed", Facts.Removed
             "witnessed", Facts.HasWitness
             "replaceable", Facts.Replaceable
+            "strict", Facts.Strict
         ]
         |> List.filter (fun (name, _) -> Array.contains other (ids (fieldsOf transition?view).[name]))
         |> List.fold (fun all (_, fact) -> all ||| fact) Facts.None

@@ -108,6 +108,7 @@ module private Inputs =
                 "nameless", having Facts.LacksMetadata
                 "witnessed", having Facts.HasWitness
                 "replaceable", having Facts.Replaceable
+                "strict", having Facts.Strict
                 "openSeat", seat around.OpenSeat
                 "wonSeats", seats around.WonSeats
             ]

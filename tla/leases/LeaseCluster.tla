@@ -38,7 +38,7 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
      heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {},
-     isStrict |-> m \in Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
+     isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
 
 Init ==
     /\ members = [m \in Members |-> [NewMember(m) EXCEPT !.jobs = 1]]
@@ -98,7 +98,7 @@ Poll(m, other) ==
     /\ other # m /\ members[m].role = "waiting" /\ ~IsBound(members[m])
     /\ Take(m, views[m], NoInput, "Tick", 0, LAMBDA unused : calls \cup {Call(m, other, Request(members[m], "poll", 0))})
 
-(* R22.2: unless it is strict, a member that may have been replaced discounts voters only after it has met their successors. *)
+(* R22.2: unless it is strict, a member that may have been replaced discounts no voters.  LeaseElectorate shows how it knows. *)
 MayDiscount(s) ==
     \/ s.me \in Strict \/ s.me \notin Replaceable \/ VotersOf(s) \cap Gone(s) = {}
     \/ \A other \in Running : ~IsNewer(members[other].electorate.version, s.electorate.version)

@@ -16,7 +16,7 @@ CONSTANTS
     Strict,         \* whether those have StrictGuarantees
     RemovesSilent,  \* whether any other voter may be silent for so long that it is removed
     OutlastsTimeout, \* whether a partition may last longer than MaxPartitionTime
-    Safeguards,     \* "told": R22.2 and R25.2 for outdated members; "patience": R22.3 for members of earlier releases
+    Safeguards,     \* "told": R22.2 and R25.2 for outdated members; "patience" and "majority": whom R22.3 replaces, and when
     FounderReaches  \* "all" members that run, "most" members, or "any"
 
 VARIABLES
@@ -64,19 +64,14 @@ Tell(from, to) ==
     /\ lease' = IF lease.holder = to /\ known' # known THEN NoLease ELSE lease
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
 
-(* No message of a process arrives later than SettleTime after its end. *)
-Settle ==
-    /\ Replaceable # {} /\ ~Strict
-    /\ known' = [v \in Members |-> IF v \in gone THEN NoElectorate ELSE known[v]]
-    /\ told' = [v \in Members |-> IF v \in gone THEN {} ELSE told[v]]
-    /\ UNCHANGED <<gone, lease, hasRival, claims, changes>>
+(* R25.2: a strict member discounts only the voters of whose departure it was told. *)
+Discountable(poller) == IF Strict /\ poller \in Replaceable /\ "told" \in Safeguards THEN told[poller] ELSE gone
 
-HasSettled == \A v \in gone : known[v] = NoElectorate
-
-(* The voters that a member may discount after a poll which these members have answered.  One that is not strict may use all *)
-(* signs of an end, if it has waited for SettleTime, and has met the members that run.                                       *)
-Discountable(poller, pollees) ==
-    IF poller \notin Replaceable \/ "told" \notin Safeguards \/ (~Strict /\ HasSettled /\ pollees = Running) THEN gone ELSE told[poller]
+(* R22.2: any other needs half of the voters that may have replaced it. *)
+IsNotOutdated(poller, pollees) ==
+    (~Strict /\ poller \in Replaceable /\ "told" \in Safeguards) =>
+        \A list \in {known[poller].new, known[poller].old} :
+            2 * Cardinality((list.voters \ told[poller]) \cap pollees) >= Cardinality(list.voters \ told[poller])
 
 Accept(voters, sent) == \A v \in voters : ~IsNewer(known[v], sent)
 
@@ -118,21 +113,22 @@ TakeStep(newSide, oldSide) ==
     /\ lease' = [lease EXCEPT !.isGranted = FALSE]
     /\ UNCHANGED <<gone, told, hasRival, claims>>
 
-(* The voters that a change need not wait for. *)
-Dispensable == gone \cup ((IF RemovesSilent \/ "patience" \notin Safeguards THEN Members ELSE Replaceable) \ lease.grants)
+(* The silent voters that allow for a change of a list.  Unless they are strict, they expect it only of a majority. *)
+Outvoted(list) ==
+    IF Strict \/ "majority" \notin Safeguards \/ IsQuorum(Side(list.voters, 0), gone, lease.grants) THEN Replaceable \ lease.grants ELSE {}
 
 BeginChange(voters) ==
     /\ changes < Changes /\ lease.isGranted /\ ~IsJoint(held)
     /\ lease.holder \in voters /\ Side(voters, lease.holder) # held.new
     /\ (voters \ held.new.voters) \subseteq lease.grants
-    /\ (held.new.voters \ voters) \subseteq Dispensable
+    /\ (held.new.voters \ voters) \subseteq (gone \cup IF RemovesSilent \/ "patience" \notin Safeguards THEN Members \ lease.grants ELSE Outvoted(held.new))
     /\ TakeStep(Side(voters, lease.holder), held.new)
     /\ changes' = changes + 1
 
 (* A voter that missed the change would be a quorum of the old electorate once the others are gone. *)
 EndChange ==
     /\ lease.isGranted /\ IsJoint(held)
-    /\ \A v \in (held.old.voters \cap held.new.voters) \ (gone \cup (Replaceable \ lease.grants)) : known[v] = held
+    /\ \A v \in (held.old.voters \cap (held.new.voters \cup Replaceable)) \ (gone \cup Outvoted(held.old)) : known[v] = held
     /\ TakeStep(held.new, NoSide)
     /\ UNCHANGED changes
 
@@ -156,8 +152,8 @@ ClaimHolds(claimant, found, missing, backing) ==
 (* A claimant that gets a newer electorate in a reply has been told it, and is judged by that. *)
 Claim(m, granters) ==
     /\ m \in granters /\ AreFree(granters)
-    /\ Accept(granters, known[m])
-    /\ \E heard \in SUBSET Discountable(m, granters) : ClaimHolds(m, known[m], heard, granters)
+    /\ Accept(granters, known[m]) /\ IsNotOutdated(m, granters)
+    /\ \E heard \in SUBSET Discountable(m) : ClaimHolds(m, known[m], heard, granters)
     /\ known' = [Told(granters, known[m]) EXCEPT ![m] = [@ EXCEPT !.number = claims + 2, !.step = 0]]
     /\ Take(m, granters)
 
@@ -173,7 +169,7 @@ MayBeAllThatAnswer(reached) ==
 
 MayFound(founder, repliers) ==
     /\ Accept(repliers, known[founder])
-    /\ IsVoid(known[founder], repliers, Discountable(founder, repliers))
+    /\ IsVoid(known[founder], repliers, Discountable(founder))
 
 (* The founder could be a quorum of its own electorate, so all that answer must grant, *)
 (* and its half wins only when the others know the electorate.                         *)
@@ -196,7 +192,7 @@ Next ==
     \/ \E from \in Members, to \in Members : Tell(from, to)
     \/ \E granters \in SUBSET Running : Renew(granters)
     \/ \E voters \in SUBSET Members : BeginChange(voters)
-    \/ EndChange \/ Lapse \/ Settle
+    \/ EndChange \/ Lapse
     \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters)
     \/ \E m \in Candidates, granters \in SUBSET Running : Found(m, granters)
     \/ \E m \in Mortal : Go(m)
@@ -210,7 +206,7 @@ NoRivalWins == ~hasRival
 (* keep it, or found an electorate, without waiting for MaxPartitionTime.             *)
 SurvivorsCanHold ==
     \A m \in Running :
-        (Candidates # {} /\ lease = NoLease /\ (Replaceable = {} \/ HasSettled) /\ Accept(Running, known[m])) =>
+        (Candidates # {} /\ lease = NoLease /\ Accept(Running, known[m])) =>
             \/ MayFound(m, Running)
             \/ /\ \E next \in Candidates : ClaimHolds(next, known[m], gone, Running)
                /\ RenewalHolds(known[m], gone, Running)

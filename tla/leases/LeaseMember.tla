@@ -51,16 +51,20 @@ Renew(s, e) ==
         ELSE GrantOwn([s EXCEPT !.tenure = [s.tenure EXCEPT !.peers = others, !.renewal = sent,
                                                             !.grants = {g \in s.tenure.grants : g.from \in others}]], e)
 
-IsSilent(s, e, voter) ==
-    LET limit == IF voter \in e.removed \cup e.replaceable THEN PromiseTime ELSE SilentTime
-    IN  IF voter \in Granters(s.tenure.grants) THEN \E g \in s.tenure.grants : g.from = voter /\ g.age >= limit ELSE s.tenure.age >= limit
+(* The voters that allow for a change which they miss, if these members of a list make it. *)
+Outvoted(s, e, list, makers) ==
+    IF IsQuorumWith(s.wonSeats, [list EXCEPT !.tiebreaker = 0], Gone(s), makers) THEN e.replaceable ELSE e.replaceable \cap e.strict
 
-WrittenOff(s, e) == Gone(s) \cup {voter \in VotersOf(s) : IsSilent(s, e, voter)}
+IsSilent(s, voter, limit) ==
+    IF voter \in Granters(s.tenure.grants) THEN \E g \in s.tenure.grants : g.from = voter /\ g.age >= limit ELSE s.tenure.age >= limit
+
+WrittenOff(s, e, outvoted) ==
+    Gone(s) \cup {voter \in VotersOf(s) : IsSilent(s, voter, IF voter \in e.removed \cup outvoted THEN PromiseTime ELSE SilentTime)}
 
 Answering(s) == Granters({g \in s.tenure.grants : g.age < 3 * Second})
 
 (* No change waits for these voters, or keeps them. *)
-Down(s, e) == e.replaceable \ (e.active \cup Answering(s))
+Down(s, e, outvoted) == {voter \in outvoted : voter \notin e.active \cup Answering(s) \/ IsSilent(s, voter, 8 * Second)}
 
 Fit(s, e) ==
     (Answering(s) \cap e.candidates) \ (Gone(s) \cup s.stopping \cup {s.me} \cup Granters({g \in s.tenure.grants : g.isOfStopping}))
@@ -70,7 +74,7 @@ SeatFor(s, e, rivals) ==
     IF rivals # {} /\ rivals \subseteq e.witnessed /\ (e.openSeat = s.electorate.new.seat \/ rivals \subseteq Fit(s, e)) THEN e.openSeat ELSE 0
 
 WantedSide(s, e, dropped) ==
-    LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (WrittenOff(s, e) \cup Jobless(s, e) \cup dropped))) \ {s.me}
+    LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (Jobless(s, e) \cup dropped))) \ {s.me}
     IN  [Side({s.me} \cup staying, s.me) EXCEPT !.seat = SeatFor(s, e, staying)]
 
 (* R22.3: the next step of a change, once a quorum has the last one. *)
@@ -78,13 +82,15 @@ NextElectorate(s, e) ==
     LET present == s.electorate
         knowing == Granters({g \in s.tenure.grants : g.electorate = present.version})
         next == Version(present.version.number, present.version.count + 1)
+        losers == IF present.old # NoSide THEN Outvoted(s, e, present.old, knowing) ELSE Outvoted(s, e, present.new, Answering(s))
+        lost == WrittenOff(s, e, losers)
     IN  IF s.tenure.isYielding \/ ~HolderHasQuorum(s, knowing) THEN present
         ELSE IF present.old # NoSide
-        THEN IF present.old.voters \subseteq (knowing \cup WrittenOff(s, e) \cup Down(s, e))
+        THEN IF present.old.voters \subseteq (knowing \cup lost \cup Down(s, e, losers))
              THEN [version |-> next, new |-> present.new, old |-> NoSide]
              ELSE present
-        ELSE IF WantedSide(s, e, {}) = present.new THEN present
-        ELSE [version |-> next, new |-> WantedSide(s, e, Down(s, e)), old |-> present.new]
+        ELSE IF WantedSide(s, e, lost) = present.new THEN present
+        ELSE [version |-> next, new |-> WantedSide(s, e, lost \cup Down(s, e, losers)), old |-> present.new]
 
 RECURSIVE Change(_, _)
 Change(s, e) ==

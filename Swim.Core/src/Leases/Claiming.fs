@@ -43,6 +43,29 @@ let private hasQuorumWith
 let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
     hasQuorumWith step.State.WonSeats step round goneBy
 
+/// R22.2: whether a majority may have replaced this member as a voter, and have gone only afterwards.
+///
+/// The member would then be a quorum of an outdated electorate. Voters that were gone when it still heard a holder cannot have done that,
+/// and neither can the rest if those that grant are at least half of them. A strict member needs no such care (R25.2). After the long
+/// wait it is given up, because the member may then continue alone anyway.
+let private mayBeOutdated (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+    match step.Vote.Heard, step.State.Electorate with
+    | Some(struct (_, heardAt)), Some electorate when
+        not step.Surroundings.IsStrict && step.Now - heardAt < Reconfiguring.longWait step
+        ->
+        let counts (voter: 'Id) : bool = goneAt step voter > heardAt + LeaseState.PauseTime
+        let grants (voter: 'Id) : bool = hasGranted poll voter && counts voter
+
+        let hasHalf (voters: LeaseVoters<'Id>) : bool =
+            let withTie = { voters with Tiebreaker = Array.tryFind grants voters.Members }
+            Electorate.hasQuorum wonSeats grants counts withTie
+
+        not (Electorate.forBoth hasHalf electorate)
+    | _ -> false
+
+let private mayClaim (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+    hasQuorumWith wonSeats step poll step.Now && not (mayBeOutdated wonSeats step poll)
+
 let private beginRound
     (step: LeaseContext<'Id>)
     (kind: RequestKind)
@@ -150,6 +173,8 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
 
     if isRefused step poll then
         Some Verdict.HeldElsewhere
+    elif hasQuorum step poll step.Now then
+        Some Verdict.VotersUnknown
     elif not isUnheard && silent.IsEmpty then
         step.Pace <- { step.Pace with UnansweredSince = None }
         None
@@ -172,19 +197,6 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
         else
             Some(Verdict.VotersSilent silent)
 
-/// R22.2: a poll discounts the voters that were gone by this time.
-///
-/// A member that has long heard no holder may have been replaced as a voter. If the voters that it knows have gone since, it would be
-/// a quorum of an outdated electorate. So it first gives their successors time to find it, and needs an answer from each that it has found.
-let private discountsUntil (step: LeaseContext<'Id>) (poll: Round<'Id>) : int64 =
-    let hasAnswered (other: 'Id) : bool = isGone step other || (replyOf poll other).IsSome
-
-    match step.Vote.Heard with
-    | None -> step.Now
-    | Some(struct (_, heardAt)) when Array.forall hasAnswered step.FirstCandidates ->
-        min step.Now (max (heardAt + LeaseState.PauseTime) (step.Now - step.Times.SettleTime))
-    | Some(struct (_, heardAt)) -> min step.Now (heardAt + LeaseState.PauseTime)
-
 let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let running = poll.Asked |> Array.tryFind (replyOf poll >> Option.exists _.IsRunning)
     noteDoubts step poll
@@ -192,13 +204,13 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 
     if running.IsSome || not step.IsCandidate || not (isFreeFor step step.Self) then
         step.State <- { step.State with Refusal = Option.map Verdict.StillRunning running }
-    elif hasQuorum step poll (discountsUntil step poll) then
+    elif mayClaim step.State.WonSeats step poll then
         beginClaim step None (Voting.addressees step)
     else
         match Founder.after step poll with
         | Some _ as founding -> beginClaim step founding (Array.filter (hasGranted poll) poll.Asked)
         | None ->
-            step.AskForSeats(fun wonSeats -> hasQuorumWith wonSeats step poll step.Now)
+            step.AskForSeats(fun wonSeats -> mayClaim wonSeats step poll)
             let refusal = whyRefused step poll
             step.State <- { step.State with Refusal = refusal }
 

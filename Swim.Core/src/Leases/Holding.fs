@@ -70,9 +70,7 @@ let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) :
             renewAndChange step tenure
         | None ->
             step.WakeAt(tenure.Until - step.HolderNow + step.Now)
-
-            for voter in step.Voters do
-                step.WakeAt(Reconfiguring.silentAt step tenure voter)
+            Reconfiguring.watchVoters step tenure
 
             if not (Electorate.seats step.State.Electorate).IsEmpty then
                 secureTie step tenure

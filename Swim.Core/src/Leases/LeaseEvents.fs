@@ -18,6 +18,8 @@ type internal Facts =
     | RenewsRow = 256
     /// R22.3: it allows for having been replaced as a voter, which members of earlier releases do not.
     | Replaceable = 512
+    /// R25: it has `StrictGuarantees`.
+    | Strict = 1024
 
 /// The options of a lease, in ticks.
 [<ReferenceEquality>]

@@ -153,6 +153,8 @@ type internal Verdict<'Id> =
     | VotersSilent of silent: 'Id list
     /// R24.3: they are silent too, but the witness shows that they run.
     | VotersCutOff of running: 'Id list
+    /// R22.2: the voters have gone while this member heard no holder, so others may have taken their place.
+    | VotersUnknown
     | NotChosen
     | Settling
     | Passing

@@ -24,20 +24,12 @@ internal sealed class ProcessEnds(IMemberContext member)
 
     public static ProcessEnds Of(IMemberContext member) => member.GetOrAdd(own => new ProcessEnds(own));
 
-    /// <summary>Whether a process has ended, by all evidence. The caller asks again while it needs to know.</summary>
-    public bool HasEnded(NodeIdentity process, PeerState state)
-    {
-        if (state.HasEnded)
-        {
-            return BelievesEnd(process);
-        }
-
-        // A firewall around this member gives the same signs for all others, so they need the longer wait.
-        return state.Fate == Fate.Rejected
-            && !IsStrict
-            && _witness.Works
-            && IsConfirmed(process, row => row?.StillFor >= WatchedRows.Lifetime);
-    }
+    /// <summary>
+    /// Whether a process has ended, by all evidence. A witness can also confirm signs that a firewall around this member might have given. The
+    /// caller asks again while it needs to know.
+    /// </summary>
+    public bool HasEnded(NodeIdentity process, PeerState state) =>
+        (state.HasEnded || (state.Fate == Fate.Rejected && _witness.Works)) && BelievesEnd(process);
 
     /// <summary>Whether a process that shows all signs of an end counts as ended. The caller asks again while it needs to know.</summary>
     public bool BelievesEnd(NodeIdentity process) =>
@@ -45,16 +37,15 @@ internal sealed class ProcessEnds(IMemberContext member)
         && (
             !_witness.Works
             || member.View.Snapshot?.StandingOf(process) == Standing.Left
-            || IsConfirmed(process, row => row is null || row.StillFor >= StillTime)
+            || IsConfirmed(process)
         );
 
     /// <summary>Whether the witness has just shown a process renewing its row, which refutes any report of its end.</summary>
     public bool IsRunning(NodeIdentity process) =>
         _witness.Rows.GetValueOrDefault(process) is { IsRenewed: true } row && row.StillFor < StillTime;
 
-    /// <param name="process">The process.</param>
-    /// <param name="confirms">Judges its row, which is null if a read has shown that it has none.</param>
-    private bool IsConfirmed(NodeIdentity process, Func<WatchedRow?, bool> confirms)
+    /// <summary>A process without a row has no witness, so nothing speaks against the signs.</summary>
+    private bool IsConfirmed(NodeIdentity process)
     {
         lock (_lock)
         {
@@ -66,7 +57,7 @@ internal sealed class ProcessEnds(IMemberContext member)
             {
                 return true;
             }
-            else if (_witness.LastRead is { } rows && confirms(rows.GetValueOrDefault(process)))
+            else if (_witness.LastRead is { } rows && !(rows.GetValueOrDefault(process)?.StillFor < StillTime))
             {
                 _confirmed.Add(process);
                 _confirmed.RemoveRange(0, Math.Max(0, _confirmed.Count - MaxConfirmed));

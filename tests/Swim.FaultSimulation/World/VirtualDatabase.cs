@@ -7,6 +7,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
     private readonly List<(double At, Dictionary<NodeIdentity, Row> Before)> _writes = [];
     private readonly HashSet<VirtualProcess> _connected = [];
     private Dictionary<NodeIdentity, Row> _rows = [];
+    private Dictionary<NodeIdentity, Row>? _replica;
 
     public bool IsDown { get; set; }
 
@@ -38,7 +39,11 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
         IsOutOfConnections = false;
         Seconds = 0.002;
         Unreached.Clear();
+        _replica = null;
     }
+
+    /// <summary>Reads of all rows go to a replica that gets no further writes.</summary>
+    public void StopReplica() => _replica = new(_rows);
 
     /// <summary>A replica takes over that lacks the writes of the last seconds.</summary>
     public void FailOver(double lostSeconds)
@@ -166,7 +171,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
         public Task<WitnessRow[]> ReadAsync(string cluster) =>
             Run(() =>
-                database._rows.Values.Where(row => row.Cluster == cluster).Select(row => row.Counts).ToArray()
+                (database._replica ?? database._rows).Values.Where(row => row.Cluster == cluster).Select(row => row.Counts).ToArray()
             );
 
         public Task<bool> DeleteAsync(NodeIdentity member) =>

@@ -20,7 +20,7 @@ internal static class LeaseChecks
         var others = snapshot
             .Members.Select(other => other.Identity)
             .Where(other => snapshot.GetMetadata(other).Offer is { IsStrict: false } offer && HasLeases(offer))
-            .Order()
+            .OrderBy(other => other.Generation)
             .ToList();
         var names = string.Join(", ", others.Take(MaxNamed).Select(view.NameOf));
         var more = others.Count > MaxNamed ? " and more" : "";

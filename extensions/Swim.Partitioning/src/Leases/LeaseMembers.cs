@@ -17,18 +17,13 @@ internal sealed class LeaseMembers
     private readonly Dictionary<NodeIdentity, Facts> _facts = [];
 
     // Membership forgets the offer of a process when another one takes its address.
-    private readonly HashSet<NodeIdentity> _wereReplaceable;
+    private readonly Dictionary<NodeIdentity, Facts> _earlierFacts;
 
     public LeaseMembers(IMemberContext member, MemberView view, LeaseLists lists, LeaseMembers? earlier)
     {
         _member = member;
         _ends = ProcessEnds.Of(member);
-        _wereReplaceable =
-        [
-            .. from known in earlier?._facts ?? []
-            where known.Value.HasFlag(Facts.Replaceable)
-            select known.Key,
-        ];
+        _earlierFacts = earlier?._facts ?? [];
         _lists = lists;
         _witness = MemberWitness.Of(member);
         _seats = _witness.Seats;
@@ -122,14 +117,16 @@ internal sealed class LeaseMembers
         var metadata = Snapshot.GetMetadata(process);
         return If(state.Standing == Standing.Active, Facts.Active)
             | If(state.Standing == Standing.Left, Facts.Left)
-            | If(MemberRemovals.CoverProcess(Snapshot, process), Facts.Removed)
+            | If(MemberRemovals.CoverProcess(_member.View.Snapshot!, process), Facts.Removed)
             | If(LacksMetadata(process), Facts.LacksMetadata)
             | If(_ends.HasEnded(process, state), Facts.Ended)
             | If(state.IsHeard || _ends.IsRunning(process), Facts.Heard)
             | If(state.Fate == Fate.Rejected, Facts.Rejected)
             | If(MemberWitness.IsUsedBy(metadata), Facts.HasWitness)
             | If(_witness.Rows.GetValueOrDefault(process) is { IsRenewed: true }, Facts.RenewsRow)
-            | If(metadata.Offer.IsReplaceableVoter || _wereReplaceable.Contains(process), Facts.Replaceable);
+            | If(metadata.Offer.IsReplaceableVoter, Facts.Replaceable)
+            | If(metadata.Offer.IsStrict, Facts.Strict)
+            | (_earlierFacts.GetValueOrDefault(process) & (Facts.Replaceable | Facts.Strict));
 
         static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;
     }

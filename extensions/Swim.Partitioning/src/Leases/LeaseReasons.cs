@@ -48,6 +48,11 @@ internal static class LeaseReasons
                 $"it may be running at the seeds or other members, which do not answer. {Outlook(settings)}",
                 IsStuck: true
             ),
+            { IsVotersUnknown: true } => new(
+                null,
+                $"most voters have ended while this member heard no holder, so it may be running at their successors. {Outlook(settings)}",
+                IsStuck: true
+            ),
             { IsHeldElsewhere: true } => new(null, "another member holds its lease"),
             { IsAsking: true } => new(null, "this member is asking the others who holds its lease"),
             { IsNotChosen: true } => new(null, "its Filter does not choose this member"),

@@ -3,7 +3,8 @@ using Swim.LeaseModel;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R22.1 to R22.5: holds the step of a lease against <c>tla/leases/LeaseMember.tla</c>, in both directions.</summary>
+/// <summary>R22.1 to R22.5: holds the step of a lease against <c>tla/leases/LeaseMember.tla</c>, in both directions, and
+/// the repeated renewals against <c>LeaseRepetition.tla</c>.</summary>
 public sealed class LeaseModelTests
 {
     [Fact]
@@ -17,6 +18,15 @@ public sealed class LeaseModelTests
 
         Assert.InRange(lines.Length, 3000, int.MaxValue);
         Assert.True(!wrong.Any(), string.Join('\n', wrong.Take(10)));
+    }
+
+    [Fact]
+    public void R22_11_The_code_repeats_each_operation_of_the_model_on_a_standing_renewal()
+    {
+        var lines = Transitions("lease-repetitions");
+
+        Assert.InRange(lines.Length, 500, int.MaxValue);
+        Offenders.AssertNone(lines.SelectMany(line => RepetitionReplay.differences(line).Select(one => $"{line}: {one}")));
     }
 
     [Fact]
@@ -35,7 +45,7 @@ public sealed class LeaseModelTests
             6,
             randomSeed =>
             {
-                var run = new FaultRun(Scenario.Of(randomSeed), run => new JobWorkload(run));
+                var run = new FaultRun(Scenario.Of(randomSeed) with { IsStrict = randomSeed % 3 == 0 }, run => new JobWorkload(run));
                 var job = ((JobWorkload)run.Workloads[0]).Job;
                 job.Traces = [];
 
@@ -52,9 +62,9 @@ public sealed class LeaseModelTests
             }
         );
 
-    private static string[] Transitions()
+    private static string[] Transitions(string name = "lease-transitions")
     {
-        var path = RepositoryFiles.PathOf("spec", "vectors", "lease-transitions.json.gz");
+        var path = RepositoryFiles.PathOf("spec", "vectors", $"{name}.json.gz");
         using var text = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
         return text.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }

@@ -187,7 +187,8 @@ public sealed class LeaseTests
         _cluster.Run(70);
 
         JobHistory.CheckStrictly(_job.History);
-        Assert.Equal(all[2].Number, _job.History[^1].Machine);
+        Assert.Contains(Assert.Single(_job.Runners), fresh);
+        Assert.Contains("their successors", all[2].Process.Job!.Lease.Status.Reason);
     }
 
     [Fact]

@@ -1,0 +1,93 @@
+using static Swim.Host.Tests.Simulated.ScriptedFaults;
+
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>R22.2, R22.3, R22.6: a majority replaces a silent voter without a long wait. Member 0 is the holder.</summary>
+public sealed class ReplacedVoterTests : LeasedCluster
+{
+    /// <summary>The lost member, whether a new instance starts before an old one stops, the mode, and whether there is a witness.</summary>
+    public static MatrixTheoryData<int, bool, bool, bool> Deployments =>
+        new([0, 2], [false, true], [false, true], [false, true]);
+
+    [Theory, MemberData(nameof(Deployments))]
+    public void R22_3_A_deployment_after_a_lost_machine_stops_no_job(
+        int lost,
+        bool startsFirst,
+        bool isStrict,
+        bool hasWitness
+    )
+    {
+        Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
+        Form(3, isStrict ? Strict : null)[lost].Lose();
+        Cluster.Run(30);
+        var first = Job.History.Count - 1;
+        Cluster.Deploy(Cluster.Running, startsFirst);
+
+        Assert.Single(Job.Runners);
+        Assert.InRange(LongestPause(from: first), 0, 2);
+        JobHistory.CheckStrictly(Job.History);
+    }
+
+    [Fact]
+    public void R22_3_A_deployment_that_begins_five_seconds_after_a_follower_is_lost_stops_no_job()
+    {
+        Form(3)[2].Lose();
+        Cluster.Run(5);
+        Cluster.Deploy(Cluster.Running, startsFirst: true);
+
+        Assert.Single(Job.Runners);
+        Assert.InRange(LongestPause(from: 0), 0, 2);
+    }
+
+    [Fact]
+    public void R22_3_A_voter_that_was_down_for_a_moment_still_helps_when_the_holder_is_lost()
+    {
+        var all = Form(3);
+        all[2].IsUnplugged = true;
+        Cluster.Run(15);
+        all[0].Lose();
+        all[2].IsUnplugged = false;
+
+        UntilRun(2, 24);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R22_2_A_voter_that_was_paused_through_a_deployment_begins_no_second_lease(bool isStrict)
+    {
+        var all = Form(3, (isStrict ? Strict : Defaults) with { Seeds = [SeedAddress.Parse("instances")] });
+        all[2].Process.Pause(50);
+        Cluster.Run(22);
+        Cluster.Deploy(all[..2], startsFirst: true);
+        Cluster.Names["instances"] = [.. Cluster.Running.Select(one => one.EndPoint)];
+        Cluster.Run(60);
+
+        Assert.True(Cluster.IsWhole);
+        Assert.DoesNotContain(Job.History, run => run.Process == all[2].Process);
+    }
+
+    [Fact]
+    public void R22_2_The_survivor_of_two_takes_over_as_soon_as_the_machine_of_the_holder_is_back()
+    {
+        var all = Form(2);
+        all[0].Lose();
+        Cluster.Run(40);
+        all[0].IsUnplugged = false;
+        all[0].Options = Defaults with { Seeds = [all[1].Seed] };
+        all[0].Start();
+
+        UntilRun(2, 3);
+    }
+
+    [Fact]
+    public void R22_4_Two_holders_with_the_same_number_become_one_after_a_partition()
+    {
+        var simulator = new Simulator(run => new JobWorkload(run));
+
+        Assert.Null(simulator.Try(Scenario.Of(1026).With([1, 2, 4, 5])).Failure);
+    }
+
+    private double LongestPause(int from) =>
+        Job.History.Skip(from).Zip(Job.History.Skip(from + 1), (one, next) => next.BeganAt - one.EndedAt!.Value).Max();
+}
