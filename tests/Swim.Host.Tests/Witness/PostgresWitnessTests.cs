@@ -50,10 +50,114 @@ public sealed class PostgresWitnessTests : WitnessDatabaseCases, IClassFixture<P
         Assert.Contains(host.Cluster.Hints, hint => hint.Text.Contains("permission denied"));
     }
 
+    [Theory]
+    [InlineData("none")]
+    [InlineData("password")]
+    [InlineData("token")]
+    public async Task A_witness_connects_again_while_the_pool_is_exhausted(string login)
+    {
+        await using var source = await CreatePoolOfOneAsync(login);
+
+        await AssertRenewsBesideExhaustedPoolAsync(
+            source,
+            $"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{Table}'"
+        );
+    }
+
+    [Fact]
+    public async Task A_witness_logs_in_with_a_token_provider_that_refuses_a_synchronous_call()
+    {
+        await using var source = await CreatePoolOfOneAsync("token");
+        var host = await StartAsync(add: swim => swim.AddDatabaseWitness(_ => source, Name));
+
+        await UntilAsync(host.Cluster, works: true);
+    }
+
+    [Fact]
+    public async Task A_table_is_created_only_through_the_pool_and_the_error_says_so()
+    {
+        await using var source = await CreatePoolOfOneAsync("none");
+        var table = Connect(source);
+
+        await using (await source.OpenConnectionAsync(Deadline.Token))
+        {
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(() => RegisterAsync(table));
+            Assert.Contains("pool of the data source is exhausted", error.Message);
+        }
+
+        Assert.Equal(1, await RegisterAsync(table));
+    }
+
+    [Fact]
+    public async Task A_refused_connection_outside_the_pool_names_the_pool_and_the_refusal()
+    {
+        await using var source = await CreatePoolOfOneAsync("none");
+        Execute($"ALTER ROLE {Table} CONNECTION LIMIT 1");
+        var table = Connect(source);
+
+        await using (await source.OpenConnectionAsync(Deadline.Token))
+        {
+            var error = await Assert.ThrowsAsync<TimeoutException>(() => RegisterAsync(table));
+            Assert.Contains("a data source of its own", error.Message);
+            Assert.Contains("too many connections", error.Message);
+        }
+
+        Assert.Equal(1, await RegisterAsync(table));
+    }
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
         await Source.DisposeAsync();
+    }
+
+    /// <summary>Returns a data source of a new user, who logs in with a <c>password</c>, a <c>token</c> or <c>none</c>.</summary>
+    private async Task<NpgsqlDataSource> CreatePoolOfOneAsync(string login)
+    {
+        Execute($"CREATE ROLE {Table} LOGIN PASSWORD 'secret'; GRANT CREATE ON SCHEMA public TO {Table}");
+        var own = $"{_connectionString};Username={Table};Maximum Pool Size=1";
+        var builder = new NpgsqlDataSourceBuilder(login == "password" ? $"{own};Password=secret" : own);
+
+        if (login == "token")
+        {
+            builder.UsePasswordProvider(
+                _ => throw new NotSupportedException(),
+                async (_, _) =>
+                {
+                    await Task.Yield();
+                    return "secret";
+                }
+            );
+        }
+
+        if (login != "none")
+        {
+            await DemandPasswordAsync($"{own};Pooling=false");
+        }
+
+        return builder.Build();
+    }
+
+    /// <summary>The server trusts all users at first, and reads its rules again some time after it is told to.</summary>
+    private async Task DemandPasswordAsync(string withoutPassword)
+    {
+        await using var show = Source.CreateCommand("SHOW hba_file");
+        var rules = (string)(await show.ExecuteScalarAsync(Deadline.Token))!;
+        var earlier = await File.ReadAllTextAsync(rules, Deadline.Token);
+        await File.WriteAllTextAsync(
+            rules,
+            $"host all {Table} 127.0.0.1/32 scram-sha-256\n{earlier}",
+            Deadline.Token
+        );
+        Execute("SELECT pg_reload_conf()");
+        await Deadline.UntilAsync(
+            () =>
+            {
+                using var connection = new NpgsqlConnection(withoutPassword);
+                return Record.Exception(connection.Open)?.Message.Contains("password") == true;
+            },
+            () => "the server demands a password"
+        );
     }
 
     private static Task UntilAsync(ISwimCluster cluster, bool works) =>

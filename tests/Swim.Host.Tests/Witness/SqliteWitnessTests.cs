@@ -84,9 +84,112 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
         Assert.False(MemberWitness.Of(host.Cluster.GetContext()).IsPresent);
     }
 
+    [Fact]
+    public async Task A_driver_that_counts_no_changed_rows_gives_an_error_that_names_the_cause()
+    {
+        var table = Connect(
+            new SourceOf(
+                ConnectionString,
+                () =>
+                {
+                    var connection = new UncountedConnection(ConnectionString);
+                    connection.Open();
+                    return connection;
+                }
+            )
+        );
+        await RegisterAsync(table);
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            table.TakeSeatAsync(MemberAt(1), 1, MemberAt(1)).Within("it asks")
+        );
+
+        Assert.Contains("SET NOCOUNT ON", error.Message);
+    }
+
+    [Fact]
+    public async Task A_data_source_that_refuses_a_synchronous_open_is_opened_asynchronously()
+    {
+        var source = new SourceOf(ConnectionString, () => throw new NotSupportedException());
+
+        Assert.Equal(1, await RegisterAsync(Connect(source)));
+    }
+
+    [Fact]
+    public async Task A_data_source_that_gives_no_connection_is_passed_by()
+    {
+        await RegisterAsync(Connect());
+        var end = new TaskCompletionSource<DbConnection>();
+
+        try
+        {
+            Assert.Equal(
+                1,
+                await RegisterAsync(Connect(new SourceOf(ConnectionString, () => end.Task.Result)))
+            );
+        }
+        finally
+        {
+            end.SetCanceled(Deadline.Token);
+        }
+    }
+
+    [Fact]
+    public async Task A_slow_login_through_the_pool_still_creates_the_table()
+    {
+        var (opener, isPassedBy) = (new TaskCompletionSource<Thread>(), new TaskCompletionSource());
+        var source = new SourceOf(ConnectionString, OpenLate) { Creating = LetPoolAnswer };
+
+        Assert.Equal(1, await RegisterAsync(Connect(source)));
+
+        DbConnection OpenLate()
+        {
+            opener.SetResult(Thread.CurrentThread);
+            isPassedBy.Task.Wait(Deadline.Token);
+            return Source.OpenConnection();
+        }
+
+        void LetPoolAnswer()
+        {
+            isPassedBy.SetResult();
+            opener.Task.Result.Join(Deadline.Generous);
+        }
+    }
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
         _folder.Dispose();
+    }
+
+    /// <summary>A data source whose synchronous open is that of the test.</summary>
+    private sealed class SourceOf(string connectionString, Func<DbConnection> open) : DbDataSource
+    {
+        public override string ConnectionString => connectionString;
+
+        /// <summary>Is called for each connection that does not come from a synchronous open.</summary>
+        public Action? Creating { get; init; }
+
+        protected override DbConnection CreateDbConnection()
+        {
+            Creating?.Invoke();
+            return new SqliteConnection(connectionString);
+        }
+
+        protected override DbConnection OpenDbConnection() => open();
+    }
+
+    private sealed class UncountedConnection(string connectionString) : SqliteConnection(connectionString)
+    {
+        protected override DbCommand CreateDbCommand() => new UncountedCommand { Connection = this };
+    }
+
+    private sealed class UncountedCommand : SqliteCommand
+    {
+        public override int ExecuteNonQuery()
+        {
+            base.ExecuteNonQuery();
+            return -1;
+        }
     }
 }

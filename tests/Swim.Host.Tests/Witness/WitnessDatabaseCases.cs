@@ -153,11 +153,46 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         transaction.Commit();
     }
 
-    private static NodeIdentity MemberAt(int number) => new(new(IPAddress.Loopback, 7946), (ulong)number);
-
-    private WitnessDatabase Connect()
+    /// <summary>The witness loses its connection, and the application then takes the only one of the pool.</summary>
+    private protected async Task AssertRenewsBesideExhaustedPoolAsync(
+        DbDataSource poolOfOne,
+        string disconnect
+    )
     {
-        _tables.Add(new WitnessDatabase(Source, Table));
+        var table = Connect(poolOfOne);
+        var renewals = 0;
+        await RegisterAsync(table);
+        Execute(disconnect);
+
+        while (await Record.ExceptionAsync(RenewAsync) is null)
+        {
+            Deadline.Token.ThrowIfCancellationRequested();
+        }
+
+        await using (await poolOfOne.OpenConnectionAsync(Deadline.Token))
+        {
+            Assert.True(await RenewAsync());
+        }
+
+        // The request that the witness has left in the pool does not keep the connection.
+        await using (await poolOfOne.OpenConnectionAsync(Deadline.Token))
+        {
+            Assert.True(await RenewAsync());
+        }
+
+        Task<bool> RenewAsync() =>
+            table.RenewAsync(new(MemberAt(1), ++renewals, 0), 1, Now).Within("it renews");
+    }
+
+    private protected static Task<long> RegisterAsync(WitnessDatabase table) =>
+        table.RegisterAsync(Cluster, new(MemberAt(1), 0, 0), 1, Now).Within("it registers");
+
+    private protected static NodeIdentity MemberAt(int number) =>
+        new(new(IPAddress.Loopback, 7946), (ulong)number);
+
+    private protected WitnessDatabase Connect(DbDataSource? source = null)
+    {
+        _tables.Add(new WitnessDatabase(source ?? Source, Table));
         return _tables[^1];
     }
 }

@@ -10,6 +10,7 @@ namespace Swim.Host;
 internal sealed class WitnessConnector(DbDataSource source)
 {
     private static readonly TimeSpan PoolPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TokenPatience = TimeSpan.FromSeconds(15);
 
     // The request that waits in the pool. It keeps its place there from one attempt to the next.
     private Task<DbConnection>? _request;
@@ -32,9 +33,16 @@ internal sealed class WitnessConnector(DbDataSource source)
             if (Task.WaitAny([request], PoolPatience) < 0)
             {
                 var connection = OpenOutsidePool();
-                IsOutsidePool = true;
-                Abandon();
-                return connection;
+
+                if (!request.IsCompletedSuccessfully)
+                {
+                    IsOutsidePool = true;
+                    Abandon();
+                    return connection;
+                }
+
+                // The login was only slow. The pool's connection is better, because the data source has prepared it.
+                connection.Dispose();
             }
         }
         catch (Exception exception) when (!request.IsCompleted)
@@ -73,15 +81,17 @@ internal sealed class WitnessConnector(DbDataSource source)
         _request = null;
     }
 
-    /// <summary>A synchronous open needs no thread pool. But a provider of access tokens may refuse it, as Npgsql recommends.</summary>
+    /// <summary>A synchronous call needs no thread pool. But a provider of access tokens may refuse it, as Npgsql recommends.</summary>
+    private static bool RefusesSynchronousCall(Exception exception) =>
+        exception.GetBaseException() is NotSupportedException or NotImplementedException;
+
     private DbConnection OpenInPool()
     {
         try
         {
             return source.OpenConnection();
         }
-        catch (Exception exception)
-            when (exception.GetBaseException() is NotSupportedException or NotImplementedException)
+        catch (Exception exception) when (RefusesSynchronousCall(exception))
         {
             return source.OpenConnectionAsync().AsTask().GetAwaiter().GetResult();
         }
@@ -114,7 +124,18 @@ internal sealed class WitnessConnector(DbDataSource source)
     {
         if (template.GetType().GetMethod("CloneWith", [typeof(string)]) is { } cloneWith)
         {
-            return cloneWith.CreateDelegate<Func<string, DbConnection>>(template)(connectionString);
+            try
+            {
+                return cloneWith.CreateDelegate<Func<string, DbConnection>>(template)(connectionString);
+            }
+            catch (Exception exception) when (RefusesSynchronousCall(exception))
+            {
+                return CopyWithToken(template, connectionString)
+                    ?? throw new NotSupportedException(
+                        "The password provider of the data source refuses a synchronous call.",
+                        exception
+                    );
+            }
         }
 
         var connection =
@@ -122,5 +143,33 @@ internal sealed class WitnessConnector(DbDataSource source)
             ?? throw new NotSupportedException("The driver has no factory for connections.");
         connection.ConnectionString = connectionString;
         return connection;
+    }
+
+    /// <summary>Npgsql has CloneWithAsync since version 9. It returns a ValueTask of a type that this library cannot name.</summary>
+    [UnconditionalSuppressMessage(
+        "Trimming",
+        "IL2075",
+        Justification = "If a member was trimmed, the result is null, and the hint names the cause."
+    )]
+    private static DbConnection? CopyWithToken(DbConnection template, string connectionString)
+    {
+        var pending = template
+            .GetType()
+            .GetMethod("CloneWithAsync", [typeof(string), typeof(CancellationToken)])
+            ?.Invoke(template, [connectionString, CancellationToken.None]);
+
+        if (pending?.GetType().GetMethod("AsTask")?.Invoke(pending, null) is not Task copying)
+        {
+            return null;
+        }
+
+        // A provider that never answers must not hold the thread of the witness.
+        if (Task.WaitAny([copying], TokenPatience) < 0)
+        {
+            throw new TimeoutException("The password provider of the data source does not answer.");
+        }
+
+        copying.GetAwaiter().GetResult();
+        return copying.GetType().GetProperty("Result")?.GetValue(copying) as DbConnection;
     }
 }

@@ -144,10 +144,12 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         }
 
         // A connection outside the pool lacks what the data source does to prepare one, and so may be in another schema.
-        var creationError = _connector.IsOutsidePool ? null : Try(() => Execute(Create));
+        var creationError = _connector.IsOutsidePool
+            ? "It is not created while the pool of the data source is exhausted."
+            : Try(() => Execute(Create))?.Message;
         return Try(Read) is { } error
             ? throw new InvalidOperationException(
-                $"The table must exist, and allow SELECT, INSERT, UPDATE and DELETE. {(creationError ?? error).Message}",
+                $"The table must exist, and allow SELECT, INSERT, UPDATE and DELETE. {creationError ?? error.Message}",
                 error
             )
             : seat;
