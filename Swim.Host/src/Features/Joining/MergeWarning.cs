@@ -15,6 +15,8 @@ internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool>
     private static readonly TimeSpan MergeTime = TimeSpan.FromSeconds(30);
 
     private (NodeIdentity Process, long Until)? _atOldAddress;
+    private (NodeIdentity Link, NodeIdentity Other)? _merge;
+    private long _healsUntil;
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -29,8 +31,14 @@ internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool>
         {
             _atOldAddress = isSeed(process) ? _atOldAddress : (process, member.Clock.After(MergeTime));
         }
+        else if (occurred.HasBefore)
+        {
+            // A known process is back, so a partition heals. Its other side may have restarted members and added new ones.
+            (_healsUntil, _merge) = (member.Clock.After(MergeTime), null);
+        }
         else if (
-            !occurred.HasBefore
+            member.Clock.Now >= _healsUntil
+            && _merge is null
             && _atOldAddress is { } link
             && member.Clock.Now < link.Until
             && HasRunLong(process)
@@ -38,8 +46,17 @@ internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool>
             && !isSeed(process)
         )
         {
-            _atOldAddress = null;
-            Log.MergedThroughOldAddress(member.Logger, link.Process.EndPoint, process.EndPoint);
+            // The warning waits, because the known members of a healing partition may arrive after the unknown ones.
+            (_merge, DueAt) = ((link.Process, process), member.Clock.After(SpreadTime));
+        }
+    }
+
+    public override void Tick()
+    {
+        if (_merge is { } merge)
+        {
+            (_merge, _atOldAddress) = (null, null);
+            Log.MergedThroughOldAddress(member.Logger, merge.Link.EndPoint, merge.Other.EndPoint);
         }
     }
 
