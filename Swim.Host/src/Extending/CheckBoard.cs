@@ -76,7 +76,9 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
     {
         using var scope = _lock.EnterScope();
 
-        foreach (var (id, finding) in _findings.Where(pair => !pair.Value.IsAdvice && !IsAcknowledged(pair.Key)))
+        foreach (
+            var (id, finding) in _findings.Where(pair => !pair.Value.IsAdvice && !IsAcknowledged(pair.Key))
+        )
         {
             setHint(id, $"{id}: {finding.Text}");
         }

@@ -84,7 +84,12 @@ internal static class MemberChecks
             );
         }
 
-        if (isReachable && hasSeeds && !options.HasKeys && options.ClusterName == SwimNodeOptions.DefaultClusterName)
+        if (
+            isReachable
+            && hasSeeds
+            && !options.HasKeys
+            && options.ClusterName == SwimNodeOptions.DefaultClusterName
+        )
         {
             board.Set(
                 ProductionCheck.DefaultName,

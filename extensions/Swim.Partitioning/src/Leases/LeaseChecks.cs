@@ -19,7 +19,9 @@ internal static class LeaseChecks
         var snapshot = view.Snapshot!;
         var others = snapshot
             .Members.Select(other => other.Identity)
-            .Where(other => snapshot.GetMetadata(other).Offer is { IsStrict: false } offer && HasLeases(offer))
+            .Where(other =>
+                snapshot.GetMetadata(other).Offer is { IsStrict: false } offer && HasLeases(offer)
+            )
             .OrderBy(other => other.Generation)
             .ToList();
         var names = string.Join(", ", others.Take(MaxNamed).Select(view.NameOf));
@@ -52,5 +54,7 @@ internal static class LeaseChecks
     }
 
     private static bool HasLeases(MemberOffer offer) =>
-        offer.Subscriptions.Keys.Any(name => name == LeaseKeeper.TopicName || LeaseId.Parse(name) is not null);
+        offer.Subscriptions.Keys.Any(name =>
+            name == LeaseKeeper.TopicName || LeaseId.Parse(name) is not null
+        );
 }
