@@ -12,6 +12,7 @@ CONSTANTS
     Changes,
     Mortal,         \* the members that may leave or crash
     Unchosen,       \* the members that the filter no longer chooses; they vote, and may be chosen again
+    Passive,        \* the members that never claim, which only makes a model smaller
     Replaceable,    \* the members that are of no earlier release, and so may be replaced as soon as they are silent
     Strict,         \* whether those have StrictGuarantees
     RemovesSilent,  \* whether any other voter may be silent for so long that it is removed
@@ -193,7 +194,7 @@ Next ==
     \/ \E granters \in SUBSET Running : Renew(granters)
     \/ \E voters \in SUBSET Members : BeginChange(voters)
     \/ EndChange \/ Lapse
-    \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters)
+    \/ \E m \in Running \ Passive, granters \in SUBSET Running : Claim(m, granters)
     \/ \E m \in Candidates, granters \in SUBSET Running : Found(m, granters)
     \/ \E m \in Mortal : Go(m)
 

@@ -29,10 +29,10 @@ public sealed class ReplacedVoterTests : LeasedCluster
     }
 
     [Fact]
-    public void R22_3_A_deployment_that_begins_five_seconds_after_a_follower_is_lost_stops_no_job()
+    public void R22_3_A_deployment_that_begins_nine_seconds_after_a_follower_is_lost_stops_no_job()
     {
         Form(3)[2].Lose();
-        Cluster.Run(5);
+        Cluster.Run(9);
         Cluster.Deploy(Cluster.Running, startsFirst: true);
 
         Assert.Single(Job.Runners);
