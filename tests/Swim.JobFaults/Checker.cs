@@ -11,25 +11,36 @@ internal sealed class Checker(History history, double since, double until)
 
     private readonly Entry[] _entries = history.Entries;
 
-    /// <summary>The breaches of the rules that hold in every fault.</summary>
-    public IEnumerable<string> SafetyViolations() =>
+    /// <summary>The breaches of the rules that hold in every fault. Where two holders are allowed, no run is compared with another.</summary>
+    public IEnumerable<string> SafetyViolations(bool mayOverlap) =>
         new[] { MemberService.Endless, MemberService.Scheduled }
             .Select(history.RunsOf)
-            .SelectMany(runs => runs.SelectMany((run, index) => Judge(run, runs[..index])));
+            .SelectMany(runs => runs.SelectMany((run, index) => Judge(run, mayOverlap ? [] : runs[..index])));
 
     /// <summary>The longest time in which the job did not run, in seconds.</summary>
-    public double LongestGap(string job)
+    public double LongestGap(string job) => LongestGap(job, since);
+
+    /// <summary>The longest time in which the job did not run after its first new run had begun, in seconds.</summary>
+    public double LongestLaterGap(string job) =>
+        LongestGap(job, Array.Find(history.RunsOf(job), run => IsInside(run.Begin))?.Begin.Time ?? since);
+
+    /// <summary>The time in which the job ran at two or more processes, in seconds.</summary>
+    public double Overlap(string job)
     {
         var coveredUntil = since;
-        var longest = 0.0;
+        var countedUntil = since;
+        var total = 0.0;
 
-        foreach (var run in history.RunsOf(job).Where(run => run.Begin.Time < until))
+        foreach (var run in history.RunsOf(job))
         {
-            longest = Math.Max(longest, run.Begin.Time - coveredUntil);
+            var from = Math.Max(run.Begin.Time, countedUntil);
+            var to = Math.Min(Math.Min(run.Until, coveredUntil), until);
+            total += Math.Max(0, to - from);
+            countedUntil = Math.Max(countedUntil, to);
             coveredUntil = Math.Max(coveredUntil, run.Until);
         }
 
-        return Math.Max(longest, until - coveredUntil);
+        return total;
     }
 
     public int Cancellations(string job) =>
@@ -45,6 +56,20 @@ internal sealed class Checker(History history, double since, double until)
         $"{run.Begin.Job} at {run.Begin.Member} (began {run.Begin.Time:F3}, number {run.Begin.Number})";
 
     private bool IsInside(Entry entry) => entry.Time >= since && entry.Time < until;
+
+    private double LongestGap(string job, double from)
+    {
+        var coveredUntil = from;
+        var longest = 0.0;
+
+        foreach (var run in history.RunsOf(job).Where(run => run.Begin.Time < until))
+        {
+            longest = Math.Max(longest, run.Begin.Time - coveredUntil);
+            coveredUntil = Math.Max(coveredUntil, run.Until);
+        }
+
+        return Math.Max(longest, until - coveredUntil);
+    }
 
     private IEnumerable<string> Judge(Run run, Run[] earlier)
     {

@@ -6,11 +6,15 @@ namespace Swim.JobFaults;
 internal sealed class StuckException(string message) : Exception(message);
 
 /// <summary>Members on machines of their own, and one spare machine for a newcomer.</summary>
-internal sealed class Cluster(string name, int size, string logs) : ProcessCluster<MemberProcess>
+internal sealed class Cluster(string name, Setup setup, string logs) : ProcessCluster<MemberProcess>
 {
-    public int Size => size;
+    public Setup Setup => setup;
 
-    public int SpareMachine => size;
+    public int Size => setup.Size;
+
+    public int SpareMachine => Size;
+
+    public WitnessFile? Witness { get; } = setup.HasWitness ? new() : null;
 
     public Network Network { get; } = new(name);
 
@@ -31,10 +35,11 @@ internal sealed class Cluster(string name, int size, string logs) : ProcessClust
         }
     }
 
-    /// <summary>The machine at which the latest run of a job began; null if that process has ended.</summary>
+    /// <summary>The machine at which a job runs, or else last began; null if that process has ended.</summary>
     public int? HolderOf(string job)
     {
-        var holder = History.RunsOf(job).LastOrDefault()?.Begin.Member;
+        var runs = History.RunsOf(job);
+        var holder = (runs.LastOrDefault(run => run.IsUnderWay) ?? runs.LastOrDefault())?.Begin.Member;
         return Places
             .Where(member => member.Value.Name == holder)
             .Select(member => (int?)member.Key)
@@ -44,13 +49,15 @@ internal sealed class Cluster(string name, int size, string logs) : ProcessClust
     public void Start(int machine)
     {
         var seeds = Enumerable
-            .Range(0, size)
+            .Range(0, Size)
             .Union([machine])
             .Select(seed => $"{Network.AddressOf(seed)}:7946");
         string[] settings =
         [
             $"--Swim:Bind={Network.AddressOf(machine)}:7946",
             $"--Swim:Seeds={string.Join(',', seeds)}",
+            $"--Swim:StrictGuarantees={setup.IsStrict}",
+            $"--{MemberService.WitnessSetting}={Witness?.ConnectionString}",
         ];
         string[] command =
         [
@@ -90,7 +97,7 @@ internal sealed class Cluster(string name, int size, string logs) : ProcessClust
             "both jobs run",
             seconds,
             () =>
-                History.RunsOf(MemberService.Endless).Any(run => double.IsInfinity(run.Until))
+                History.RunsOf(MemberService.Endless).Any(run => run.IsUnderWay)
                 && History.RunsOf(MemberService.Scheduled).Any(run => run.Begin.Time > since)
         );
     }
@@ -101,12 +108,17 @@ internal sealed class Cluster(string name, int size, string logs) : ProcessClust
         await Network.HealAsync();
         History.Note("the network is whole");
 
-        foreach (var machine in Enumerable.Range(0, size).Except(Places.Keys).ToList())
+        foreach (var machine in Enumerable.Range(0, Size).Except(Places.Keys).ToList())
         {
             Start(machine);
         }
 
         await WaitAsync("all members see each other", 120, SeeEachOther);
+        await WaitAsync(
+            "at most one member runs the endless job",
+            30,
+            () => History.RunsOf(MemberService.Endless).Count(run => run.IsUnderWay) <= 1
+        );
 
         // Three scheduled runs span the renewals by which a holder makes voters of the new members.
         for (var run = 0; run < 3; run++)
@@ -121,6 +133,7 @@ internal sealed class Cluster(string name, int size, string logs) : ProcessClust
         await base.DisposeAsync();
         LeaseTraces.save($"processes-{name}", Started.SelectMany(member => member.Traces));
         Network.Dispose();
+        Witness?.Dispose();
         History.Dispose();
     }
 

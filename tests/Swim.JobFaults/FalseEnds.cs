@@ -7,6 +7,8 @@ namespace Swim.JobFaults;
 /// <param name="atHolder">Whether the fault is at the holder, and not at another member.</param>
 internal sealed class FalseEnds(Scene scene, bool atHolder)
 {
+    private const string ProxiedKill = "proxied-kill";
+
     // Within this time each connection carries a status, and each member has noticed a reset.
     private static readonly TimeSpan NoticeTime = TimeSpan.FromSeconds(2);
 
@@ -47,7 +49,7 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
                 2
             ),
             (
-                "proxied-kill",
+                ProxiedKill,
                 null,
                 $"{whose} gets SIGKILL behind a proxy",
                 ends => ends.KillBehindProxyAsync(),
@@ -59,7 +61,9 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
             fault.Seconds,
             fault.Summary,
             scene => fault.Make(new FalseEnds(scene, atHolder)),
-            fault.MinSize
+            fault.MinSize,
+            // Either member may hold the scheduled job.
+            IsFatalTo: setup => fault.Name == ProxiedKill && setup.DependsOnHolder
         );
 
     private async Task<Expectation> ResetAsync()
@@ -98,9 +102,10 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
     {
         using var proxy = await InsertProxyAsync();
         await scene.Cluster.KillAsync(_victim);
-        await scene.Cluster.WaitForHoldersAsync(Expectation.Crash.MaxGap + 30);
+        var crash = Expectation.Crash(scene.Cluster.Setup);
+        await scene.Cluster.WaitForHoldersAsync(crash.MaxGap + 30);
         await KillAsync(proxy);
-        return atHolder ? Expectation.Crash : Expectation.Undisturbed;
+        return atHolder ? crash : Expectation.Undisturbed;
     }
 
     /// <summary>Only new connections are redirected, so the open ones are reset.</summary>

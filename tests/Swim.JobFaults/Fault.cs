@@ -1,45 +1,31 @@
 namespace Swim.JobFaults;
 
-/// <summary>What a fault allows, besides the rules that always hold.</summary>
-/// <param name="MaxGap">The longest time without a holder, in seconds.</param>
-/// <param name="MinGap">The time for which a survivor must wait, in seconds.</param>
-/// <param name="CancelsNothing">Whether the holder must keep its runs.</param>
-/// <param name="LosesLease">Whether the holder must cancel its run when its lease runs out.</param>
-internal sealed record Expectation(
-    double MaxGap,
-    double MinGap = 0,
-    bool CancelsNothing = false,
-    bool LosesLease = false
-)
-{
-    /// <summary>The default lease time, and time to make the fault and to end the run.</summary>
-    public const int SecondsToLoseLease = 19;
-
-    public static readonly Expectation Undisturbed = new(0, CancelsNothing: true);
-    public static readonly Expectation OrderlyStop = new(2);
-    public static readonly Expectation Crash = new(8);
-    public static readonly Expectation SilentLoss = new(25);
-    public static readonly Expectation LastSurvivor = new(140, MinGap: 110);
-}
-
 /// <summary>A fault that can be chosen on the command line.</summary>
 /// <param name="Name">Its name there.</param>
 /// <param name="Seconds">How long it lasts; null if it ends with an event.</param>
 /// <param name="Summary">What happens.</param>
 /// <param name="MakeAsync">Makes the fault, and returns when it is time to restore the cluster.</param>
 /// <param name="MinSize">The smallest cluster that can have it.</param>
+/// <param name="IsFatalTo">Whether it takes the quorum from such a cluster for good, so that it cannot be judged there.</param>
 internal sealed record Fault(
     string Name,
     int? Seconds,
     string Summary,
     Func<Scene, Task<Expectation>> MakeAsync,
-    int MinSize = 2
+    int MinSize = 2,
+    Func<Setup, bool>? IsFatalTo = null
 )
 {
-    /// <summary>The long ones come first, so that the clusters of one size end at about the same time.</summary>
-    public static readonly Fault[] All =
+    /// <summary>The faults that run unless others are named. The long ones come first, so that the clusters of one size end at about the same time.</summary>
+    public static readonly Fault[] Usual =
     [
-        new("last-survivor", null, "all machines but one lose power", scene => scene.LastSurvivorAsync()),
+        new(
+            "last-survivor",
+            null,
+            "all machines but one lose power",
+            scene => scene.LastSurvivorAsync(),
+            IsFatalTo: setup => setup.IsStrict && (setup.Size > 2 || !setup.HasWitness)
+        ),
         new("holder-in-minority", 90, "a partition", scene => scene.HolderInMinorityAsync()),
         new(
             "rolling-restart",
@@ -51,7 +37,8 @@ internal sealed record Fault(
             "restart-in-minority",
             50,
             "the holder is cut off, and restarts",
-            scene => scene.RestartInMinorityAsync()
+            scene => scene.RestartInMinorityAsync(),
+            IsFatalTo: setup => setup.DependsOnHolder
         ),
         new(
             "newcomer-in-minority",
@@ -89,6 +76,8 @@ internal sealed record Fault(
         new("kill", null, "the holder gets SIGKILL", scene => scene.KillAsync()),
         new("stop", null, "the holder gets SIGTERM", scene => scene.StopAsync()),
     ];
+
+    public static readonly Fault[] All = [.. Usual, .. HardCases.Faults];
 
     public string Description => Seconds is null ? Summary : $"{Summary} ({Seconds} s)";
 

@@ -60,6 +60,8 @@ internal sealed record Run(Entry Begin, Entry? End, Entry? Pause)
 {
     /// <summary>When it ceased to work under its lease.</summary>
     public double Until => (Pause ?? End)?.Time ?? double.PositiveInfinity;
+
+    public bool IsUnderWay => double.IsInfinity(Until);
 }
 
 /// <summary>What the processes of a cluster did. Its file also has their logs, and the faults.</summary>

@@ -1,3 +1,4 @@
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -9,7 +10,7 @@ using Swim.Partitioning;
 namespace Swim.JobFaults;
 
 /// <summary>
-/// A service with default options and two jobs. It writes its history, the number of members that it sees and the
+/// A service with two jobs, and a witness if it is given one. It writes its history, the number of members that it sees and the
 /// steps of its leases to standard output, and logs to standard error.
 /// </summary>
 internal static class MemberService
@@ -19,6 +20,7 @@ internal static class MemberService
     public const string StepPrefix = "step ";
     public const string Endless = "endless";
     public const string Scheduled = "scheduled";
+    public const string WitnessSetting = "Witness";
     public const int PeriodSeconds = 2;
 
     public static async Task RunAsync(string[] settings)
@@ -28,7 +30,7 @@ internal static class MemberService
         );
         builder.Logging.AddConsole(log => log.LogToStandardErrorThreshold = LogLevel.Trace);
         builder.Logging.AddSimpleConsole(log => log.SingleLine = true);
-        builder
+        var swim = builder
             .Services.AddSingleton(new Recorder(builder.Configuration["Process"]!))
             .AddSwim()
             .AddClusterJob<EndlessJob>(job =>
@@ -42,6 +44,11 @@ internal static class MemberService
                 job.LeaseObserver = Traced(Scheduled);
                 job.Schedule = $"{PeriodSeconds}s";
             });
+
+        if (builder.Configuration[WitnessSetting] is { Length: > 0 } witness)
+        {
+            swim.AddDatabaseWitness(SqliteFactory.Instance, witness);
+        }
 
         using var host = builder.Build();
         await host.StartAsync();

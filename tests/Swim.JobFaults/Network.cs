@@ -13,6 +13,9 @@ internal sealed class Network(string name) : IDisposable
     // The machines that have firewall rules of their own.
     private readonly HashSet<int> _filtered = [];
 
+    // The address that a second machine has got, and that machine.
+    private (string Address, int Machine)? _reused;
+
     public static string AddressOf(int machine) => $"10.0.0.{machine + 1}";
 
     /// <summary>The words that go before a command to run it on a machine.</summary>
@@ -76,6 +79,29 @@ internal sealed class Network(string name) : IDisposable
         ]);
     }
 
+    /// <summary>Keeps a machine from showing that a process has ended: it sends no ICMP, and neither resets nor closes a connection.</summary>
+    public Task HideEndsAsync(int machine) =>
+        FilterAsync(
+            machine,
+            "filter",
+            ["output"],
+            ["ip protocol icmp drop", "tcp flags & (fin | rst) != 0 drop"]
+        );
+
+    /// <summary>Gives the address of an unplugged machine to another one too, until the network is healed.</summary>
+    public async Task ReuseAddressAsync(int unplugged, int heir)
+    {
+        var address = AddressOf(unplugged);
+        await ChangeAddressAsync("add", address, heir);
+        _reused = (address, heir);
+    }
+
+    /// <summary>Whether ARP has told a machine that the address of another one belongs to <paramref name="owner"/>.</summary>
+    public bool Resolves(int machine, int other, int owner) =>
+        File.ReadLines($"/proc/{_machines[machine].Id}/net/arp")
+            .Select(line => line.Split(' '))
+            .Any(words => words[0] == AddressOf(other) && words.Contains(HardwareAddressOf(owner)));
+
     /// <summary>Redirects the new TCP connections of a machine's member to its <see cref="Proxy"/>.</summary>
     public Task InterceptAsync(int machine) =>
         FilterAsync(
@@ -91,6 +117,12 @@ internal sealed class Network(string name) : IDisposable
 
     public async Task HealAsync()
     {
+        if (_reused is var (address, heir))
+        {
+            await ChangeAddressAsync("delete", address, heir);
+            _reused = null;
+        }
+
         await ChangeRulesAsync($"flush chain bridge {name} faults");
         await Task.WhenAll(
             _filtered.Select(machine => Tool.RunAsync([.. On(machine), "nft", "flush ruleset"]))
@@ -109,6 +141,17 @@ internal sealed class Network(string name) : IDisposable
 
     private static Task ChangeRulesAsync(params string[] commands) =>
         Tool.RunAsync(["nft", string.Join("; ", commands)]);
+
+    private static string HardwareAddressOf(int machine) => $"02:00:00:00:00:{machine + 1:x2}";
+
+    /// <summary>All machines then ask for the address again, because they would send to its last owner for up to a minute.</summary>
+    private async Task ChangeAddressAsync(string verb, string address, int machine)
+    {
+        await Tool.RunAsync([.. On(machine), "ip", "address", verb, $"{address}/24", "dev", "eth0"]);
+        await Task.WhenAll(
+            All.Select(other => Tool.RunAsync([.. On(other), "ip", "neighbour", "flush", "to", address]))
+        );
+    }
 
     private Task FilterAsync(int machine, string type, string[] hooks, string[] rules)
     {
@@ -132,7 +175,7 @@ internal sealed class Network(string name) : IDisposable
 
         await Tool.RunAsync(
             ["ip", "-batch", "-"],
-            $"link add name {PortOf(machine)} up master {name} type veth peer name eth0 netns {keeper.Id}\n"
+            $"link add name {PortOf(machine)} up master {name} type veth peer name eth0 address {HardwareAddressOf(machine)} netns {keeper.Id}\n"
         );
         await Tool.RunAsync(
             [.. On(machine), "ip", "-batch", "-"],

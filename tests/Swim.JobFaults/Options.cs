@@ -8,7 +8,7 @@ internal sealed record Options
     public static string Usage =>
         $"""
             usage: Swim.JobFaults [--sizes N,...] [--faults NAME,...] [--seconds N] [--rounds N]
-                                  [--processes N] [--logs FOLDER] [--json]
+                                  [--modes MODE,...] [--witness off,on] [--processes N] [--logs FOLDER] [--json]
 
             Takes clusters of real processes through faults, and checks the leases of their jobs (R22).
             It needs Linux, root, iproute2 and nftables. No packet leaves its own network namespace.
@@ -16,19 +16,35 @@ internal sealed record Options
             If SWIM_TRACES names a folder, it writes the steps of the leases there, for tla/check --traces.
 
               --sizes      members of a cluster, from 2 to 30 (2,3,5,12)
-              --faults     some of the faults below (all)
+              --faults     some of the faults below (those of the first list)
+              --modes      default, strict or both; strict members have StrictGuarantees (default)
+              --witness    off, on or both; the witness is a SQLite file that no fault cuts off (off)
               --seconds    length of the faults that last over 8 s, from 6 to 90 (as below)
-              --rounds     how often each size has each fault (1)
+              --rounds     how often each size, mode and witness has each fault (1)
               --processes  how many members run side by side, with at least a cluster of each size (44)
               --logs       keeps the histories there (a temporary folder, kept after a violation)
               --json       prints each trial as JSON in place of the table
 
-            {string.Join('\n', Fault.All.Select(fault => $"  {fault.Name, -21}{fault.Description}"))}
+            {ListOf(Fault.Usual)}
+
+            These faults run only if --faults names them:
+
+            {ListOf(HardCases.Faults)}
             """;
 
     public int[] Sizes { get; private init; } = [2, 3, 5, 12];
 
-    public Fault[] Faults { get; private init; } = Fault.All;
+    public Fault[] Faults { get; private init; } = Fault.Usual;
+
+    public Mode[] Modes { get; private init; } = [Mode.Default];
+
+    public bool[] Witnesses { get; private init; } = [false];
+
+    public IEnumerable<Setup> Setups =>
+        from mode in Modes
+        from hasWitness in Witnesses
+        from size in Sizes
+        select new Setup(size, mode, hasWitness);
 
     public int? Seconds { get; private init; }
 
@@ -53,6 +69,14 @@ internal sealed record Options
             {
                 Faults = [.. list.Split(',').Select(FaultNamed)],
             },
+            ["--modes", var list, .. var rest] => Parse(rest) with
+            {
+                Modes = Choices("--modes", list, ("default", Mode.Default), ("strict", Mode.Strict)),
+            },
+            ["--witness", var list, .. var rest] => Parse(rest) with
+            {
+                Witnesses = Choices("--witness", list, ("off", false), ("on", true)),
+            },
             ["--seconds", var text, .. var rest] => Parse(rest) with
             {
                 Seconds = Number("--seconds", text, 6, 90),
@@ -70,6 +94,27 @@ internal sealed record Options
                 $"'{arguments[0]}' is no option, or lacks its value.\n\n{Usage}"
             ),
         };
+
+    private static string ListOf(Fault[] faults) =>
+        string.Join('\n', faults.Select(fault => $"  {fault.Name, -21}{fault.Description}"));
+
+    private static T[] Choices<T>(
+        string option,
+        string list,
+        (string Name, T Value) one,
+        (string Name, T Value) other
+    ) =>
+        [
+            .. list.Split(',')
+                .Distinct()
+                .Select(name =>
+                    name == one.Name ? one.Value
+                    : name == other.Name ? other.Value
+                    : throw new CannotRunException(
+                        $"{option} takes {one.Name}, {other.Name} or both, but got '{name}'."
+                    )
+                ),
+        ];
 
     private static int Number(string option, string text, int least, int most) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most

@@ -17,11 +17,13 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
 
     public int Holder => holder;
 
+    public int Seconds => seconds;
+
     public int[] Others => _machines[1..];
 
     private int MinoritySize => Math.Max(1, (cluster.Size - 1) / 2);
 
-    // Of two members, the holder is a quorum by itself, because it is the tiebreaker.
+    // Of two members, the holder is a quorum by itself, because it is the tiebreaker, or is the first to ask the witness.
     public Expectation HolderIsCutOff =>
         seconds <= HarmlessSeconds || cluster.Size == 2
             ? Expectation.Undisturbed
@@ -31,6 +33,9 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
             };
 
     private Expectation NoQuorum => new(seconds + Expectation.SilentLoss.MaxGap);
+
+    private Expectation HolderIsAbsent =>
+        cluster.Setup.HasQuorumWithoutHolder ? Expectation.SilentLoss : NoQuorum;
 
     public async Task<Expectation> BlackoutAsync()
     {
@@ -80,7 +85,7 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         await cluster.KillAsync(holder);
         cluster.Start(holder);
         await HoldAsync(Task.CompletedTask);
-        return cluster.Size == 2 ? NoQuorum : Expectation.SilentLoss;
+        return HolderIsAbsent;
     }
 
     public async Task<Expectation> NewcomerAsync()
@@ -110,7 +115,12 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
     public async Task<Expectation> PauseAsync()
     {
         var member = cluster[holder];
-        member.Send(Signal.Stop);
+
+        // A member that is paused in a write would lock the whole file, which a database server does not allow.
+        using (cluster.Witness?.Lock())
+        {
+            member.Send(Signal.Stop);
+        }
 
         if (seconds > LeaseSeconds)
         {
@@ -121,12 +131,11 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         cluster.History.Add(new Entry(Entry.Now, member.Name, EntryKind.Resumed));
         member.Send(Signal.Continue);
 
-        return seconds <= HarmlessSeconds ? new Expectation(seconds, CancelsNothing: true)
-            : cluster.Size == 2 ? NoQuorum
-            : Expectation.SilentLoss;
+        return seconds <= HarmlessSeconds ? new Expectation(seconds, CancelsNothing: true) : HolderIsAbsent;
     }
 
-    public Task<Expectation> KillAsync() => AwaitSuccessorAsync(cluster.KillAsync(holder), Expectation.Crash);
+    public Task<Expectation> KillAsync() =>
+        AwaitSuccessorAsync(cluster.KillAsync(holder), Expectation.Crash(cluster.Setup));
 
     public Task<Expectation> StopAsync() =>
         AwaitSuccessorAsync(cluster.StopAsync(holder), Expectation.OrderlyStop);
@@ -135,23 +144,27 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         AwaitSuccessorAsync(SwitchOffAsync([holder]), Expectation.SilentLoss);
 
     public Task<Expectation> LastSurvivorAsync() =>
-        AwaitSuccessorAsync(SwitchOffAsync(_machines[..^1]), Expectation.LastSurvivor);
+        AwaitSuccessorAsync(SwitchOffAsync(_machines[..^1]), Expectation.LastSurvivor(cluster.Setup));
 
-    /// <summary>As in a deployment, the next member stops as soon as the last one has joined.</summary>
     public async Task<Expectation> RollingRestartAsync()
     {
-        foreach (var machine in _machines)
+        await RestartInTurnAsync(_machines);
+        return Expectation.OrderlyStop;
+    }
+
+    /// <summary>As in a deployment, the next member stops as soon as the last one has joined.</summary>
+    public async Task RestartInTurnAsync(int[] machines)
+    {
+        foreach (var machine in machines)
         {
             await cluster.StopAsync(machine);
             cluster.Start(machine);
             await Cluster.WaitAsync(
                 "a restarted member joins",
                 90,
-                () => cluster[machine].Sees >= cluster.Size && cluster[machine].KnowsHolder
+                () => cluster[machine].Sees >= machines.Length && cluster[machine].KnowsHolder
             );
         }
-
-        return Expectation.OrderlyStop;
     }
 
     /// <summary>Makes a fault, and lets it stand for its length.</summary>
@@ -162,6 +175,24 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         await Task.Delay(TimeSpan.FromSeconds(seconds));
     }
 
+    /// <summary>Makes a fault, and waits for the takeover. Where none may come, it gives the members time to prove that wrong.</summary>
+    public async Task<Expectation> AwaitSuccessorAsync(Task fault, Expectation expectation)
+    {
+        await fault;
+
+        if (expectation.LosesQuorum)
+        {
+            // A timer may fire a little early by the clock of the history.
+            await Task.Delay(TimeSpan.FromSeconds(expectation.MinGap + 0.1));
+        }
+        else
+        {
+            await cluster.WaitForHoldersAsync(expectation.MaxGap + 30);
+        }
+
+        return expectation;
+    }
+
     private Task SplitAfterAsync(int count) =>
         cluster.Network.SplitAsync(_machines[..count], _machines[count..]);
 
@@ -169,12 +200,5 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
     {
         await cluster.Network.UnplugAsync(machines);
         await Task.WhenAll(machines.Select(cluster.KillAsync));
-    }
-
-    private async Task<Expectation> AwaitSuccessorAsync(Task fault, Expectation expectation)
-    {
-        await fault;
-        await cluster.WaitForHoldersAsync(expectation.MaxGap + 30);
-        return expectation;
     }
 }

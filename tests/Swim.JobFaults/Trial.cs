@@ -1,23 +1,37 @@
+using System.Text.Json.Serialization;
+
 namespace Swim.JobFaults;
 
 /// <summary>How one cluster went through one fault, and the recovery from it.</summary>
 /// <param name="Fault">The name of the fault.</param>
-/// <param name="Size">The number of members.</param>
+/// <param name="Setup">The kind of the cluster.</param>
+/// <param name="OverlapSeconds">The time in which the endless job ran at two processes.</param>
 /// <param name="GapSeconds">The longest time in which the endless job had no holder.</param>
+/// <param name="LaterGapSeconds">The longest such time after the first takeover, if the fault is about that.</param>
+/// <param name="LostQuorum">Whether the cluster could not recover, so that the trial ended without a takeover.</param>
 /// <param name="ScheduledGapSeconds">The longest time between two runs of the scheduled job.</param>
 /// <param name="Cancellations">The runs of both jobs that were cancelled.</param>
 /// <param name="LoadAverage">That of the last minute, because an overloaded machine lengthens the gaps.</param>
 /// <param name="Violations">What was wrong.</param>
 internal sealed record Trial(
     string Fault,
-    int Size,
+    [property: JsonIgnore] Setup Setup,
+    double OverlapSeconds,
     double GapSeconds,
+    double? LaterGapSeconds,
+    bool LostQuorum,
     double ScheduledGapSeconds,
     int Cancellations,
     string LoadAverage,
     IReadOnlyList<string> Violations
 )
 {
+    public int Size => Setup.Size;
+
+    public Mode Mode => Setup.Mode;
+
+    public bool Witness => Setup.HasWitness;
+
     /// <summary>Makes a fault, restores the cluster, and judges both. Without a fault it judges the start.</summary>
     public static async Task<Trial> RunAsync(Cluster cluster, Fault? fault, int? seconds)
     {
@@ -27,7 +41,7 @@ internal sealed record Trial(
         var holdsBoth = holder == cluster.HolderOf(MemberService.Scheduled);
         var violations = new List<string>();
         Expectation? expectation = null;
-        cluster.History.Note($"the trial {name} begins");
+        cluster.History.Note($"the trial {name} begins among {cluster.Setup}");
 
         try
         {
@@ -37,7 +51,10 @@ internal sealed record Trial(
                 expectation = await fault.MakeAsync(new Scene(cluster, machine, fault.SecondsOr(seconds)));
             }
 
-            await cluster.RestoreAsync();
+            if (expectation is not { LosesQuorum: true })
+            {
+                await cluster.RestoreAsync();
+            }
         }
         catch (Exception error) when (error is StuckException or TimeoutException)
         {
@@ -45,7 +62,7 @@ internal sealed record Trial(
         }
 
         var checker = new Checker(cluster.History, since, Entry.Now);
-        violations.AddRange(checker.SafetyViolations());
+        violations.AddRange(checker.SafetyViolations(expectation is { MayOverlap: true }));
 
         if (expectation is not null)
         {
@@ -62,8 +79,14 @@ internal sealed record Trial(
 
         return new Trial(
             name,
-            cluster.Size,
+            cluster.Setup,
+            Math.Round(checker.Overlap(MemberService.Endless), 2),
             Math.Round(checker.LongestGap(MemberService.Endless), 2),
+            expectation?.MaxLaterGap is null
+                ? null
+                : Math.Round(checker.LongestLaterGap(MemberService.Endless), 2),
+            expectation is { LosesQuorum: true }
+                && !cluster.History.RunsOf(MemberService.Endless).Any(run => run.IsUnderWay),
             Math.Round(checker.LongestGap(MemberService.Scheduled), 2),
             checker.Cancellations(MemberService.Endless) + checker.Cancellations(MemberService.Scheduled),
             File.ReadAllText("/proc/loadavg").Split(' ')[0],
@@ -87,6 +110,11 @@ internal sealed record Trial(
         if (gap > most || gap < expectation.MinGap)
         {
             yield return $"The {job} job did not run for {gap:F1} s, where {expectation.MinGap} to {most} s are right.";
+        }
+
+        if (checker.LongestLaterGap(job) is var later && later > expectation.MaxLaterGap + slack)
+        {
+            yield return $"The {job} job paused for {later:F1} s after its first takeover, where {expectation.MaxLaterGap + slack} s are allowed.";
         }
 
         if (expectation.LosesLease && !checker.EndsWithin(job, Expectation.SecondsToLoseLease))
