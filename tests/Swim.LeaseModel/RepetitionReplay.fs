@@ -64,7 +64,11 @@ let private voterOf (value: Value) : IncomingRenewals<string> =
 
     {
         Standing = ImmutableHashSet.CreateRange(ifSet value?stands)
-        Stood = if numberOf value?stood > 0L then stood.Add(lease, numberOf value?stood) else stood
+        Stood =
+            if numberOf value?stood > 0L then
+                stood.Add(lease, numberOf value?stood)
+            else
+                stood
         Lapsed = ImmutableHashSet.CreateRange(ifSet value?hasLapsed)
         Sequence = numberOf value?sequence
         RepeatedAt = numberOf value?repeatedAt
@@ -90,7 +94,11 @@ let private withAgain
     : Value =
     let after = ofHolder state
     let hasStopped = before?renewal = Text "stands" && after?renewal <> Text "stands"
-    if again = List.ofArray (ifSet (Flag hasStopped)) then after else Text $"%A{again} to send again"
+
+    if again = List.ofArray (ifSet (Flag hasStopped)) then
+        after
+    else
+        Text $"%A{again} to send again"
 
 let private after (op: Value) (before: Value) (given: Value) : Value =
     match op with
@@ -103,7 +111,8 @@ let private after (op: Value) (before: Value) (given: Value) : Value =
 
         Outgoing.answered (holderOf before) (isTrue given?isRepeated) lapsed granted (timesOf given?at)
         |> withAgain before
-    | Text "Arrive" -> ofVoter (Incoming.arrive (voterOf before) (numberOf given?sequence) (ifSet given?withdraws))
+    | Text "Arrive" ->
+        ofVoter (Incoming.arrive (voterOf before) (numberOf given?sequence) (ifSet given?withdraws))
     | Text "Grant" -> ofVoter (Incoming.grant (voterOf before) lease)
     | Text "Lapse" -> ofVoter (Incoming.lapse (voterOf before) lease)
     | Text "Reply" -> ofVoter (Incoming.reply (voterOf before) (numberOf given))

@@ -98,7 +98,7 @@ Change(s, e) ==
     IN  IF next = s.electorate THEN s ELSE Change(Renew([s EXCEPT !.electorate = next], e), e)
 
 (* R22.9: behind a firewall that rejects packets, this member looks ended to the others. *)
-IsWalledIn(s, e) == s.tenure.peers \cap e.rejected # {} /\ ~HolderHasQuorum(s, VotersOf(s) \ e.rejected)
+IsWalledIn(s, e) == LET hasty == e.rejected \ e.strict IN s.tenure.peers \cap hasty # {} /\ ~HolderHasQuorum(s, VotersOf(s) \ hasty)
 
 (* A member without any other voter cannot lose the lease to one, however long it is paused. *)
 HasRunOut(s) == s.tenure.left = 0 /\ VotersOf(s) \ {s.me} # {}

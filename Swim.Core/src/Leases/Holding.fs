@@ -77,8 +77,9 @@ let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) :
     | _ -> ()
 
 /// R22.9: behind a firewall that rejects packets, this member looks ended to the others, who then do not wait for its lease.
+/// Strict members wait anyway.
 let private isWalledIn (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
-    let isRejected (other: 'Id) : bool = step.Is(Facts.Rejected, other)
+    let isRejected (other: 'Id) : bool = step.Is(Facts.Rejected, other) && not (step.Is(Facts.Strict, other))
 
     tenure.Peers |> Array.exists (fun peer -> isRejected peer.Member)
     && not (hasQuorum step.State (isRejected >> not))

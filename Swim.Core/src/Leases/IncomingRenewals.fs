@@ -42,7 +42,11 @@ module internal Incoming =
     let follows (state: IncomingRenewals<'Lease>) (sequence: int64) : bool = sequence = state.Sequence + 1L
 
     /// An exchange arrives. Its requests are answered after this.
-    let arrive (state: IncomingRenewals<'Lease>) (sequence: int64) (withdrawn: 'Lease[]) : IncomingRenewals<'Lease> =
+    let arrive
+        (state: IncomingRenewals<'Lease>)
+        (sequence: int64)
+        (withdrawn: 'Lease[])
+        : IncomingRenewals<'Lease> =
         let isRepeated = follows state sequence
 
         let ended =

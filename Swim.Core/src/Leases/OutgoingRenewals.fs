@@ -81,7 +81,10 @@ module internal Outgoing =
         (state: OutgoingRenewals<'Lease, 'Renewal>)
         (lease: 'Lease)
         : OutgoingRenewals<'Lease, 'Renewal> =
-        { state with Renewals = state.Renewals.Remove lease; Withdrawn = lease :: state.Withdrawn }
+        { state with
+            Renewals = state.Renewals.Remove lease
+            Withdrawn = lease :: state.Withdrawn
+        }
 
     /// Moves those of these renewals that are in one stage to another, and returns them.
     let private move
@@ -101,12 +104,16 @@ module internal Outgoing =
             ]
 
         for lease, found in moved do
-            renewals <- renewals.SetItem(lease, { found with Stage = after; StoodUntil = repeatedIn state lease })
+            renewals <-
+                renewals.SetItem(lease, { found with Stage = after; StoodUntil = repeatedIn state lease })
 
         struct ({ state with Renewals = renewals }, [ for _, found in moved -> found.Renewal ])
 
     /// An exchange is sent with the next number. It withdraws what `state` has to withdraw, and names the due renewals of these leases.
-    let send (state: OutgoingRenewals<'Lease, 'Renewal>) (named: 'Lease[]) : OutgoingRenewals<'Lease, 'Renewal> =
+    let send
+        (state: OutgoingRenewals<'Lease, 'Renewal>)
+        (named: 'Lease[])
+        : OutgoingRenewals<'Lease, 'Renewal> =
         let struct (sent, _) = move state named RenewalStage.Due RenewalStage.Sent
         { sent with Withdrawn = []; Named = named; Sequence = state.Sequence + 1L }
 

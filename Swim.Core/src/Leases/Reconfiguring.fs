@@ -48,7 +48,9 @@ let private isDown
     (voter: 'Id)
     : bool =
     let isInactive = not (step.Is(Facts.Active, voter) || isAnswering step tenure voter)
-    (isInactive || step.Now - heardAt tenure voter >= LeaseState.PauseTime) && isOutvoted voter
+
+    (isInactive || step.Now - heardAt tenure voter >= LeaseState.PauseTime)
+    && isOutvoted voter
 
 /// R24.2: a seat makes the holder depend on the witness in a tie. That pays only if each voter could win the seat in its place.
 /// Beside a silent voter the holder takes no new seat, because it would have to ask for that one at once.
@@ -66,7 +68,11 @@ let private seatFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (others: 'Id
         None
 
 /// This member, the present voters that stay, and the members that may join them.
-let private votersWith (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (stays: 'Id -> bool) : LeaseVoters<'Id> =
+let private votersWith
+    (step: LeaseContext<'Id>)
+    (tenure: Tenure<'Id>)
+    (stays: 'Id -> bool)
+    : LeaseVoters<'Id> =
     let members = ResizeArray [ step.Self ]
     let staying = Array.filter stays step.State.Electorate.Value.Voters.Members
 
@@ -95,7 +101,9 @@ let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElecto
 
         // A voter that knew only the old list could be a quorum of it once all others on that list are gone.
         let isSettled (voter: 'Id) : bool =
-            knows voter || isWrittenOff step tenure isOutvoted voter || isDown step tenure isOutvoted voter
+            knows voter
+            || isWrittenOff step tenure isOutvoted voter
+            || isDown step tenure isOutvoted voter
 
         if Array.forall isSettled previous.Members then
             Some { present with Change = present.Change + 1; Previous = None }

@@ -54,7 +54,12 @@ internal sealed record MemberOffer(
     /// <summary>The length of the longest form of a name in the tag, with its word and its serial number.</summary>
     public static int LengthOf(string name) => Uri.EscapeDataString(name).Length + 16;
 
-    public MemberOffer AsStrict() => this with { IsStrict = true, WithoutAliases = WithoutAliases?.AsStrict() };
+    public MemberOffer AsStrict() =>
+        this with
+        {
+            IsStrict = true,
+            WithoutAliases = WithoutAliases?.AsStrict(),
+        };
 
     /// <summary>Adds as many of these names to the subscriptions as fit, also if the offer is then made strict.</summary>
     public MemberOffer WithAliases(IEnumerable<string> aliases)

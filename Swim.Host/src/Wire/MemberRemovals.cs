@@ -96,7 +96,9 @@ internal static class MemberRemovals
             Standing.Active or Standing.Silent => false,
             Standing.Removed => true,
             _ => Read(snapshot, KeyOf(process))
-                .Exists(one => one.Identity.HasSameAddress(process) && one.Identity.Generation >= process.Generation),
+                .Exists(one =>
+                    one.Identity.HasSameAddress(process) && one.Identity.Generation >= process.Generation
+                ),
         };
 
     /// <summary>Whether the last process that is known at an address was removed. A member that has restarted has no record of it.</summary>

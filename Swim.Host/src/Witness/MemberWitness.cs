@@ -42,7 +42,8 @@ internal sealed class MemberWitness
     public IReadOnlyDictionary<NodeIdentity, WatchedRow>? LastRead => _lastRead;
 
     /// <summary>The rows of the last read, or none.</summary>
-    public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows => _lastRead ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
+    public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows =>
+        _lastRead ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
 
     public long Removals => Volatile.Read(ref _removals);
 

@@ -57,7 +57,10 @@ internal sealed class ProcessEnds(IMemberContext member)
             {
                 return true;
             }
-            else if (_witness.LastRead is { } rows && !(rows.GetValueOrDefault(process)?.StillFor < StillTime))
+            else if (
+                _witness.LastRead is { } rows
+                && !(rows.GetValueOrDefault(process)?.StillFor < StillTime)
+            )
             {
                 _confirmed.Add(process);
                 _confirmed.RemoveRange(0, Math.Max(0, _confirmed.Count - MaxConfirmed));

@@ -33,7 +33,12 @@ internal sealed class WatchedRows(TimeProvider clock)
             .ToDictionary(row => row.Member, row => Follow(row, beganAt, endedAt));
         Conclusions = _histories.ToDictionary(
             one => one.Key,
-            one => new WatchedRow(one.Value.IsRenewed, one.Value.ChangedAt, one.Value.QuietUntil, clock.GetElapsedTime(one.Value.StillSince, beganAt))
+            one => new WatchedRow(
+                one.Value.IsRenewed,
+                one.Value.ChangedAt,
+                one.Value.QuietUntil,
+                clock.GetElapsedTime(one.Value.StillSince, beganAt)
+            )
         );
     }
 

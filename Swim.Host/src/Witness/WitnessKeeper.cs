@@ -182,7 +182,10 @@ internal sealed class WitnessKeeper(
             _registered = self;
             var row = new WitnessRow(self, _renewals, witness.Removals);
             var first = NewSeat(self, Now.TimeOfDay);
-            Run(table.RegisterAsync(Cluster, row, first, Now.TimeOfDay), present => Registered(present, first));
+            Run(
+                table.RegisterAsync(Cluster, row, first, Now.TimeOfDay),
+                present => Registered(present, first)
+            );
         }
     }
 

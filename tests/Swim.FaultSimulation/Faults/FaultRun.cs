@@ -67,7 +67,9 @@ internal sealed class FaultRun
     public bool WitnessRefutes(InjectedFault forgery) =>
         Scenario.HasWitness
         && !Timeline.Has(Harm.DatabaseOutage | Harm.DatabaseLoss, forgery.From - 6, forgery.Until)
-        && !Timeline.During(Harm.Silence, forgery.From - 6, forgery.Until).Any(one => one.Kind == ProcessFaults.Pause);
+        && !Timeline
+            .During(Harm.Silence, forgery.From - 6, forgery.Until)
+            .Any(one => one.Kind == ProcessFaults.Pause);
 
     public void Play()
     {

@@ -134,7 +134,10 @@ internal sealed class Fleet(FaultRun run)
         var asked = Serving.FirstOrDefault()?.Machine;
         var ended = All.FindAll(one => one.EndedAt is not null);
 
-        if (asked is null || ended.Exists(one => asked.Member.Snapshot.StandingOf(one.Identity) == Standing.Active))
+        if (
+            asked is null
+            || ended.Exists(one => asked.Member.Snapshot.StandingOf(one.Identity) == Standing.Active)
+        )
         {
             return asked is null;
         }

@@ -171,7 +171,10 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
         public Task<WitnessRow[]> ReadAsync(string cluster) =>
             Run(() =>
-                (database._replica ?? database._rows).Values.Where(row => row.Cluster == cluster).Select(row => row.Counts).ToArray()
+                (database._replica ?? database._rows)
+                    .Values.Where(row => row.Cluster == cluster)
+                    .Select(row => row.Counts)
+                    .ToArray()
             );
 
         public Task<bool> DeleteAsync(NodeIdentity member) =>

@@ -44,7 +44,11 @@ internal sealed class Absences(
     /// <summary>R24.4: another instance misses this one since that time.</summary>
     public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, long since)
     {
-        if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance) && !MemberRemovals.CoverProcess(snapshot, instance))
+        if (
+            !IsBack(instance, snapshot)
+            && !_writtenOff.Contains(instance)
+            && !MemberRemovals.CoverProcess(snapshot, instance)
+        )
         {
             Add(instance, hasLeft: false, since);
         }
@@ -80,7 +84,11 @@ internal sealed class Absences(
             {
                 var isBack = IsBack(instance, snapshot) || (absence.SeemsEnded && ends.BelievesEnd(instance));
 
-                if (isBack || MemberRemovals.CoverProcess(snapshot, instance) || IsOver(absence, isMinority, cover, now))
+                if (
+                    isBack
+                    || MemberRemovals.CoverProcess(snapshot, instance)
+                    || IsOver(absence, isMinority, cover, now)
+                )
                 {
                     _absent.Remove(instance);
                     ended(instance);
@@ -140,7 +148,9 @@ internal sealed class Absences(
             return cover.QuietUntil is not null && silence >= StrictTime;
         }
 
-        return !isMinority && options.MaxPartitionTime != Timeout.InfiniteTimeSpan && silence >= options.MaxPartitionTime;
+        return !isMinority
+            && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
+            && silence >= options.MaxPartitionTime;
     }
 
     private void WriteOff(NodeIdentity instance)

@@ -90,7 +90,10 @@ internal sealed class InstanceWaits(
             // An instance that has stopped serves nothing any more.
             var hasStopped =
                 end.Failure is SwimMessageException { Error: MessageError.NoReceiver }
-                || (end.Failure is SwimMessageException { HasReceiverEnded: true } && ProcessEnds.Of(effects.Member).BelievesEnd(other));
+                || (
+                    end.Failure is SwimMessageException { HasReceiverEnded: true }
+                    && ProcessEnds.Of(effects.Member).BelievesEnd(other)
+                );
 
             if ((end.Reply is not null || hasStopped) && wait.Open.Remove(other))
             {

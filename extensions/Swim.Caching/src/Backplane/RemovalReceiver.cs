@@ -94,7 +94,8 @@ internal sealed class RemovalReceiver(
     {
         var sender = mark.Sender;
         var hasEnded =
-            mark.HasSenderSaidFarewell || (mark.HasSenderEnded && ProcessEnds.Of(effects.Member).BelievesEnd(sender));
+            mark.HasSenderSaidFarewell
+            || (mark.HasSenderEnded && ProcessEnds.Of(effects.Member).BelievesEnd(sender));
 
         if (mark.Kind != SwimMessageKind.Farewell)
         {

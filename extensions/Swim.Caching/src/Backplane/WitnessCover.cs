@@ -58,7 +58,8 @@ internal sealed class WitnessCover(
     public void AskWhoIsAbsent(NodeIdentity other)
     {
         var metadata = effects.View.Snapshot!.GetMetadata(other);
-        var isUseful = (IsUsed && MemberWitness.IsUsedBy(metadata)) || (_ends.IsStrict && metadata.Offer.IsStrict);
+        var isUseful =
+            (IsUsed && MemberWitness.IsUsedBy(metadata)) || (_ends.IsStrict && metadata.Offer.IsStrict);
 
         if (isUseful && _asked.Add(other))
         {
@@ -122,7 +123,10 @@ internal sealed class WitnessCover(
 
     private bool IsUnheard(NodeIdentity process) =>
         absences.Contains(process)
-        || (effects.Member.StateOf(process) is { Standing: not Standing.Active } state && !_ends.HasEnded(process, state));
+        || (
+            effects.Member.StateOf(process) is { Standing: not Standing.Active } state
+            && !_ends.HasEnded(process, state)
+        );
 
     private long? TimeOf(long? timestamp) =>
         timestamp is { } known ? Trust.TimeOf(effects.Member.Clock.GetElapsedTime(known)) : null;

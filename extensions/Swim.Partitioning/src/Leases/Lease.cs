@@ -92,7 +92,8 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     public bool MayMoveTo(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMayMoveTo(member));
 
     /// <summary>R22.6: whether a run at that member can no longer succeed, or is not waited for any more. No event tells when that wait ends.</summary>
-    public bool MayRepeatRunOf(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMayRepeatRunOf(member));
+    public bool MayRepeatRunOf(NodeIdentity member) =>
+        Step(LeaseEvent<NodeIdentity>.NewMayRepeatRunOf(member));
 
     /// <summary>R22.6: reports the begin or the end of a scheduled run.</summary>
     public void Report(long number, string? mark, LatestRun run, int failures)

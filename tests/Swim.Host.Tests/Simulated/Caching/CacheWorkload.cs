@@ -144,7 +144,11 @@ internal sealed class CacheWorkload : Workload
                 Exemptions.CacheClockJump,
                 silences.Count > 0 && Timeline.Has(Harm.WrongClock, silences[0].From, Now)
             )
-            || Run.Excuses(Exemptions.ForgedEnd, !Run.Scenario.IsStrict && silences.Exists(one => one.Harm.HasFlag(Harm.ForgedEnd) && !Run.WitnessRefutes(one)))
+            || Run.Excuses(
+                Exemptions.ForgedEnd,
+                !Run.Scenario.IsStrict
+                    && silences.Exists(one => one.Harm.HasFlag(Harm.ForgedEnd) && !Run.WitnessRefutes(one))
+            )
             || Run.Excuses(
                 Exemptions.CacheStartsApart,
                 !haveMet && silences.Exists(one => JoinsDuring(writer, one) || JoinsDuring(reader, one))

@@ -84,19 +84,17 @@ internal sealed class JobHistory(FaultRun run)
         var hasEnded = earlier.Process.EndedAt <= later.BeganAt;
 
         // A holder that is a quorum by itself tells no other instance while it reaches none.
-        return run.Excuses(
-                Exemptions.CrashAfterWork,
-                hasEnded
-                    && (
-                        earlier.IsUntold
-                        || outages.Exists(one => earlier.Process.EndedAt <= one.RecoveredAt + 2)
-                    )
+        return run.Excuses(Exemptions.CrashAfterWork, hasEnded && earlier.IsUntold)
+            || run.Excuses(
+                Exemptions.CrashOfLoneHolder,
+                hasEnded && outages.Exists(one => earlier.Process.EndedAt <= one.RecoveredAt + 2)
             )
             || run.Excuses(
-                Exemptions.RejectingFirewall,
-                !run.Scenario.IsStrict && outages.Exists(one =>
-                    one.Kind == TransportFaults.RejectingFirewall && earlier.BeganAt <= one.From + 0.1
-                )
+                Exemptions.NoticedFirewall,
+                !run.Scenario.IsStrict
+                    && outages.Exists(one =>
+                        one.Kind == TransportFaults.RejectingFirewall && earlier.BeganAt <= one.From + 0.1
+                    )
             );
     }
 }

@@ -26,7 +26,9 @@ public sealed class LeaseModelTests
         var lines = Transitions("lease-repetitions");
 
         Assert.InRange(lines.Length, 500, int.MaxValue);
-        Offenders.AssertNone(lines.SelectMany(line => RepetitionReplay.differences(line).Select(one => $"{line}: {one}")));
+        Offenders.AssertNone(
+            lines.SelectMany(line => RepetitionReplay.differences(line).Select(one => $"{line}: {one}"))
+        );
     }
 
     [Fact]
@@ -45,7 +47,13 @@ public sealed class LeaseModelTests
             6,
             randomSeed =>
             {
-                var run = new FaultRun(Scenario.Of(randomSeed) with { IsStrict = randomSeed % 3 == 0 }, run => new JobWorkload(run));
+                var run = new FaultRun(
+                    Scenario.Of(randomSeed) with
+                    {
+                        IsStrict = randomSeed % 3 == 0,
+                    },
+                    run => new JobWorkload(run)
+                );
                 var job = ((JobWorkload)run.Workloads[0]).Job;
                 job.Traces = [];
 

@@ -11,7 +11,8 @@ internal sealed class LeaseOverlaps(FaultRun run)
     public bool AllowsTwoHolders(VirtualProcess earlier, VirtualProcess later, double from, double to)
     {
         var since = from - SilenceSeconds;
-        var hasLostWrites = Timeline.Has(Harm.DatabaseLoss, since, to) && Timeline.Has(Harm.Silence, since, to);
+        var hasLostWrites =
+            Timeline.Has(Harm.DatabaseLoss, since, to) && Timeline.Has(Harm.Silence, since, to);
         var hasStartedApart = HasStartedApart(earlier, since, to) || HasStartedApart(later, since, to);
         return (
                 run.Scenario.IsStrict
@@ -44,12 +45,16 @@ internal sealed class LeaseOverlaps(FaultRun run)
                 isCancelledInTime && own.Exists(one => one.Harm == Harm.Starvation)
             )
             || run.Excuses(
-                Exemptions.RejectingFirewall,
-                !run.Scenario.IsStrict && isCancelledInTime && own.Exists(one => one.Kind == TransportFaults.RejectingFirewall)
+                Exemptions.NoticedFirewall,
+                !run.Scenario.IsStrict
+                    && isCancelledInTime
+                    && own.Exists(one => one.Kind == TransportFaults.RejectingFirewall)
             )
             || run.Excuses(
                 Exemptions.StopInSplit,
-                !run.Scenario.IsStrict && process.StoppingSince <= successorAt && Timeline.Has(Harm.Silence, successorAt, successorAt)
+                !run.Scenario.IsStrict
+                    && process.StoppingSince <= successorAt
+                    && Timeline.Has(Harm.Silence, successorAt, successorAt)
             );
     }
 
@@ -57,9 +62,13 @@ internal sealed class LeaseOverlaps(FaultRun run)
     private bool AllowsInference(double from, double to)
     {
         var since = from - SilenceSeconds;
-        var forged = Timeline.During(Harm.ForgedEnd, since, to).Where(one => !run.WitnessRefutes(one)).ToList();
+        var forged = Timeline
+            .During(Harm.ForgedEnd, since, to)
+            .Where(one => !run.WitnessRefutes(one))
+            .ToList();
         var isWitnessed =
-            run.Scenario.HasWitness && !Timeline.Has(Harm.DatabaseOutage | Harm.Replacement, from - PartitionSeconds, to);
+            run.Scenario.HasWitness
+            && !Timeline.Has(Harm.DatabaseOutage | Harm.Replacement, from - PartitionSeconds, to);
         var isLong =
             Timeline.LongestStretch(Harm.Silence, since, to, gap: SilenceSeconds) >= PartitionSeconds - 1;
         var hasFormedApart =
@@ -67,7 +76,8 @@ internal sealed class LeaseOverlaps(FaultRun run)
             && Timeline
                 .During(Harm.Silence, since, to)
                 .Any(one => one.From < run.Fleet.FormedAt + SettleSeconds);
-        return run.Excuses(Exemptions.LongPartition, (isLong || hasFormedApart) && !isWitnessed)
+        return run.Excuses(Exemptions.LongPartition, isLong && !isWitnessed)
+            || run.Excuses(Exemptions.EarlyPartition, hasFormedApart && !isWitnessed)
             || run.Excuses(
                 Exemptions.ReusedAddress,
                 forged.Exists(one => one.Kind == TransportFaults.ReusedAddress)

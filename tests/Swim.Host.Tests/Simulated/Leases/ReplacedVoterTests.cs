@@ -89,5 +89,8 @@ public sealed class ReplacedVoterTests : LeasedCluster
     }
 
     private double LongestPause(int from) =>
-        Job.History.Skip(from).Zip(Job.History.Skip(from + 1), (one, next) => next.BeganAt - one.EndedAt!.Value).Max();
+        Job
+            .History.Skip(from)
+            .Zip(Job.History.Skip(from + 1), (one, next) => next.BeganAt - one.EndedAt!.Value)
+            .Max();
 }

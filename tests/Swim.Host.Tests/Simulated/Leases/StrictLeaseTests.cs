@@ -19,6 +19,19 @@ public sealed class StrictLeaseTests : LeasedCluster
         Assert.Single(Job.Runners);
     }
 
+    [Fact]
+    public void R25_1_A_firewall_that_rejects_everything_for_five_seconds_cancels_nothing()
+    {
+        var holder = Form(3, Strict)[0];
+        Cluster.CutOff(holder, Firewall);
+        Cluster.Run(5);
+        holder.RejectsTcp = false;
+        holder.RejectsUdp = false;
+        Cluster.Run(30);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+    }
+
     [Theory]
     [InlineData(3, false)]
     [InlineData(2, true)]
@@ -80,7 +93,11 @@ public sealed class StrictLeaseTests : LeasedCluster
 
         foreach (var machine in all)
         {
-            machine.Options = Strict with { Seeds = [.. all.Select(one => one.Seed)], AloneAfter = TimeSpan.Zero };
+            machine.Options = Strict with
+            {
+                Seeds = [.. all.Select(one => one.Seed)],
+                AloneAfter = TimeSpan.Zero,
+            };
             machine.Job = Job;
         }
 

@@ -49,10 +49,7 @@ internal sealed class TakeoverTimes(FaultRun run)
         var isInTime =
             now <= UsualDeadline(since, last, silent)
             || run.Excuses(Exemptions.EndBesideSilence, isAfterEnd)
-            || (
-                now <= givesUpAt + SilenceSeconds
-                && MayWaitForPartitionTime(tenure, silent)
-            );
+            || (now <= givesUpAt + SilenceSeconds && MayWaitForPartitionTime(tenure, silent));
         return !isInTime;
     }
 
@@ -129,7 +126,10 @@ internal sealed class TakeoverTimes(FaultRun run)
         {
             // The crashes of all others can look like a firewall around the survivor, unless a witness tells them apart.
             return crashes > 1
-                && (!run.Scenario.HasWitness || Timeline.Has(Harm.DatabaseOutage, since - SilenceSeconds, run.Cluster.Seconds))
+                && (
+                    !run.Scenario.HasWitness
+                    || Timeline.Has(Harm.DatabaseOutage, since - SilenceSeconds, run.Cluster.Seconds)
+                )
                 && run.Fleet.RunningAt(since - 12).Count(one => one.IsRunning && !one.IsStopping) <= 1;
         }
 

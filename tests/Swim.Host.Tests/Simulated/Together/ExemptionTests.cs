@@ -8,7 +8,7 @@ public sealed partial class ExemptionTests
     // The limits of the manual that no checker allows, each with the reason why the simulation does not meet it.
     private static readonly Dictionary<string, string> NotMet = new()
     {
-        ["its cancelled run needs more than four seconds to end"] = "Simulated runs end within two seconds.",
+        ["A run ignores its cancellation token."] = "Simulated runs end within two seconds.",
         ["Your code disposes the holder's `SwimNode`"] = "It is no fault, but the application's choice.",
         ["ignores its token beyond the host's `ShutdownTimeout`"] = "Simulated runs obey their token.",
         ["all the others were replaced meanwhile"] =
@@ -18,8 +18,8 @@ public sealed partial class ExemptionTests
         ["Instances of release 0.1.0-alpha.0.698 or earlier"] = "Swim.Compatibility.Tests runs the releases.",
         ["A deployment changes the job's `Name`"] = "It is no fault, but the application's choice.",
         ["An instance restarts without seeds."] = "All simulated instances have seeds.",
-        ["Do not run the database on the machine of an instance."] =
-            "It costs the time of a takeover without a majority.",
+        ["An instance that looks crashed and cannot reach the database"] =
+            "The exceptions for a firewall and for a reused address apply in an outage of the database.",
         ["If no side has half of the instances"] = "It costs the time of a takeover without a majority.",
         ["A tie is decided once for each partition."] = "It costs the time of a takeover without a majority.",
         ["Instances are healthy, or start and stop normally"] = "This row is the guarantee itself.",
@@ -49,7 +49,9 @@ public sealed partial class ExemptionTests
     }
 
     [Theory]
-    [InlineData("docs/jobs.md", "## The guarantee")]
+    [InlineData("docs/jobs.md", "### The exceptions of every lease")]
+    [InlineData("docs/jobs.md", "### Further exceptions of the default mode")]
+    [InlineData("docs/job-options.md", "## Rare exceptions")]
     [InlineData("docs/caching.md", "### Limits")]
     [InlineData("docs/witness.md", "## Limits")]
     [InlineData("docs/rate-limits.md", "## How exact it is")]
@@ -70,7 +72,7 @@ public sealed partial class ExemptionTests
             .Concat(NotMet.Keys)
             .ToList();
 
-        Assert.InRange(items.Count, 4, 30);
+        Assert.InRange(items.Count, 3, 30);
         Offenders.AssertNone(items.Where(item => !known.Exists(item.Contains)));
     }
 
@@ -80,6 +82,6 @@ public sealed partial class ExemptionTests
     private static partial Regex Blanks();
 
     // A row of a table below its head, or an item of a list with its further lines.
-    [GeneratedRegex(@"^\| (?!---).*(?!\n\| ---)$|^- .*(\n  .*)*", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| (?!---).*(?!\n\| ---)$|^(-|\d\.) .*(\n  .*)*", RegexOptions.Multiline)]
     private static partial Regex ListItem();
 }

@@ -39,12 +39,24 @@ internal static class Exemptions
         "The holder crashes after the work, and before its successor can know of the success."
     );
     public static readonly Exemption StopInSplit = new(
-        "docs/jobs.md",
+        "docs/job-options.md",
         "The holder shuts down while the cluster is split in half."
     );
     public static readonly Exemption RejectingFirewall = new(
         "docs/jobs.md",
         "A firewall resets TCP **and** reports the UDP port as closed."
+    );
+    public static readonly Exemption NoticedFirewall = new(
+        "docs/job-options.md",
+        "A firewall rejects everything, and the holder notices that."
+    );
+    public static readonly Exemption EarlyPartition = new(
+        "docs/job-options.md",
+        "A partition begins in a cluster's first ten seconds."
+    );
+    public static readonly Exemption CrashOfLoneHolder = new(
+        "docs/job-options.md",
+        "The holder of two instances crashes while they cannot reach each other."
     );
     public static readonly Exemption ReusedAddress = new(
         "docs/jobs.md",
@@ -55,15 +67,15 @@ internal static class Exemptions
         "more than half of them start anew while they are cut off from the rest"
     );
     public static readonly Exemption ClockSetBack = new(
-        "docs/jobs.md",
+        "docs/job-options.md",
         "The holder's clock is set back by more than an hour."
     );
     public static readonly Exemption StartsWhileCutOff = new(
-        "docs/jobs.md",
+        "docs/job-options.md",
         "New instances start while they are cut off from the holder."
     );
     public static readonly Exemption ClockBehind = new(
-        "docs/jobs.md",
+        "docs/job-options.md",
         "All instances that knew the last holder are gone, and the new holder's clock is behind."
     );
     public static readonly Exemption StarvedHolder = new(

@@ -32,7 +32,9 @@ public sealed class WorkersAfterLossTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_survivors_of_two_lost_machines_of_four_get_even_shares_without_a_futile_move(bool hasWitness)
+    public void The_survivors_of_two_lost_machines_of_four_get_even_shares_without_a_futile_move(
+        bool hasWitness
+    )
     {
         _cluster.Database = hasWitness ? new VirtualDatabase(_cluster) : null;
         var all = _workers.Form(4);
@@ -60,7 +62,6 @@ public sealed class WorkersAfterLossTests
             _cluster.Run(seconds / 2.0);
             all[2].Start();
             _cluster.Run(seconds / 2.0);
-            TestContext.Current.TestOutputHelper!.WriteLine(string.Join(' ', all.Select(_workers.CountAt)));
         }
 
         all[2].Crash();
@@ -69,5 +70,8 @@ public sealed class WorkersAfterLossTests
     }
 
     private void AssertEvenShares(VirtualMachine[] machines) =>
-        Assert.All(machines, one => Assert.InRange(_workers.CountAt(one) * machines.Length, 0.8 * Keys, 1.2 * Keys));
+        Assert.All(
+            machines,
+            one => Assert.InRange(_workers.CountAt(one) * machines.Length, 0.8 * Keys, 1.2 * Keys)
+        );
 }
