@@ -188,6 +188,7 @@ type internal Concretion(transition: Value) =
             "witnessed", Facts.HasWitness
             "replaceable", Facts.Replaceable
             "strict", Facts.Strict
+            "superseded", Facts.Superseded
         ]
         |> List.filter (fun (name, _) -> Array.contains other (ids (fieldsOf transition?view).[name]))
         |> List.fold (fun all (_, fact) -> all ||| fact) Facts.None

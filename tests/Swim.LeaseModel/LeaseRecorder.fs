@@ -109,6 +109,7 @@ module private Inputs =
                 "witnessed", having Facts.HasWitness
                 "replaceable", having Facts.Replaceable
                 "strict", having Facts.Strict
+                "superseded", having Facts.Superseded
                 "openSeat", seat around.OpenSeat
                 "wonSeats", seats around.WonSeats
             ]

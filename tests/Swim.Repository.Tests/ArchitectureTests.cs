@@ -48,6 +48,7 @@ public sealed class ArchitectureTests
         "FSharp.Core",
         "netstandard",
         "System.Collections",
+        "System.Collections.Immutable",
         "System.Linq",
         "System.Memory",
         "System.Numerics.Vectors",

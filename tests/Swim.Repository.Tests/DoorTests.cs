@@ -24,6 +24,7 @@ public sealed class DoorTests
         "Standings",
         // They are what the database witness has concluded, and the way to ask it.
         "MemberWitness",
+        "ProcessEnds",
         "WatchedRow",
         "WitnessSeats",
         // They are the production checks, and what the doctor asks of them.

@@ -37,7 +37,7 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
-     heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {},
+     heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}, superseded |-> {},
      isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
 
 Init ==

@@ -176,8 +176,8 @@ BeginClaim(s, e, others, firstSide, sideBefore) ==
 (* New electorates (Founder, R22.5).  `willing` are the members that have granted the poll. *)
 NoteMembers(s, e) ==
     IF NeedsFirstElectorate(s)
-    THEN [s EXCEPT !.seen = (@ \cup e.candidates) \ (Gone(s) \cup e.left \cup Bystanders(s, e)),
-                   !.strangers = ((@ \cup e.strangers) \cap e.nameless) \ (Gone(s) \cup e.left)]
+    THEN [s EXCEPT !.seen = (@ \cup e.candidates) \ (Gone(s) \cup e.left \cup e.superseded \cup Bystanders(s, e)),
+                   !.strangers = ((@ \cup e.strangers) \cap e.nameless) \ (Gone(s) \cup e.left \cup e.superseded)]
     ELSE [s EXCEPT !.seen = {}, !.strangers = {}]
 
 FirstVoters(s) == {s.me} \cup (s.seen \ s.stopping)

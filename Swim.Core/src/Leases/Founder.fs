@@ -44,7 +44,11 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
 
     if isNeeded then
         let strangers = Array.truncate Electorate.MaxVoters step.Surroundings.Strangers
-        let isThere (other: 'Id) : bool = not (isGone step other || step.Is(Facts.Left, other))
+
+        // A strict member must not wait for each process of an instance that restarts again and again.
+        let isThere (other: 'Id) : bool =
+            not (isGone step other || step.Is(Facts.Left, other) || step.Is(Facts.Superseded, other))
+
         let isMember (other: 'Id) : bool = isThere other && not (isBystander step other)
         let isStranger (other: 'Id) : bool = isThere other && step.Is(Facts.LacksMetadata, other)
 

@@ -20,6 +20,8 @@ type internal Facts =
     | Replaceable = 512
     /// R25: it has `StrictGuarantees`.
     | Strict = 1024
+    /// A later process has its address. It has ended, unless that address was reused while it was cut off.
+    | Superseded = 2048
 
 /// The options of a lease, in ticks.
 [<ReferenceEquality>]

@@ -40,6 +40,10 @@ internal sealed class ProcessEnds(IMemberContext member)
             || IsConfirmed(process)
         );
 
+    /// <inheritdoc cref="MemberRemovals.CoverProcess"/>
+    public bool IsRemoved(NodeIdentity process) =>
+        member.View.Snapshot is { } snapshot && MemberRemovals.CoverProcess(snapshot, process);
+
     /// <summary>Whether the witness has just shown a process renewing its row, which refutes any report of its end.</summary>
     public bool IsRunning(NodeIdentity process) =>
         _witness.Rows.GetValueOrDefault(process) is { IsRenewed: true } row && row.StillFor < StillTime;

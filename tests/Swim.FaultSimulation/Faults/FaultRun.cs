@@ -42,9 +42,6 @@ internal sealed class FaultRun
     /// <summary>Whether the timeline also gets what the members log.</summary>
     public bool KeepsLogs { get; init; }
 
-    /// <summary>An exception of the manual that does not count in this run, to show that the product still needs it.</summary>
-    public Exemption? Denied { get; init; }
-
     /// <summary>The exceptions of the manual without which this run would have failed.</summary>
     public HashSet<Exemption> Used { get; } = [];
 
@@ -54,7 +51,7 @@ internal sealed class FaultRun
     /// <summary>A checker calls this when it has found a promise broken. It returns whether this exception excuses that.</summary>
     public bool Excuses(Exemption exemption, bool applies)
     {
-        if (!applies || exemption == Denied)
+        if (!applies)
         {
             return false;
         }

@@ -9,9 +9,6 @@ namespace Swim.FaultSimulation;
 /// <param name="workloads">Each makes one workload of a run.</param>
 internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
 {
-    /// <inheritdoc cref="FaultRun.Denied"/>
-    public Exemption? Denied { get; init; }
-
     /// <inheritdoc cref="Scenario.IsStrict"/>
     public bool IsStrict { get; init; }
 
@@ -37,7 +34,7 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
     /// <summary>Plays a scenario, and returns the run with its failure, if it has one.</summary>
     public (FaultRun Run, Exception? Failure) Try(Scenario scenario, bool keepsLogs = false)
     {
-        var run = new FaultRun(scenario, workloads) { Denied = Denied, KeepsLogs = keepsLogs };
+        var run = new FaultRun(scenario, workloads) { KeepsLogs = keepsLogs };
         return (run, Record.Exception(run.Play));
     }
 

@@ -44,11 +44,7 @@ internal sealed class Absences(
     /// <summary>R24.4: another instance misses this one since that time.</summary>
     public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, long since)
     {
-        if (
-            !IsBack(instance, snapshot)
-            && !_writtenOff.Contains(instance)
-            && !MemberRemovals.CoverProcess(snapshot, instance)
-        )
+        if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance) && !ends.IsRemoved(instance))
         {
             Add(instance, hasLeft: false, since);
         }
@@ -84,11 +80,7 @@ internal sealed class Absences(
             {
                 var isBack = IsBack(instance, snapshot) || (absence.SeemsEnded && ends.BelievesEnd(instance));
 
-                if (
-                    isBack
-                    || MemberRemovals.CoverProcess(snapshot, instance)
-                    || IsOver(absence, isMinority, cover, now)
-                )
+                if (isBack || ends.IsRemoved(instance) || IsOver(absence, isMinority, cover, now))
                 {
                     _absent.Remove(instance);
                     ended(instance);

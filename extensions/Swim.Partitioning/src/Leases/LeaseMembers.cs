@@ -117,7 +117,8 @@ internal sealed class LeaseMembers
         var metadata = Snapshot.GetMetadata(process);
         return If(state.Standing == Standing.Active, Facts.Active)
             | If(state.Standing == Standing.Left, Facts.Left)
-            | If(MemberRemovals.CoverProcess(_member.View.Snapshot!, process), Facts.Removed)
+            | If(state.Standing == Standing.Replaced, Facts.Superseded)
+            | If(_ends.IsRemoved(process), Facts.Removed)
             | If(LacksMetadata(process), Facts.LacksMetadata)
             | If(_ends.HasEnded(process, state), Facts.Ended)
             | If(state.IsHeard || _ends.IsRunning(process), Facts.Heard)

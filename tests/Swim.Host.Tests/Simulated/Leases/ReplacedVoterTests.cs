@@ -51,6 +51,17 @@ public sealed class ReplacedVoterTests : LeasedCluster
         UntilRun(2, 24);
     }
 
+    [Fact]
+    public void R22_3_The_tiebreaker_of_two_replaces_the_other_after_the_long_wait()
+    {
+        var all = Form(2);
+        all[1].Lose();
+        Cluster.Run(125);
+        Cluster.Deploy([all[0]], startsFirst: true);
+
+        Assert.Single(Job.Runners);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

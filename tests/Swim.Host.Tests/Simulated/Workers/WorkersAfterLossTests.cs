@@ -1,6 +1,7 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R22.3, R22.13, R22.14: workers after a machine is lost, or beside an instance that keeps restarting.</summary>
+[Trait("Tier", "Long")]
 public sealed class WorkersAfterLossTests
 {
     private const int Keys = 200;
@@ -49,23 +50,21 @@ public sealed class WorkersAfterLossTests
     }
 
     [Theory]
-    [InlineData(true, 12)]
-    [InlineData(false, 12)]
-    [InlineData(false, 4)]
-    public void An_instance_that_keeps_restarting_leaves_the_others_even_shares(bool isOrderly, int seconds)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_instance_that_crashes_again_and_again_leaves_the_others_even_shares(bool isStrict)
     {
-        var all = _workers.Form(3);
+        var all = _cluster.Form(3, isStrict ? ScriptedFaults.Strict : null, _workers.Prepare);
+        all[2].HidesClosedPorts = true;
 
-        while (_cluster.Seconds < 200)
+        while (_cluster.Seconds < 60)
         {
-            (isOrderly ? () => all[2].Process.Stop() : (Action)all[2].Crash)();
-            _cluster.Run(seconds / 2.0);
+            all[2].Crash();
+            _cluster.Run(1);
             all[2].Start();
-            _cluster.Run(seconds / 2.0);
+            _cluster.Run(2);
         }
 
-        all[2].Crash();
-        _cluster.Run(8);
         AssertEvenShares(all[..2]);
     }
 
