@@ -2,7 +2,7 @@ using static Swim.Host.Tests.Simulated.ScriptedFaults;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R25: a job whose members have StrictGuarantees. Member 0 is the holder.</summary>
+/// <summary>R25.1, R25.2, R25.3, R25.4, R25.5: a job whose members have StrictGuarantees. Member 0 is the holder.</summary>
 public sealed class StrictLeaseTests : LeasedCluster
 {
     public static MatrixTheoryData<int, string, bool> Faults =>
