@@ -66,8 +66,8 @@ internal abstract record Finding
         string[] FailedProviders
     ) : Finding;
 
-    /// <summary>R25.4: this member is in a cluster of more than half as many members as it has seeds.</summary>
-    public sealed record SeedQuorum : Finding;
+    /// <summary>R25.4: this member has met more than half of the instances that its seeds stand for.</summary>
+    public sealed record SeedQuorumReached : Finding;
 
     /// <summary>No process listens at any seed, so this member is the first instance.</summary>
     public sealed record NoSeedRuns : Finding;

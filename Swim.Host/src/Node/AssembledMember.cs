@@ -68,6 +68,7 @@ internal sealed class AssembledMember
             Joiner,
             silent,
             Joiner is null ? null : new VacantSeeds(Member),
+            Joiner is not null && options.StrictGuarantees ? new SeedQuorum(Member, Joiner) : null,
             options.HasKeys ? null : new MergeWarning(Member, address => Joiner?.IsSeed(address) == true),
             new ReverseJoin(Member),
             JoinRequests = new(Member),

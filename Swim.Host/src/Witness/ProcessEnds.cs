@@ -24,6 +24,9 @@ internal sealed class ProcessEnds(IMemberContext member)
 
     public static ProcessEnds Of(IMemberContext member) => member.GetOrAdd(own => new ProcessEnds(own));
 
+    /// <summary>The command that removes a process. The quotation marks keep a log from replacing the identity with a name.</summary>
+    public static string RemovalCommand(NodeIdentity process) => $"swim remove \"{process}\"";
+
     /// <summary>
     /// Whether a process has ended, by all evidence. A witness can also confirm signs that a firewall around this member might have given. The
     /// caller asks again while it needs to know.

@@ -91,7 +91,7 @@ internal sealed class Diagnosis : Feature
                 Joining.AreSeedsVacant = true;
                 _expectsOthersUntil = _member.Clock.After(_member.Options.SeedWarningDelay);
                 break;
-            case Finding.SeedQuorum:
+            case Finding.SeedQuorumReached:
                 _awaitsSeedQuorum = false;
                 break;
             case Finding.OnlySeed:

@@ -15,7 +15,6 @@ internal sealed class Joiner : Feature
     private JoinProgress _progress;
     private bool _hasRefreshed;
     private bool _hasDecided;
-    private bool _hasSeedQuorum;
 
     public Joiner(HostedMember member, SeedAddress[] seeds, SilentSeeds silent)
     {
@@ -32,6 +31,9 @@ internal sealed class Joiner : Feature
         _progress = JoinPolicy.start(_settings, options.ChooseRandomSeed());
     }
 
+    /// <summary>How many other instances the seeds stand for; null until the first decision, and while an answer is missing.</summary>
+    public int? OtherInstances => _hasDecided ? _resolver.OtherInstances : null;
+
     /// <summary>Whether an address is one of the seeds, as they were resolved last.</summary>
     public bool IsSeed(NodeIdentity address) => _resolver.Seeds.Any(address.HasSameAddress);
 
@@ -47,11 +49,6 @@ internal sealed class Joiner : Feature
         if (NeedsSeeds(occurred))
         {
             Reconsider();
-        }
-
-        if (occurred.Kind == SwimEventKind.MemberUp)
-        {
-            LookForSeedQuorum();
         }
     }
 
@@ -76,9 +73,8 @@ internal sealed class Joiner : Feature
         try
         {
             _hasRefreshed = false;
-            Decide(_resolver.Seeds, _member.Snapshot);
             _hasDecided = true;
-            LookForSeedQuorum();
+            Decide(_resolver.Seeds, _member.Snapshot);
         }
         catch (SwimException exception)
         {
@@ -118,24 +114,6 @@ internal sealed class Joiner : Feature
         if (_hasRefreshed ? !_resolver.IsWaiting : isNew && DueAt > 0)
         {
             (_hasRefreshed, DueAt) = (true, 0);
-        }
-
-        LookForSeedQuorum();
-    }
-
-    /// <summary>R25.4: it compares numbers and not addresses, because a seed may be the address of a load balancer.</summary>
-    private void LookForSeedQuorum()
-    {
-        if (
-            _member.Options.StrictGuarantees
-            && _hasDecided
-            && !_hasSeedQuorum
-            && _resolver.OtherInstances is { } others
-            && 2 * (_member.Snapshot.Members.Count + 1) > others + 1
-        )
-        {
-            _hasSeedQuorum = true;
-            _member.Notice(new Finding.SeedQuorum());
         }
     }
 

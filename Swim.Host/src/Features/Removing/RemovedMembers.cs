@@ -82,7 +82,8 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     {
         if (!MemberRemovals.CoverProcess(member.Snapshot, process))
         {
-            Publish(new MemberRemoval(process, Incarnation: 0));
+            var next = new NodeIdentity(process.EndPoint, process.Generation + 1);
+            Publish(new MemberRemoval(next, Incarnation: 0));
         }
     }
 

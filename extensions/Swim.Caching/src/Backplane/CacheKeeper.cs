@@ -301,8 +301,8 @@ internal sealed class CacheKeeper : Extension
         {
             null => "its member has not started",
             _ when _isStopped => "its member has stopped",
-            _ when !_absences.IsEmpty && ProcessEnds.Of(Member).IsStrict =>
-                $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data. If its process has ended, run: swim remove {_absences.Instances.First()}",
+            _ when ProcessEnds.Of(Member).IsStrict && _absences.Instances.Where(_absences.IsSilent).ToList() is [var silent, ..] =>
+                $"{View.NameOf(silent)} cannot be heard, and may still be changing data. If its process has ended, run: {ProcessEnds.RemovalCommand(silent)}",
             _ when !_absences.IsEmpty =>
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",

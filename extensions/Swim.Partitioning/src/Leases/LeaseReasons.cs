@@ -14,13 +14,12 @@ internal static class LeaseReasons
         {
             Verdict.VotersSilent { silent: var silent } when members.Surroundings.IsStrict => new(
                 null,
-                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. With StrictGuarantees it waits for a quorum. "
-                    + $"If those processes have ended, run: {string.Join("; ", silent.Select(one => $"swim remove {one}"))}",
+                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. With StrictGuarantees it waits for a quorum{RemovalAdvice(silent, members.Snapshot)}",
                 IsStuck: true
             ),
             { IsSeedsSilent: true } when members.Surroundings.IsStrict => new(
                 null,
-                "it may be running at the seeds or other members, which do not answer. With StrictGuarantees, a new cluster needs more than half as many instances as it has seeds",
+                "it may be running at the seeds or other members, which do not answer. With StrictGuarantees, this member waits until it has met a majority of its seeds and itself. Start more instances, or take those that have ended out of Seeds",
                 IsStuck: true
             ),
             Verdict.Holds holds => new(holds.number, "this member holds its lease"),
@@ -82,6 +81,11 @@ internal static class LeaseReasons
         var names = string.Join(", ", members.Take(3).Select(member => snapshot.Describe(member)));
         return members.Length > 3 ? $"{names} and {members.Length - 3} more" : names;
     }
+
+    private static string RemovalAdvice(IEnumerable<NodeIdentity> silent, SwimSnapshot<NodeIdentity> snapshot) =>
+        silent.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList() is [_, ..] inactive
+            ? $". If those processes have ended, run: {string.Join("; ", inactive.Select(ProcessEnds.RemovalCommand))}"
+            : "";
 
     private static string Outlook(LeaseSettings settings) =>
         settings.Times.MaxPartitionTime is { Value: var ticks }

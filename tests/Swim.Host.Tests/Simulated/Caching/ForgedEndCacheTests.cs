@@ -41,7 +41,7 @@ public sealed class ForgedEndCacheTests : CacheTest
         all[1].Stop();
         Read(200);
         Assert.False(IsTrusting(newcomer));
-        Assert.EndsWith($"swim remove {crashed}", newcomer.Backplane.Driver.Shared.Report().Doubt);
+        Assert.Contains($"swim remove \"{crashed}\"", newcomer.Log.Entries(3)[^1].Message);
 
         newcomer.Machine.Remove(crashed);
         Read(5);

@@ -80,35 +80,54 @@ public sealed class StrictLeaseTests : LeasedCluster
         all[0].Start();
         Cluster.Run(300);
         Assert.Single(Job.History);
-        Assert.EndsWith($"swim remove {crashed}", all[1].Process.Job!.Lease.Status.Reason);
+        Assert.Contains($"swim remove \"{crashed}\"", $"{all[1].Hint(SwimHintKind.JobWaits)}");
 
         all[1].Remove(crashed);
         UntilRun(2, 5);
     }
 
     [Fact]
+    public void R25_3_A_removal_that_was_refuted_does_not_hold_when_the_address_is_reused()
+    {
+        var all = Form(2, Strict);
+        Cluster.Split(all[0]);
+        Cluster.Run(15);
+        all[1].Remove(all[0]);
+        Cluster.Network.Heal();
+        Cluster.Run(40);
+        Cluster.CutOff(all[0], NewMemberAtAddress);
+        Cluster.Run(60);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+    }
+
+    [Fact]
     public void R25_4_A_new_cluster_begins_its_first_lease_with_more_than_half_of_its_seeds()
     {
-        var all = Enumerable.Range(0, 5).Select(_ => Cluster.Add()).ToArray();
-
-        foreach (var machine in all)
-        {
-            machine.Options = Strict with
-            {
-                Seeds = [.. all.Select(one => one.Seed)],
-                AloneAfter = TimeSpan.Zero,
-            };
-            machine.Job = Job;
-        }
-
+        var all = AddWithAllAsSeeds(5);
         all[0].Start();
         all[1].Start();
         Cluster.Run(300);
         Assert.Empty(Job.History);
-        Assert.Contains("more than half", all[0].Process.Job!.Lease.Status.Reason);
+        Assert.Contains("a majority of its seeds", all[0].Process.Job!.Lease.Status.Reason);
 
         all[2].Start();
         UntilRun(1, 15);
+    }
+
+    [Fact]
+    public void R25_4_A_minority_that_restarts_and_only_hears_the_others_begins_no_second_lease()
+    {
+        var all = AddWithAllAsSeeds(5);
+        Array.ForEach(all, machine => machine.Start());
+        UntilRun(1, 15);
+        Cluster.Run(5);
+        Cluster.Network.Cut([4, 5], [1, 2, 3]);
+        Array.ForEach(all[3..], machine => machine.Crash());
+        Array.ForEach(all[3..], machine => machine.Start());
+        Cluster.Run(200);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
     }
 
     [Fact]
@@ -135,5 +154,18 @@ public sealed class StrictLeaseTests : LeasedCluster
 
         Assert.InRange(UntilRun(2, 30), 17, 22);
         JobHistory.CheckStrictly(Job.History);
+    }
+
+    private VirtualMachine[] AddWithAllAsSeeds(int count)
+    {
+        var all = Enumerable.Range(0, count).Select(_ => Cluster.Add()).ToArray();
+
+        foreach (var machine in all)
+        {
+            machine.Options = Strict with { Seeds = [.. all.Select(one => one.Seed)], AloneAfter = TimeSpan.Zero };
+            machine.Job = Job;
+        }
+
+        return all;
     }
 }
