@@ -59,9 +59,10 @@ Told(listeners, news) == [v \in Members |-> IF v \in listeners /\ IsNewer(news, 
 Informed(informed, departures) == [v \in Members |-> IF v \in informed \cap Replaceable THEN told[v] \cup departures ELSE told[v]]
 
 Tell(from, to) ==
-    /\ to \in Running /\ (IsNewer(known[from], known[to]) \/ Informed({to}, told[from]) # told)
+    /\ to \in Running
     /\ known' = Told({to}, known[from])
-    /\ told' = Informed({to}, told[from])
+    /\ told' = IF Strict THEN Informed({to}, told[from]) ELSE told
+    /\ <<known', told'>> # <<known, told>>
     /\ lease' = IF lease.holder = to /\ known' # known THEN NoLease ELSE lease
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
 
@@ -114,9 +115,11 @@ TakeStep(newSide, oldSide) ==
     /\ lease' = [lease EXCEPT !.isGranted = FALSE]
     /\ UNCHANGED <<gone, told, hasRival, claims>>
 
-(* The silent voters that allow for a change of a list.  Unless they are strict, they expect it only of a majority. *)
+(* The silent voters that allow for a change of a list.  Unless they are strict, they expect it only of a majority, which includes *)
+(* the voters that have gone since they fell silent.                                                                               *)
 Outvoted(list) ==
-    IF Strict \/ "majority" \notin Safeguards \/ IsQuorum(Side(list.voters, 0), gone, lease.grants) THEN Replaceable \ lease.grants ELSE {}
+    {v \in Replaceable \ lease.grants :
+        Strict \/ "majority" \notin Safeguards \/ IsQuorum(Side(list.voters, 0), told[v], lease.grants \cup gone)}
 
 BeginChange(voters) ==
     /\ changes < Changes /\ lease.isGranted /\ ~IsJoint(held)

@@ -16,7 +16,7 @@ SortOf(step) ==
           IF s.role = "claiming" THEN <<Cardinality(s.claim.granted), Cardinality(VotersOf(s)), Lesser(s.claim.lasted, 3)>> ELSE <<>>,
           step.after.tenure.left > s.tenure.left, s.runs,
           step.view.isStrict /\ (step.view.left \ Gone(s) # {} \/ step.view.ended # {}),
-          step.after.electorate # s.electorate /\ VotersOf(s) \cap Down(s, step.view, Replaceable) # {},
+          s.role = "holding" /\ Outvoted(s, step.view, s.electorate.new, Answering(s)) # {},
           s.electorate.new.seat = 0, step.after.electorate.new.seat = 0, s.electorate.new.seat \in step.after.wonSeats>>
 
 (* Register 1 counts the printed steps of each sort. *)

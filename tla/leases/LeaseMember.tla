@@ -51,20 +51,31 @@ Renew(s, e) ==
         ELSE GrantOwn([s EXCEPT !.tenure = [s.tenure EXCEPT !.peers = others, !.renewal = sent,
                                                             !.grants = {g \in s.tenure.grants : g.from \in others}]], e)
 
-(* The voters that allow for a change which they miss, if these members of a list make it. *)
-Outvoted(s, e, list, makers) ==
-    IF IsQuorumWith(s.wonSeats, [list EXCEPT !.tiebreaker = 0], Gone(s), makers) THEN e.replaceable ELSE e.replaceable \cap e.strict
+(* The ticks since a voter's last grant, or since the lease began. *)
+Silence(s, voter) == IF voter \in Granters(s.tenure.grants) THEN (CHOOSE g \in s.tenure.grants : g.from = voter).age ELSE s.tenure.age
 
-IsSilent(s, voter, limit) ==
-    IF voter \in Granters(s.tenure.grants) THEN \E g \in s.tenure.grants : g.from = voter /\ g.age >= limit ELSE s.tenure.age >= limit
-
-WrittenOff(s, e, outvoted) ==
-    Gone(s) \cup {voter \in VotersOf(s) : IsSilent(s, voter, IF voter \in e.removed \cup outvoted THEN PromiseTime ELSE SilentTime)}
+WrittenOff(s, e) == Gone(s) \cup {voter \in VotersOf(s) : Silence(s, voter) >= IF voter \in e.removed THEN PromiseTime ELSE SilentTime}
 
 Answering(s) == Granters({g \in s.tenure.grants : g.age < 3 * Second})
 
-(* No change waits for these voters, or keeps them. *)
-Down(s, e, outvoted) == {voter \in outvoted : voter \notin e.active \cup Answering(s) \/ IsSilent(s, voter, 8 * Second)}
+(* R22.3: whether a change of a list may leave a silent voter behind, if these members make it. *)
+IsOutvoted(s, e, list, makers, absentee) ==
+    LET isDown == absentee \notin e.active \cup Answering(s)
+        grace == IF isDown /\ absentee \notin Granters(s.tenure.grants) THEN 0 ELSE 8 * Second
+        goneBefore == Named({mark \in s.left \cup s.ended : mark.age + grace >= Silence(s, absentee)})
+    IN  /\ isDown \/ Silence(s, absentee) >= grace
+        /\ absentee \in e.replaceable
+        /\ absentee \in e.strict \/ IsQuorumWith(s.wonSeats, [list EXCEPT !.tiebreaker = 0], goneBefore, makers \cup Gone(s))
+
+Outvoted(s, e, roll, changers) == {one \in roll.voters : IsOutvoted(s, e, roll, changers, one)}
+
+(* A holder that stops first takes silent voters off the list. *)
+MustDropSilent(s, e) ==
+    LET oldest == IF s.electorate.old # NoSide THEN s.electorate.old ELSE s.electorate.new
+        silent == oldest.voters \ (Answering(s) \cup Gone(s))
+    IN  /\ ~IsCandidate(s, e) /\ s.me \notin Gone(s)
+        /\ silent # {} /\ silent \subseteq Outvoted(s, e, oldest, Answering(s))
+        /\ HolderHasQuorum(s, Answering(s))
 
 Fit(s, e) ==
     (Answering(s) \cap e.candidates) \ (Gone(s) \cup s.stopping \cup {s.me} \cup Granters({g \in s.tenure.grants : g.isOfStopping}))
@@ -73,24 +84,28 @@ Fit(s, e) ==
 SeatFor(s, e, rivals) ==
     IF rivals # {} /\ rivals \subseteq e.witnessed /\ (e.openSeat = s.electorate.new.seat \/ rivals \subseteq Fit(s, e)) THEN e.openSeat ELSE 0
 
-WantedSide(s, e, dropped) ==
+SideWithout(s, e, dropped) ==
     LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (Jobless(s, e) \cup dropped))) \ {s.me}
     IN  [Side({s.me} \cup staying, s.me) EXCEPT !.seat = SeatFor(s, e, staying)]
+
+(* A silent voter keeps its vote until another member comes or goes. *)
+WantedSide(s, e) ==
+    LET withSilent == SideWithout(s, e, WrittenOff(s, e))
+    IN  IF withSilent.voters = s.electorate.new.voters /\ ~s.tenure.isYielding THEN withSilent
+        ELSE SideWithout(s, e, WrittenOff(s, e) \cup Outvoted(s, e, s.electorate.new, Answering(s)))
 
 (* R22.3: the next step of a change, once a quorum has the last one. *)
 NextElectorate(s, e) ==
     LET present == s.electorate
         knowing == Granters({g \in s.tenure.grants : g.electorate = present.version})
         next == Version(present.version.number, present.version.count + 1)
-        losers == IF present.old # NoSide THEN Outvoted(s, e, present.old, knowing) ELSE Outvoted(s, e, present.new, Answering(s))
-        lost == WrittenOff(s, e, losers)
-    IN  IF s.tenure.isYielding \/ ~HolderHasQuorum(s, knowing) THEN present
+    IN  IF (s.tenure.isYielding /\ ~MustDropSilent(s, e)) \/ ~HolderHasQuorum(s, knowing) THEN present
         ELSE IF present.old # NoSide
-        THEN IF present.old.voters \subseteq (knowing \cup lost \cup Down(s, e, losers))
+        THEN IF present.old.voters \subseteq (knowing \cup WrittenOff(s, e) \cup Outvoted(s, e, present.old, knowing))
              THEN [version |-> next, new |-> present.new, old |-> NoSide]
              ELSE present
-        ELSE IF WantedSide(s, e, lost) = present.new THEN present
-        ELSE [version |-> next, new |-> WantedSide(s, e, lost \cup Down(s, e, losers)), old |-> present.new]
+        ELSE IF WantedSide(s, e) = present.new THEN present
+        ELSE [version |-> next, new |-> WantedSide(s, e), old |-> present.new]
 
 RECURSIVE Change(_, _)
 Change(s, e) ==
@@ -103,11 +118,14 @@ IsWalledIn(s, e) == LET hasty == e.rejected \ e.strict IN s.tenure.peers \cap ha
 (* A member without any other voter cannot lose the lease to one, however long it is paused. *)
 HasRunOut(s) == s.tenure.left = 0 /\ VotersOf(s) \ {s.me} # {}
 
+MayRelease(s, e) == s.role = "holding" /\ s.tenure.isYielding /\ s.runs = 0 /\ ~MustDropSilent(s, e)
+
 Hold(s, e) ==
-    LET yields == s.tenure.isYielding \/ ~IsCandidate(s, e)
+    LET holder == [s EXCEPT !.tenure.isYielding = @ \/ ~IsCandidate(s, e)]
+        changed == IF MayRelease(holder, e) THEN holder ELSE Change(Renew(holder, e), e)
     IN  IF s.role # "holding" THEN s
-        ELSE IF HasRunOut(s) \/ IsWalledIn(s, e) \/ (yields /\ s.runs = 0) THEN Lose(s)
-        ELSE Change(Renew([s EXCEPT !.tenure.isYielding = yields], e), e)
+        ELSE IF HasRunOut(s) \/ IsWalledIn(s, e) THEN Lose(s)
+        ELSE IF MayRelease(changed, e) THEN Lose(changed) ELSE changed
 
 Release(s, e, n) ==
     LET sent == Request(s, "release", n) IN Ask(Decide(s, e, s.me, sent).state, Addressees(s, e) \ {s.me}, sent)

@@ -54,7 +54,17 @@ let private mayBeOutdated (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: R
         not step.Surroundings.IsStrict && step.Now - heardAt < Reconfiguring.longWait step
         ->
         let counts (voter: 'Id) : bool = goneAt step voter > heardAt + LeaseState.PauseTime
-        let grants (voter: 'Id) : bool = hasGranted poll voter && counts voter
+
+        // A voter whose machine has restarted answers through its new process, which would have met a later holder.
+        let newcomers =
+            poll.Asked |> Array.filter (fun other -> hasGranted poll other && not (Array.contains other step.Voters))
+
+        let restarted =
+            step.Voters
+            |> Array.filter (fun voter -> step.Is(Facts.Superseded, voter) && counts voter)
+            |> Array.truncate newcomers.Length
+
+        let grants (voter: 'Id) : bool = (hasGranted poll voter || Array.contains voter restarted) && counts voter
 
         let hasHalf (voters: LeaseVoters<'Id>) : bool =
             let withTie = { voters with Tiebreaker = Array.tryFind grants voters.Members }

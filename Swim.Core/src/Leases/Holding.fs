@@ -84,6 +84,9 @@ let private isWalledIn (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     tenure.Peers |> Array.exists (fun peer -> isRejected peer.Member)
     && not (hasQuorum step.State (isRejected >> not))
 
+let private mayRelease (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
+    tenure.IsYielding && step.State.Runs = 0 && not (Reconfiguring.mustDropSilent step tenure)
+
 let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let isYielding = tenure.IsYielding || not step.IsCandidate || tenure.Successor.IsSome
 
@@ -101,10 +104,14 @@ let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
         if isYielding then
             step.Role <- Role.Holding next
 
-        if isYielding && step.State.Runs = 0 then
-            step.Lose(if tenure.Successor.IsSome then Loss.Failed else Loss.Stopped)
-        else
+        if not (mayRelease step next) then
             renewAndChange step next
+
+        // A change that needs no other voter is already complete.
+        match step.Role with
+        | Role.Holding changed when mayRelease step changed ->
+            step.Lose(if tenure.Successor.IsSome then Loss.Failed else Loss.Stopped)
+        | _ -> ()
 
 let beginTenure (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
     let electorate =

@@ -143,8 +143,9 @@ module internal Electorate =
 
         all = 0 || 2 * granting > all || (2 * granting = all && hasTie)
 
-    let areSame (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
-        one.Tiebreaker = other.Tiebreaker
-        && one.Seat = other.Seat
-        && one.Members |> Array.forall (fun voter -> Array.contains voter other.Members)
+    let haveSameMembers (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
+        one.Members |> Array.forall (fun voter -> Array.contains voter other.Members)
         && other.Members |> Array.forall (fun voter -> Array.contains voter one.Members)
+
+    let areSame (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
+        one.Tiebreaker = other.Tiebreaker && one.Seat = other.Seat && haveSameMembers one other

@@ -12,45 +12,50 @@ let longWait (step: LeaseContext<'Id>) : int64 =
 let private heardAt (tenure: Tenure<'Id>) (voter: 'Id) : int64 =
     grantOf tenure voter |> Option.map _.At |> Option.defaultValue tenure.Since
 
-/// Whether a voter that misses a change allows for it, if these members of its list make the change. One that is not strict expects that
-/// only of a majority, or of a half that has won a seat (R22.2).
+/// Whether a voter is gone, or has been silent for so long that it is removed. Later losses then need not be survived without it.
+let private isWrittenOff (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
+    let limit = if step.Is(Facts.Removed, voter) then step.Times.PromiseTime else longWait step
+    isGone step voter || step.Now - heardAt tenure voter >= limit
+
+/// Whether a change of a list may leave a silent voter behind, if these members make it.
+///
+/// The voter must be Down or have missed eight renewals, and must allow for such a change. One that is not strict expects it only of a majority,
+/// or of a half that has won a seat (R22.2). It counts those that have gone since it fell silent as part of that majority, and so does the holder.
 let private isOutvoted
     (step: LeaseContext<'Id>)
+    (tenure: Tenure<'Id>)
     (list: LeaseVoters<'Id>)
     (supports: 'Id -> bool)
     (voter: 'Id)
     : bool =
-    let withoutTie = { list with Tiebreaker = None }
+    let isDown = not (step.Is(Facts.Active, voter) || isAnswering step tenure voter)
 
-    step.Is(Facts.Replaceable, voter)
+    // A voter that is Down was already silent when this lease began, if it has granted none of its renewals.
+    let outOfTouchAt =
+        if isDown && (grantOf tenure voter).IsNone then
+            tenure.Since
+        else
+            heardAt tenure voter + LeaseState.PauseTime
+
+    let counts (other: 'Id) : bool = goneAt step other > outOfTouchAt
+    let outvotes (other: 'Id) : bool = supports other || isGone step other
+
+    (isDown || step.Now >= outOfTouchAt)
+    && step.Is(Facts.Replaceable, voter)
     && (step.Is(Facts.Strict, voter)
-        || Electorate.hasQuorum step.State.WonSeats supports (isGone step >> not) withoutTie)
+        || Electorate.hasQuorum step.State.WonSeats outvotes counts { list with Tiebreaker = None })
 
-/// Whether a voter is gone, or has been silent for so long that it is removed. Later losses then need not be survived without it.
-let private isWrittenOff
-    (step: LeaseContext<'Id>)
-    (tenure: Tenure<'Id>)
-    (isOutvoted: 'Id -> bool)
-    (voter: 'Id)
-    : bool =
-    let silence = step.Now - heardAt tenure voter
+/// Whether a holder that stops first has to take silent voters off the list. Without its vote, the rest might be no quorum beside them.
+let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
+    let present = step.State.Electorate.Value
+    let list = defaultArg present.Previous present.Voters
+    let isAnswering = isAnswering step tenure
+    let silent = list.Members |> Array.filter (fun voter -> not (isAnswering voter || isGone step voter))
 
-    isGone step voter
-    || silence >= longWait step
-    || (silence >= step.Times.PromiseTime && (step.Is(Facts.Removed, voter) || isOutvoted voter))
-
-/// A voter that is Down, or has missed eight renewals, is no reason for a change by itself, because it may soon be back. But no change waits
-/// for it or keeps it.
-let private isDown
-    (step: LeaseContext<'Id>)
-    (tenure: Tenure<'Id>)
-    (isOutvoted: 'Id -> bool)
-    (voter: 'Id)
-    : bool =
-    let isInactive = not (step.Is(Facts.Active, voter) || isAnswering step tenure voter)
-
-    (isInactive || step.Now - heardAt tenure voter >= LeaseState.PauseTime)
-    && isOutvoted voter
+    not (step.IsCandidate || isGone step step.Self)
+    && silent.Length > 0
+    && Array.forall (isOutvoted step tenure list isAnswering) silent
+    && hasQuorum step.State isAnswering
 
 /// R24.2: a seat makes the holder depend on the witness in a tie. That pays only if each voter could win the seat in its place.
 /// Beside a silent voter the holder takes no new seat, because it would have to ask for that one at once.
@@ -86,6 +91,18 @@ let private votersWith
         Seat = seatFor step tenure (Array.tail (members.ToArray()))
     }
 
+/// A silent voter may come back and help after the next loss. So it keeps its vote until another member comes or goes.
+let private wantedVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseVoters<'Id> =
+    let present = step.State.Electorate.Value.Voters
+    let stays (voter: 'Id) : bool = not (isWrittenOff step tenure voter || hasNoJob step voter)
+    let withSilent = votersWith step tenure stays
+
+    if Electorate.haveSameMembers withSilent present && not tenure.IsYielding then
+        withSilent
+    else
+        let isOutvoted = isOutvoted step tenure present (isAnswering step tenure)
+        votersWith step tenure (fun voter -> stays voter && not (isOutvoted voter))
+
 /// The next step of a change, once a quorum has the last one.
 let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElectorate<'Id> option =
     let present = step.State.Electorate.Value
@@ -95,33 +112,28 @@ let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElecto
             obj.ReferenceEquals(grant.Renewal.News.Electorate, step.State.Electorate))
 
     match present.Previous with
-    | _ when tenure.IsYielding || not (hasQuorum step.State knows) -> None
+    | _ when not (hasQuorum step.State knows) -> None
+    | _ when tenure.IsYielding && not (mustDropSilent step tenure) -> None
     | Some previous ->
-        let isOutvoted = isOutvoted step previous knows
-
         // A voter that knew only the old list could be a quorum of it once all others on that list are gone.
         let isSettled (voter: 'Id) : bool =
-            knows voter
-            || isWrittenOff step tenure isOutvoted voter
-            || isDown step tenure isOutvoted voter
+            knows voter || isWrittenOff step tenure voter || isOutvoted step tenure previous knows voter
 
         if Array.forall isSettled previous.Members then
             Some { present with Change = present.Change + 1; Previous = None }
         else
             None
     | None ->
-        let isOutvoted = isOutvoted step present.Voters (isAnswering step tenure)
-        let stays (voter: 'Id) : bool = not (isWrittenOff step tenure isOutvoted voter || hasNoJob step voter)
-        let staysUp (voter: 'Id) : bool = stays voter && not (isDown step tenure isOutvoted voter)
+        let wanted = wantedVoters step tenure
 
-        if Electorate.areSame (votersWith step tenure stays) present.Voters then
+        if Electorate.areSame wanted present.Voters then
             None
         else
             Some
                 {
                     Number = tenure.Number
                     Change = present.Change + 1
-                    Voters = votersWith step tenure staysUp
+                    Voters = wanted
                     Previous = Some present.Voters
                 }
 

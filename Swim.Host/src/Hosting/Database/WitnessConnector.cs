@@ -1,51 +1,52 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Host;
 
 /// <summary>
-/// Opens the connection of a witness. It asks the application's data source first. If that has no connection to give, because the application
-/// has exhausted the pool, it opens one outside the pool. Only the thread of the witness calls it.
+/// Opens the connection of a witness from the application's data source. If the witness loses it while the application has exhausted the pool,
+/// this class opens one outside the pool, until the pool has one again. Only the thread of the witness calls it.
 /// </summary>
 internal sealed class WitnessConnector(DbDataSource source)
 {
-    private static readonly TimeSpan PoolPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TokenPatience = TimeSpan.FromSeconds(15);
 
     // The request that waits in the pool. It keeps its place there from one attempt to the next.
     private Task<DbConnection>? _request;
 
+    // How long the pool may take; null until it has given a connection, which shows how slow an ordinary login is.
+    private TimeSpan? _patience;
+
     /// <summary>Whether the last connection was opened outside the pool.</summary>
     public bool IsOutsidePool { get; private set; }
 
+    /// <summary>Whether the pool has a connection ready that is to replace the one outside it.</summary>
+    public bool CanReturnToPool => _request is { IsCompletedSuccessfully: true };
+
     public DbConnection Open()
     {
+        if (_patience is not { } patience)
+        {
+            var began = Stopwatch.GetTimestamp();
+            var first = OpenInPool();
+            _patience = MinPatience + Stopwatch.GetElapsedTime(began);
+            return first;
+        }
+
         // A synchronous request cannot be cancelled, so it waits on a thread of its own.
-        var request = _request ??= Task.Factory.StartNew(
-            OpenInPool,
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
+        var request = _request is { IsFaulted: false } waiting
+            ? waiting
+            : Task.Factory.StartNew(OpenInPool, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        IsOutsidePool = Task.WaitAny([request], patience) < 0;
+        _request = IsOutsidePool ? request : null;
 
         try
         {
-            if (Task.WaitAny([request], PoolPatience) < 0)
-            {
-                var connection = OpenOutsidePool();
-
-                if (!request.IsCompletedSuccessfully)
-                {
-                    IsOutsidePool = true;
-                    Abandon();
-                    return connection;
-                }
-
-                // The login was only slow. The pool's connection is better, because the data source has prepared it.
-                connection.Dispose();
-            }
+            return IsOutsidePool ? OpenOutsidePool() : request.GetAwaiter().GetResult();
         }
-        catch (Exception exception) when (!request.IsCompleted)
+        catch (Exception exception) when (IsOutsidePool)
         {
             throw new TimeoutException(
                 "The database does not answer, or the pool of its data source is exhausted. In that case, give AddDatabaseWitness a data source of its own. "
@@ -53,14 +54,6 @@ internal sealed class WitnessConnector(DbDataSource source)
                 exception
             );
         }
-        catch (Exception)
-        {
-            // The pool has answered meanwhile, and its answer counts.
-        }
-
-        _request = null;
-        IsOutsidePool = false;
-        return request.GetAwaiter().GetResult();
     }
 
     /// <summary>Returns the connection of a waiting request to the pool as soon as it comes.</summary>

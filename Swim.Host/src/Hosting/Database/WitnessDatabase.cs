@@ -238,6 +238,12 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 
         void Run()
         {
+            // A connection of the pool is better, because the data source has prepared it.
+            if (_connector.CanReturnToPool)
+            {
+                Close();
+            }
+
             try
             {
                 result.SetResult(statement());

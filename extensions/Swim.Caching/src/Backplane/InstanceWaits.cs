@@ -92,7 +92,7 @@ internal sealed class InstanceWaits(
                 end.Failure is SwimMessageException { Error: MessageError.NoReceiver }
                 || (
                     end.Failure is SwimMessageException { HasReceiverEnded: true }
-                    && ProcessEnds.Of(effects.Member).BelievesEnd(other)
+                    && !ProcessEnds.Of(effects.Member).IsStrict
                 );
 
             if ((end.Reply is not null || hasStopped) && wait.Open.Remove(other))

@@ -104,12 +104,17 @@ internal sealed class RemovalReceiver(
             ClearForLoss(mark, hasEnded);
         }
 
+        // R21.5: a caller's removal does not wait until the witness has confirmed an end.
+        if (hasEnded || (mark.HasSenderEnded && !ProcessEnds.Of(effects.Member).IsStrict))
+        {
+            waits.StopWaitingFor(sender);
+        }
+
         if (hasEnded)
         {
             absences.Remove(sender);
             events.Ended(sender);
             relay.SenderEnded(sender);
-            waits.StopWaitingFor(sender);
 
             // A farewell says nothing of the time before the sender knew this instance.
             if (catchUp.HasCaughtUp || mark.Kind == SwimMessageKind.Vanished)

@@ -68,6 +68,21 @@ public sealed class ForgedEndCacheTests : CacheTest
     }
 
     [Fact]
+    public void R21_5_A_removal_that_waits_for_all_does_not_wait_for_the_witness_to_confirm_a_crash()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var all = Form(2);
+        all[1].Machine.Crash();
+
+        for (var count = 0; count < 40; count++)
+        {
+            var removal = all[0].RemoveAndWait(Price);
+            Cluster.Within(1.5, () => removal.IsCompleted);
+            Read(0.25);
+        }
+    }
+
+    [Fact]
     public void R25_3_A_normal_stop_costs_a_strict_cache_nothing()
     {
         Form(3, Strict)[0].Stop();

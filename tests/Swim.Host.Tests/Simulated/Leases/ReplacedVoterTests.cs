@@ -29,26 +29,28 @@ public sealed class ReplacedVoterTests : LeasedCluster
     }
 
     [Fact]
-    public void R22_3_A_deployment_that_begins_nine_seconds_after_a_follower_is_lost_stops_no_job()
+    public void R22_3_A_deployment_that_begins_five_seconds_after_a_follower_is_lost_stops_no_job()
     {
         Form(3)[2].Lose();
-        Cluster.Run(9);
+        Cluster.Run(5);
         Cluster.Deploy(Cluster.Running, startsFirst: true);
 
         Assert.Single(Job.Runners);
         Assert.InRange(LongestPause(from: 0), 0, 2);
     }
 
-    [Fact]
-    public void R22_3_A_voter_that_was_down_for_a_moment_still_helps_when_the_holder_is_lost()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void R22_3_A_voter_that_was_cut_off_and_not_replaced_still_helps_when_the_holder_is_lost(int cutOff)
     {
         var all = Form(3);
-        all[2].IsUnplugged = true;
-        Cluster.Run(15);
-        all[0].Lose();
-        all[2].IsUnplugged = false;
+        all[cutOff].IsUnplugged = true;
+        Cluster.Run(60);
+        Assert.Single(Job.Runners).Lose();
+        all[cutOff].IsUnplugged = false;
 
-        UntilRun(2, 24);
+        UntilRun(Job.History.Count + 1, 24);
     }
 
     [Fact]
@@ -78,15 +80,21 @@ public sealed class ReplacedVoterTests : LeasedCluster
         Assert.DoesNotContain(Job.History, run => run.Process == all[2].Process);
     }
 
-    [Fact]
-    public void R22_2_The_survivor_of_two_takes_over_as_soon_as_the_machine_of_the_holder_is_back()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void R22_2_The_survivor_takes_over_as_soon_as_the_machines_of_the_others_have_restarted(int size)
     {
-        var all = Form(2);
-        all[0].Lose();
+        var all = Form(size);
+        Array.ForEach(all[..^1], machine => machine.Lose());
         Cluster.Run(40);
-        all[0].IsUnplugged = false;
-        all[0].Options = Defaults with { Seeds = [all[1].Seed] };
-        all[0].Start();
+
+        foreach (var machine in all[..^1])
+        {
+            machine.IsUnplugged = false;
+            machine.Options = Defaults with { Seeds = [all[^1].Seed] };
+            machine.Start();
+        }
 
         UntilRun(2, 3);
     }

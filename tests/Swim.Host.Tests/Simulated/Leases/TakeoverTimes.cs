@@ -12,8 +12,6 @@ internal sealed class TakeoverTimes(FaultRun run)
     // A successor that knows nothing of its predecessor's end waits for SettleTime, as the first holder does.
     public const double SettleSeconds = 13;
 
-    private const double ReplacementSeconds = 19;
-
     private const double HandoverSeconds = 1.5;
 
     // A channel needs this long to continue over datagrams.
@@ -53,12 +51,22 @@ internal sealed class TakeoverTimes(FaultRun run)
         return !isInTime;
     }
 
-    /// <summary>R22.3: a holder that is not disturbed has replaced a silent voter by this time.</summary>
+    /// <summary>
+    /// R22.3: a silent voter has lost its vote by this time. A holder that is not disturbed replaces it when another instance starts or stops. Otherwise
+    /// each new holder counts two minutes.
+    /// </summary>
     private double ReplacedBy(VirtualProcess silent)
     {
         var end = silent.EndedAt!.Value;
         var outages = Timeline.During(Harm.Silence, end, end + SilenceSeconds);
-        return outages.Select(one => one.RecoveredAt).Append(end).Max() + SilenceSeconds;
+        var calmAt = outages.Select(one => one.RecoveredAt).Append(end).Max() + SilenceSeconds;
+        var voters = run.Fleet.RunningAt(end - 0.01);
+        var hadMajority = 2 * voters.Count(one => !(one.EndedAt < calmAt)) > voters.Count;
+        var changes = All.Where(one => one != silent)
+            .SelectMany(one => new[] { one.StartedAt + 3, one.StoppingSince - 0.5 })
+            .OfType<double>()
+            .Where(time => hadMajority && time > calmAt && !Timeline.Has(Harm.Outage | Harm.BrokenTcp, time - 4, time + 3));
+        return changes.Append(end + (2 * (PartitionSeconds + SilenceSeconds))).Min();
     }
 
     /// <summary>The latest of the times that the manual gives for each thing that has happened since shortly before the last holder went.</summary>
@@ -156,14 +164,14 @@ internal sealed class TakeoverTimes(FaultRun run)
                 one.StartedAt < silentSince - 3 || silentSince < run.Fleet.FormedAt + SettleSeconds
             );
 
-        // An instance that was taken for ended, or was silent for twenty seconds, has lost its vote.
+        // An instance that was taken for ended, or was silent for two minutes, has lost its vote.
         voters.RemoveAll(voter =>
             !silent.Contains(voter)
             && Timeline
                 .During(Harm.Silence, silentSince - 3, silentSince)
                 .Any(one =>
                     one.Victims.Contains(voter)
-                    && (one.Harm.HasFlag(Harm.ForgedEnd) || one.Seconds > ReplacementSeconds)
+                    && (one.Harm.HasFlag(Harm.ForgedEnd) || one.Seconds > PartitionSeconds)
                 )
         );
         var remaining = voters.FindAll(one => one.IsRunning && !one.IsStopping);

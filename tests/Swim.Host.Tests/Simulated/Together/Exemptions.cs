@@ -88,7 +88,7 @@ internal static class Exemptions
     );
     public static readonly Exemption StopBeforeReplacement = new(
         "docs/jobs.md",
-        "A silent instance keeps its vote for up to 21 seconds"
+        "If further instances crash or stop before a holder has replaced it"
     );
     public static readonly Exemption StarvedWorker = new(
         "docs/workers.md",
