@@ -57,14 +57,16 @@ let private mayBeOutdated (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: R
 
         // A voter whose machine has restarted answers through its new process, which would have met a later holder.
         let newcomers =
-            poll.Asked |> Array.filter (fun other -> hasGranted poll other && not (Array.contains other step.Voters))
+            poll.Asked
+            |> Array.filter (fun other -> hasGranted poll other && not (Array.contains other step.Voters))
 
         let restarted =
             step.Voters
             |> Array.filter (fun voter -> step.Is(Facts.Superseded, voter) && counts voter)
             |> Array.truncate newcomers.Length
 
-        let grants (voter: 'Id) : bool = (hasGranted poll voter || Array.contains voter restarted) && counts voter
+        let grants (voter: 'Id) : bool =
+            (hasGranted poll voter || Array.contains voter restarted) && counts voter
 
         let hasHalf (voters: LeaseVoters<'Id>) : bool =
             let withTie = { voters with Tiebreaker = Array.tryFind grants voters.Members }

@@ -50,7 +50,9 @@ let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     let present = step.State.Electorate.Value
     let list = defaultArg present.Previous present.Voters
     let isAnswering = isAnswering step tenure
-    let silent = list.Members |> Array.filter (fun voter -> not (isAnswering voter || isGone step voter))
+
+    let silent =
+        list.Members |> Array.filter (fun voter -> not (isAnswering voter || isGone step voter))
 
     not (step.IsCandidate || isGone step step.Self)
     && silent.Length > 0
@@ -117,7 +119,9 @@ let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElecto
     | Some previous ->
         // A voter that knew only the old list could be a quorum of it once all others on that list are gone.
         let isSettled (voter: 'Id) : bool =
-            knows voter || isWrittenOff step tenure voter || isOutvoted step tenure previous knows voter
+            knows voter
+            || isWrittenOff step tenure voter
+            || isOutvoted step tenure previous knows voter
 
         if Array.forall isSettled previous.Members then
             Some { present with Change = present.Change + 1; Previous = None }

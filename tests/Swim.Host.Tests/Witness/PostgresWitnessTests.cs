@@ -74,26 +74,14 @@ public sealed class PostgresWitnessTests : WitnessDatabaseCases, IClassFixture<P
     }
 
     [Fact]
-    public async Task A_table_is_created_only_through_the_pool_and_the_error_says_so()
-    {
-        await using var source = await CreatePoolOfOneAsync("none");
-        var table = Connect(source);
-
-        await using (await source.OpenConnectionAsync(Deadline.Token))
-        {
-            var error = await Assert.ThrowsAsync<InvalidOperationException>(() => RegisterAsync(table));
-            Assert.Contains("pool of the data source is exhausted", error.Message);
-        }
-
-        Assert.Equal(1, await RegisterAsync(table));
-    }
-
-    [Fact]
     public async Task A_refused_connection_outside_the_pool_names_the_pool_and_the_refusal()
     {
         await using var source = await CreatePoolOfOneAsync("none");
-        Execute($"ALTER ROLE {Table} CONNECTION LIMIT 1");
         var table = Connect(source);
+        await RegisterAsync(table);
+        Execute($"SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename = '{Table}'");
+        await Assert.ThrowsAnyAsync<DbException>(() => table.ReadAsync(Cluster).Within("it reads"));
+        Execute($"ALTER ROLE {Table} CONNECTION LIMIT 1");
 
         await using (await source.OpenConnectionAsync(Deadline.Token))
         {

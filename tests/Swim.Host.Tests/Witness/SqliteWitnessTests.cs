@@ -116,43 +116,33 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
     }
 
     [Fact]
-    public async Task A_data_source_that_gives_no_connection_is_passed_by()
+    public async Task A_data_source_that_gives_no_second_connection_is_passed_by_but_no_table_is_created_then()
     {
-        await RegisterAsync(Connect());
-        var end = new TaskCompletionSource<DbConnection>();
+        var second = new TaskCompletionSource<DbConnection>();
+        var opens = 0;
+        var table = Connect(
+            new SourceOf(ConnectionString, () => ++opens == 1 ? Source.OpenConnection() : second.Task.Result)
+        );
+        await RegisterAsync(table);
+        Execute($"DROP TABLE {Table}");
+        await Assert.ThrowsAnyAsync<DbException>(() => table.ReadAsync(Cluster).Within("it reads"));
 
-        try
-        {
-            Assert.Equal(
-                1,
-                await RegisterAsync(Connect(new SourceOf(ConnectionString, () => end.Task.Result)))
-            );
-        }
-        finally
-        {
-            end.SetCanceled(Deadline.Token);
-        }
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => RegisterAsync(table));
+        Assert.Contains("pool of the data source is exhausted", error.Message);
+
+        second.SetResult(await Source.OpenConnectionAsync(Deadline.Token));
+        Assert.Equal(1, await RegisterAsync(table));
     }
 
     [Fact]
-    public async Task A_slow_login_through_the_pool_still_creates_the_table()
+    public async Task A_first_login_that_is_slower_than_the_wait_for_the_pool_still_creates_the_table()
     {
-        var (opener, isPassedBy) = (new TaskCompletionSource<Thread>(), new TaskCompletionSource());
-        var source = new SourceOf(ConnectionString, OpenLate) { Creating = LetPoolAnswer };
+        Assert.Equal(1, await RegisterAsync(Connect(new SourceOf(ConnectionString, OpenSlowly))));
 
-        Assert.Equal(1, await RegisterAsync(Connect(source)));
-
-        DbConnection OpenLate()
+        DbConnection OpenSlowly()
         {
-            opener.SetResult(Thread.CurrentThread);
-            isPassedBy.Task.Wait(Deadline.Token);
+            Deadline.Token.WaitHandle.WaitOne(TimeSpan.FromSeconds(1.2));
             return Source.OpenConnection();
-        }
-
-        void LetPoolAnswer()
-        {
-            isPassedBy.SetResult();
-            opener.Task.Result.Join(Deadline.Generous);
         }
     }
 
@@ -167,14 +157,7 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
     {
         public override string ConnectionString => connectionString;
 
-        /// <summary>Is called for each connection that does not come from a synchronous open.</summary>
-        public Action? Creating { get; init; }
-
-        protected override DbConnection CreateDbConnection()
-        {
-            Creating?.Invoke();
-            return new SqliteConnection(connectionString);
-        }
+        protected override DbConnection CreateDbConnection() => new SqliteConnection(connectionString);
 
         protected override DbConnection OpenDbConnection() => open();
     }

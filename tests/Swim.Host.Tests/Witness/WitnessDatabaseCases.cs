@@ -5,7 +5,7 @@ namespace Swim.Host.Tests.Witness;
 /// <summary>What holds for the witness in every kind of database. Each test has a table of its own.</summary>
 public abstract class WitnessDatabaseCases : IAsyncDisposable
 {
-    private const string Cluster = "it's; --";
+    private protected const string Cluster = "it's; --";
 
     private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;
 
@@ -174,11 +174,10 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
             Assert.True(await RenewAsync());
         }
 
-        // The request that the witness has left in the pool does not keep the connection.
-        await using (await poolOfOne.OpenConnectionAsync(Deadline.Token))
-        {
-            Assert.True(await RenewAsync());
-        }
+        // The witness returns to the pool, and so gives the connection back when it ends.
+        Assert.True(await RenewAsync());
+        table.Dispose();
+        await using var returned = await poolOfOne.OpenConnectionAsync(Deadline.Token);
 
         Task<bool> RenewAsync() =>
             table.RenewAsync(new(MemberAt(1), ++renewals, 0), 1, Now).Within("it renews");

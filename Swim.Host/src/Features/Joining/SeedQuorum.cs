@@ -23,7 +23,8 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
         LookSoon();
     }
 
-    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) => LookSoon();
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) =>
+        LookSoon();
 
     public override void Noticed(Finding finding) => LookSoon();
 
@@ -31,7 +32,8 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
     {
         var snapshot = member.Snapshot;
         var met = snapshot.Members.Count(other =>
-            _answered.Contains(other.Identity) || snapshot.GetMetadata(other.Identity).InstanceId != Guid.Empty
+            _answered.Contains(other.Identity)
+            || snapshot.GetMetadata(other.Identity).InstanceId != Guid.Empty
         );
 
         if (2 * (met + 1) > joiner.OtherInstances + 1)

@@ -38,7 +38,12 @@ internal sealed class WitnessConnector(DbDataSource source)
         // A synchronous request cannot be cancelled, so it waits on a thread of its own.
         var request = _request is { IsFaulted: false } waiting
             ? waiting
-            : Task.Factory.StartNew(OpenInPool, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            : Task.Factory.StartNew(
+                OpenInPool,
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         IsOutsidePool = Task.WaitAny([request], patience) < 0;
         _request = IsOutsidePool ? request : null;
 

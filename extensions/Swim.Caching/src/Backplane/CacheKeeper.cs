@@ -301,7 +301,8 @@ internal sealed class CacheKeeper : Extension
         {
             null => "its member has not started",
             _ when _isStopped => "its member has stopped",
-            _ when ProcessEnds.Of(Member).IsStrict && _absences.Instances.Where(_absences.IsSilent).ToList() is [var silent, ..] =>
+            _ when ProcessEnds.Of(Member).IsStrict
+                    && _absences.Instances.Where(_absences.IsSilent).ToList() is [var silent, ..] =>
                 $"{View.NameOf(silent)} cannot be heard, and may still be changing data. If its process has ended, run: {ProcessEnds.RemovalCommand(silent)}",
             _ when !_absences.IsEmpty =>
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",

@@ -82,7 +82,10 @@ internal static class LeaseReasons
         return members.Length > 3 ? $"{names} and {members.Length - 3} more" : names;
     }
 
-    private static string RemovalAdvice(IEnumerable<NodeIdentity> silent, SwimSnapshot<NodeIdentity> snapshot) =>
+    private static string RemovalAdvice(
+        IEnumerable<NodeIdentity> silent,
+        SwimSnapshot<NodeIdentity> snapshot
+    ) =>
         silent.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList() is [_, ..] inactive
             ? $". If those processes have ended, run: {string.Join("; ", inactive.Select(ProcessEnds.RemovalCommand))}"
             : "";

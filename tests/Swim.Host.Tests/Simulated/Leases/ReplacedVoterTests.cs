@@ -42,7 +42,9 @@ public sealed class ReplacedVoterTests : LeasedCluster
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public void R22_3_A_voter_that_was_cut_off_and_not_replaced_still_helps_when_the_holder_is_lost(int cutOff)
+    public void R22_3_A_voter_that_was_cut_off_and_not_replaced_still_helps_when_the_holder_is_lost(
+        int cutOff
+    )
     {
         var all = Form(3);
         all[cutOff].IsUnplugged = true;

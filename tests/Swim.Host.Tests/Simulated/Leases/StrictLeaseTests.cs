@@ -162,7 +162,11 @@ public sealed class StrictLeaseTests : LeasedCluster
 
         foreach (var machine in all)
         {
-            machine.Options = Strict with { Seeds = [.. all.Select(one => one.Seed)], AloneAfter = TimeSpan.Zero };
+            machine.Options = Strict with
+            {
+                Seeds = [.. all.Select(one => one.Seed)],
+                AloneAfter = TimeSpan.Zero,
+            };
             machine.Job = Job;
         }
 

@@ -65,7 +65,11 @@ internal sealed class TakeoverTimes(FaultRun run)
         var changes = All.Where(one => one != silent)
             .SelectMany(one => new[] { one.StartedAt + 3, one.StoppingSince - 0.5 })
             .OfType<double>()
-            .Where(time => hadMajority && time > calmAt && !Timeline.Has(Harm.Outage | Harm.BrokenTcp, time - 4, time + 3));
+            .Where(time =>
+                hadMajority
+                && time > calmAt
+                && !Timeline.Has(Harm.Outage | Harm.BrokenTcp, time - 4, time + 3)
+            );
         return changes.Append(end + (2 * (PartitionSeconds + SilenceSeconds))).Min();
     }
 
