@@ -43,6 +43,19 @@ public sealed class LeasedRunTests
     }
 
     [Fact]
+    public void A_run_that_may_have_succeeded_is_not_repeated_when_its_member_is_replaced_as_a_voter()
+    {
+        var all = Form(3);
+        Until(62);
+        _cluster.Split(all[0]);
+        Until(90);
+        all[2].Process.Stop();
+        Until(130);
+
+        Assert.Equal("1:60#1 2:120#1", Story);
+    }
+
+    [Fact]
     public void A_run_that_was_cancelled_behind_a_partition_is_repeated_when_its_member_says_so()
     {
         _job.RunSeconds = 25;

@@ -4,7 +4,7 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class PromptHandoverTests : LeasedCluster
 {
     [Fact]
-    public void A_crash_of_the_holder_is_noticed_before_the_next_probe_even_if_the_first_check_is_lost()
+    public void A_crash_of_the_holder_is_noticed_before_the_next_probe_even_if_the_first_checks_are_lost()
     {
         var config = Defaults.Config with { ProbePeriod = TimeSpan.FromMinutes(1) };
         var all = Cluster.Form(2, Defaults with { Config = config }, one => one.Job = Job);
@@ -15,9 +15,9 @@ public sealed class PromptHandoverTests : LeasedCluster
         var news = new LeaseNews(null, [], [], null, IsStopping: false);
         Ask(all[1], all[0], new(LeaseRequestKind.Poll, 0, TimeSpan.FromSeconds(20), news, null, 0));
 
-        // The closed connection causes one check of the port. Only a call causes another.
+        // The closed connection causes two checks of the port, of a second each. Only a call causes another.
         Cluster.BlocksDatagrams = true;
-        Cluster.After(0.5, () => Cluster.BlocksDatagrams = false);
+        Cluster.After(2.2, () => Cluster.BlocksDatagrams = false);
         all[0].Crash();
 
         Assert.InRange(UntilRun(2, 30), 1, 6);

@@ -104,9 +104,30 @@ public sealed class ReplacedVoterTests : LeasedCluster
     [Fact]
     public void R22_4_Two_holders_with_the_same_number_become_one_after_a_partition()
     {
-        var simulator = new Simulator(run => new JobWorkload(run));
+        var all = Form(4);
 
-        Assert.Null(simulator.Try(Scenario.Of(1026).With([1, 2, 4, 5])).Failure);
+        // A poll has no number, but its electorate does. One from a clock that is ahead makes all members count on from it.
+        var voters = new VotersJson([.. all.Select(one => one.Identity)], Tiebreaker: null);
+        var ahead = new ElectorateJson(Midnight.AddDays(1).ToUnixTimeMilliseconds(), 0, voters, null);
+        var poll = new LeaseRequest(
+            LeaseRequestKind.Poll,
+            0,
+            TimeSpan.Zero,
+            new(ahead, [], [], null, false),
+            null,
+            0
+        );
+        Array.ForEach(all[1..], other => Ask(all[0], other, poll));
+        Cluster.Split(all[..2]);
+        Ask(all[1], all[0], poll);
+        Cluster.Within(200, () => Job.Holders is [_, _]);
+        Cluster.Run(5);
+        Assert.Single(Job.History.TakeLast(2).DistinctBy(run => run.Occasion.HolderNumber));
+
+        Cluster.Network.Heal();
+        Cluster.Within(90, () => Cluster.IsWhole);
+        Cluster.Run(30);
+        Assert.Single(Job.Runners);
     }
 
     private double LongestPause(int from) =>
