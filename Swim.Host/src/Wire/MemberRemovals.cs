@@ -87,8 +87,8 @@ internal static class MemberRemovals
         Read(snapshot, KeyOf(record.Identity)).Exists(removal => removal.Covers(record));
 
     /// <summary>
-    /// Whether leases and caches need not wait for a process, because it was removed (R25.3). For a process that is no longer a member, nothing
-    /// shows whether it has refuted its own removal. So only the removal of a later generation at its address covers it.
+    /// Whether leases and caches need not wait for a process, because it was removed (R25.3). One that is no longer a member is also covered by the
+    /// removal of a later process at its address, because a key keeps only one removal for each address.
     /// </summary>
     public static bool CoverProcess(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity process) =>
         snapshot.StandingOf(process) switch
@@ -97,7 +97,7 @@ internal static class MemberRemovals
             Standing.Removed => true,
             _ => Read(snapshot, KeyOf(process))
                 .Exists(one =>
-                    one.Identity.HasSameAddress(process) && one.Identity.Generation > process.Generation
+                    one.Identity.HasSameAddress(process) && one.Identity.Generation >= process.Generation
                 ),
         };
 

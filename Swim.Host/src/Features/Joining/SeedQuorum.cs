@@ -4,8 +4,7 @@ namespace Swim.Host;
 /// R25.4: finds out when a strict member has met more than half of the instances that its seeds stand for. It compares numbers and not
 /// addresses, because a seed may be the address of a load balancer.
 /// <para>
-/// A member whose packets only arrive here does not count, because it may hold a lease that this one cannot learn of. So a member counts when it
-/// has answered a probe, or when its metadata has arrived, after which leases and caches wait for it themselves.
+/// A member counts only when it has answered a probe. One whose packets merely arrive here may hold a lease that this member cannot learn of.
 /// </para>
 /// </summary>
 internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
@@ -23,18 +22,11 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
         LookSoon();
     }
 
-    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) =>
-        LookSoon();
-
     public override void Noticed(Finding finding) => LookSoon();
 
     public override void Tick()
     {
-        var snapshot = member.Snapshot;
-        var met = snapshot.Members.Count(other =>
-            _answered.Contains(other.Identity)
-            || snapshot.GetMetadata(other.Identity).InstanceId != Guid.Empty
-        );
+        var met = member.Snapshot.Members.Count(other => _answered.Contains(other.Identity));
 
         if (2 * (met + 1) > joiner.OtherInstances + 1)
         {

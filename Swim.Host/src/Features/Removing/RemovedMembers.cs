@@ -70,6 +70,7 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
         foreach (var key in keys)
         {
             RestoreOwn(key);
+            WithdrawIfAboutSelf(key);
             _changedMembers.UnionWith(MemberRemovals.Read(member.Snapshot, key).Select(one => one.Identity));
         }
 
@@ -82,8 +83,7 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     {
         if (!MemberRemovals.CoverProcess(member.Snapshot, process))
         {
-            var next = new NodeIdentity(process.EndPoint, process.Generation + 1);
-            Publish(new MemberRemoval(next, Incarnation: 0));
+            Publish(new MemberRemoval(process, Incarnation: 0));
         }
     }
 
@@ -115,6 +115,30 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
             {
                 // This member has left, or its table of states is full. The operator sees the member as Down again.
             }
+        }
+    }
+
+    /// <summary>
+    /// R25.3: a strict member that is running withdraws its own removal. A higher incarnation refutes it only for the members that have a record, so
+    /// it would hold again for a newcomer, or when another process takes the address.
+    /// </summary>
+    private void WithdrawIfAboutSelf(string key)
+    {
+        var present = MemberRemovals.Read(member.Snapshot, key);
+
+        try
+        {
+            if (
+                member.Options.StrictGuarantees
+                && present.RemoveAll(one => one.Identity == member.Identity) > 0
+            )
+            {
+                member.Instance.SetState(key, MemberRemovals.Encode(present), member.Runtime);
+            }
+        }
+        catch (SwimException)
+        {
+            // This member has left, so the removal is right.
         }
     }
 

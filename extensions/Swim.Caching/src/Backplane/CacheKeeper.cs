@@ -74,10 +74,7 @@ internal sealed class CacheKeeper : Extension
 
     private Trust Trust => Memory.Trust;
 
-    /// <summary>R25.3: a strict instance also allows for others that it hears, and that may not hear it.</summary>
-    private bool MayBeCutOff =>
-        View.Reach.HasFlag(ProcessEnds.Of(Member).IsStrict ? Reach.MayBeUnheard : Reach.MayBeCutOff)
-        && !_isSoleSurvivor;
+    private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
 
     /// <summary>An absence for which the witness vouches does not count.</summary>
     private bool IsAnyAbsent => !_absences.IsEmpty && _cover.QuietUntil is null;
