@@ -73,12 +73,9 @@ let noteLeft (step: LeaseContext<'Id>) (other: 'Id) : unit =
 
 /// Another member's report does not count against a process that this one hears. A strict member believes no end at all (R25.1).
 let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
-    if
-        other <> step.Self
-        && not step.Surroundings.IsStrict
-        && not (isIn step.Roster.Ended other)
-        && not (step.Is(Facts.Heard, other))
-    then
+    let isBelieved = not step.Surroundings.IsStrict && not (step.Is(Facts.Heard, other))
+
+    if isBelieved && other <> step.Self && not (isIn step.Roster.Ended other) then
         step.Roster <- { step.Roster with Ended = struct (other, step.Now) :: step.Roster.Ended }
 
 /// R22.9: a process that was taken for ended is heard. Its lease may still run, so the promise to it binds again.
