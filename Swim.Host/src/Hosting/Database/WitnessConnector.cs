@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Host;
@@ -29,9 +28,9 @@ internal sealed class WitnessConnector(DbDataSource source)
     {
         if (_patience is not { } patience)
         {
-            var began = Stopwatch.GetTimestamp();
+            var began = TimeProvider.System.GetTimestamp();
             var first = OpenInPool();
-            _patience = MinPatience + Stopwatch.GetElapsedTime(began);
+            _patience = MinPatience + TimeProvider.System.GetElapsedTime(began);
             return first;
         }
 
