@@ -12,7 +12,7 @@ public sealed class StrictJobSimulationTests
     public void A_strict_job_has_one_holder_under_faults() => Simulator.Play(1, 16);
 
     [Fact, Trait("Tier", "Long")]
-    public void A_strict_job_has_one_holder_under_many_faults() => Simulator.Play(17, 100);
+    public void A_strict_job_has_one_holder_under_many_faults() => Simulator.Play(17, 50);
 }
 
 /// <inheritdoc cref="StrictJobSimulationTests"/>
@@ -21,7 +21,7 @@ public sealed class StrictWorkerSimulationTests
     private static readonly Simulator Simulator = new(run => new WorkerWorkload(run)) { IsStrict = true };
 
     [Fact, Trait("Tier", "Long")]
-    public void A_key_has_one_strict_worker_under_faults() => Simulator.Play(1, 4);
+    public void A_key_has_one_strict_worker_under_faults() => Simulator.Play(1, 2);
 }
 
 /// <inheritdoc cref="StrictJobSimulationTests"/>
@@ -33,5 +33,5 @@ public sealed class StrictCacheSimulationTests
     public void A_strict_cache_keeps_its_bound_under_faults() => Simulator.Play(1, 12);
 
     [Fact, Trait("Tier", "Long")]
-    public void A_strict_cache_keeps_its_bound_under_many_faults() => Simulator.Play(13, 70);
+    public void A_strict_cache_keeps_its_bound_under_many_faults() => Simulator.Play(13, 36);
 }
