@@ -13,7 +13,7 @@ internal sealed class WitnessFile : IDisposable
         _connection = new SqliteConnection(ConnectionString);
         _connection.Open();
 
-        // Without a write-ahead log, readers and writers would wait for each other, as they do not at a server.
+        // A write-ahead log lets readers and writers run side by side, like those of a database server.
         using var command = _connection.CreateCommand();
         command.CommandText = "PRAGMA journal_mode = WAL";
         command.ExecuteNonQuery();

@@ -34,7 +34,7 @@ internal sealed class Joiner : Feature
     /// <summary>How many other instances the seeds stand for; null until the first decision, and while an answer is missing.</summary>
     public int? OtherInstances => _hasDecided ? _resolver.OtherInstances : null;
 
-    /// <summary>Whether an address is one of the seeds, as they were resolved last.</summary>
+    /// <summary>Whether the latest lookup of the seeds has given this address.</summary>
     public bool IsSeed(NodeIdentity address) => _resolver.Seeds.Any(address.HasSameAddress);
 
     /// <summary>A provider may have other seeds.</summary>

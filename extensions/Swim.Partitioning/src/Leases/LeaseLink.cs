@@ -240,7 +240,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         var items = TakeItems(int.MaxValue);
         var isContact = _wantsCall && _outgoing.Renewals.Count + items.Count == 0;
 
-        // This member reads no withdrawals, because none of its renewals stands.
+        // The withdrawals are dropped, because no renewal stands at a member without an exchange.
         _outgoing = Outgoing.send(_outgoing, []);
         _wantsCall = false;
         items.ForEach(CallFor);

@@ -49,15 +49,16 @@ public sealed partial class ExemptionTests
     }
 
     [Theory]
-    [InlineData("docs/jobs.md", "### The exceptions of every lease")]
-    [InlineData("docs/jobs.md", "### Further exceptions of the default mode")]
+    [InlineData("docs/jobs.md", "### The exceptions of every lease", 3)]
+    [InlineData("docs/jobs.md", "### Further exceptions of the default mode", 3)]
     [InlineData("docs/job-options.md", "## Rare exceptions")]
     [InlineData("docs/caching.md", "### Limits")]
     [InlineData("docs/witness.md", "## Limits")]
     [InlineData("docs/rate-limits.md", "## How exact it is")]
     public void Each_exception_in_a_list_of_the_manual_is_one_of_the_checkers_or_is_not_met(
         string page,
-        string heading
+        string heading,
+        int leastItems = 4
     )
     {
         var section = RepositoryFiles
@@ -72,7 +73,7 @@ public sealed partial class ExemptionTests
             .Concat(NotMet.Keys)
             .ToList();
 
-        Assert.InRange(items.Count, 3, 30);
+        Assert.InRange(items.Count, leastItems, 30);
         Offenders.AssertNone(items.Where(item => !known.Exists(item.Contains)));
     }
 

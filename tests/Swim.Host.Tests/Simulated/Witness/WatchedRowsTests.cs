@@ -19,13 +19,7 @@ public sealed class WatchedRowsTests
     public void R24_4_A_row_expires_ten_seconds_after_its_last_change_and_changes_by_that_once()
     {
         Assert.True(Read(5, 6, 6, 6, 6, 6, 6, 6, 6, 6, 6).IsRenewed);
-        Assert.Equal(
-            new WatchedRow(false, TicksOf(12), TicksOf(9), default),
-            Read(6, 6) with
-            {
-                StillFor = default,
-            }
-        );
+        Assert.Equal(new WatchedRow(false, TicksOf(12), TicksOf(9), TimeSpan.FromSeconds(11)), Read(6, 6));
     }
 
     [Fact]
