@@ -58,6 +58,9 @@ public sealed record PageColumn(string Field, string Title, PageColumnKind Kind 
     /// <summary>The tone of each word, for the kinds <see cref="PageColumnKind.Status"/> and <see cref="PageColumnKind.Timeline"/>.</summary>
     public IReadOnlyDictionary<string, PageTone>? Tones { get; init; }
 
+    /// <summary>A sentence that says what the values mean. The browser and the tool show it below the table.</summary>
+    internal string? Explanation { get; init; }
+
     /// <summary>Whether its action changes nothing, so that the browser asks for no confirmation.</summary>
     internal bool OnlyReads { get; init; }
 }

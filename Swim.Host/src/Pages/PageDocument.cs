@@ -135,6 +135,7 @@ internal static class PageDocument
             ["field"] = column.Field,
             ["title"] = column.Title,
             ["kind"] = WordOf(column.Kind),
+            ["explanation"] = column.Explanation,
             ["tones"] = tones,
             ["onlyReads"] = column.OnlyReads,
         };

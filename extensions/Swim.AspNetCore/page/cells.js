@@ -4,7 +4,7 @@ import { linkTo } from "./route.js";
 import { ago, count, figure, make, printable, timeOfDay } from "./words.js";
 
 /**
- * @typedef {{ field: string, title: string, kind: string, tones: Record<string, string>, onlyReads?: boolean }} Column
+ * @typedef {{ field: string, title: string, kind: string, explanation?: string, tones: Record<string, string>, onlyReads?: boolean }} Column
  * @typedef {{ name: string | null, endpoint: string }} Member
  * @typedef {{ startedAt: string, seconds: number | null, outcome: string, member?: Member }} Run
  * @typedef {{ column: Column, largest: number }} Place

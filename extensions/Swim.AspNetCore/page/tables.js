@@ -40,7 +40,25 @@ export function drawTable(view) {
     parts.push(make("p", "quiet", `${count(table.omitted)} more are not listed.`));
   }
 
-  return parts;
+  const explained = usedColumns(table, rows).filter((column) => column.explanation);
+  return explained.length > 0 ? [...parts, legend(explained)] : parts;
+}
+
+/**
+ * A column without any value is not shown.
+ * @param {Table} table
+ * @param {Row[]} rows
+ */
+const usedColumns = (table, rows) => table.columns.filter((column) => rows.some((row) => !isBlank(row[column.field])));
+
+/**
+ * The explanations stand below the table, because a tooltip cannot be read on a phone or without a mouse.
+ * @param {Column[]} columns
+ */
+function legend(columns) {
+  const element = make("dl", "explanations");
+  for (const { title, explanation } of columns) element.append(make("dt", "", title), make("dd", "", explanation));
+  return element;
 }
 
 /**
@@ -49,7 +67,7 @@ export function drawTable(view) {
  */
 function grid(view, rows) {
   const { table, allowsControl } = view;
-  const used = table.columns.filter((column) => rows.some((row) => !isBlank(row[column.field])));
+  const used = usedColumns(table, rows);
   const details = used.filter(({ kind }) => kind === "detail");
   const columns = used.filter(({ kind }) => kind !== "detail" && (kind !== "action" || allowsControl));
   const places = columns.map((column) => ({

@@ -99,25 +99,36 @@ module PageText =
         | "share", JsonValueKind.Number -> figure (100.0 * value.GetDouble()) + "%"
         | _ -> PageField.itemsOf value |> List.map _.ToString() |> String.concat ", "
 
+    /// Buttons and time lines have no form in text. The JSON has their values.
+    let private columnsOf (table: JsonElement) : JsonElement list =
+        PageField.items "columns" table
+        |> List.filter (fun column ->
+            not (List.contains (PageField.text "kind" column) [ "action"; "timeline" ]))
+
+    let private headOf (column: JsonElement) : string = (PageField.text "title" column).ToUpperInvariant()
+
     let private grid (table: JsonElement) (rows: JsonElement list) : string list =
-        // Buttons and time lines have no form in text. The JSON has their values.
-        let columns =
-            PageField.items "columns" table
-            |> List.filter (fun column ->
-                not (List.contains (PageField.text "kind" column) [ "action"; "timeline" ]))
+        let columns = columnsOf table
 
         let cellOf (row: JsonElement) (column: JsonElement) =
             PageField.tryFind (PageField.text "field" column) row
             |> Option.map (cell (PageField.text "kind" column))
             |> Option.defaultValue ""
 
-        let heads =
-            columns |> List.map (fun column -> (PageField.text "title" column).ToUpperInvariant())
-
-        TextTable.align (heads :: [ for row in rows -> List.map (cellOf row) columns ])
+        TextTable.align (List.map headOf columns :: [ for row in rows -> List.map (cellOf row) columns ])
 
     let private sentence (text: string) : string list =
         if text = "" then [] else Prose.wrapIn (Prose.width ()) 2 (Printable.text text)
+
+    let private explanations (table: JsonElement) : string list =
+        let lines =
+            columnsOf table
+            |> List.collect (fun column ->
+                match PageField.text "explanation" column with
+                | "" -> []
+                | text -> sentence $"{headOf column}: {text}")
+
+        if lines.IsEmpty then [] else "" :: lines
 
     let private table
         (narrowing: string)
@@ -144,6 +155,8 @@ module PageText =
                 if missing > 0 then
                     yield!
                         sentence $"{missing} more are not listed. Narrow the list with {narrowing}{advice}."
+
+                yield! explanations table
             ]
 
     /// The troubles of a page, or of its entry in the list of pages.
