@@ -91,6 +91,9 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     // Several ends of a host can wait at once, and none waits any longer when the time of one is up.
     private bool IsWaitOver => _isStopped || _isOverdue || !_extension.HasUnfinishedWork;
 
+    /// <summary>Reads the clock of <see cref="Now"/> without a turn.</summary>
+    public long ReadTicks() => _timer.Now.Ticks;
+
     /// <summary>Takes the lock and reads the clock. Disposing the result sets the timer and releases the lock. A turn may contain another.</summary>
     public Turn Enter()
     {

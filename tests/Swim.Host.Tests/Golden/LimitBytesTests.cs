@@ -52,6 +52,16 @@ public sealed class LimitBytesTests
         );
 
     [Fact]
+    public void A_take_says_whether_its_bucket_refills_evenly() =>
+        AssertGolden(
+            new PermitBatch(
+                [],
+                [new(Key, Bucket with { RefillsEvenly = true }, 2, Lot: 0, WillRepeat: true)]
+            ),
+            $"01 0000 0100 {BucketBytes} 02000000 00000000 03"
+        );
+
+    [Fact]
     public void An_empty_call_has_two_counts() => AssertGolden(new PermitBatch([], []), "01 0000 0000");
 
     [Fact]

@@ -13,6 +13,11 @@ internal sealed class LimitedSites : IAsyncDisposable
 
     public Action<WebApplication> Map { get; init; } = _ => { };
 
+    /// <summary>Whether <see cref="Limits"/> is passed to <c>UseRateLimiter</c>, and not to <c>AddRateLimiter</c>.</summary>
+    public bool PassesOptionsToMiddleware { get; init; }
+
+    public bool BlocksForOwner { get; init; }
+
     public List<TestWebHost> All { get; } = [];
 
     public HttpClient Client { get; } = new(new SocketsHttpHandler { UseProxy = false });
@@ -37,15 +42,39 @@ internal sealed class LimitedSites : IAsyncDisposable
         for (var i = 0; i < count; i++)
         {
             var site = new TestWebHost();
-            Configure(site.AddMember(All.LastOrDefault()?.Cluster));
-            site.Builder.Services.AddRateLimiter(limits => limits.RejectionStatusCode = 429)
-                .AddRateLimiter(Limits);
-            site.App.UseRateLimiter();
+            var swim = site.AddMember(All.LastOrDefault()?.Cluster);
+            Configure(swim.AddClusterRateLimits(options => options.BlockForOwner = BlocksForOwner));
+
+            if (PassesOptionsToMiddleware)
+            {
+                var options = new RateLimiterOptions { RejectionStatusCode = 429 };
+                Limits(options);
+                site.Builder.Services.AddRateLimiter(_ => { });
+                site.App.UseRateLimiter(options);
+            }
+            else
+            {
+                site.Builder.Services.AddRateLimiter(limits => limits.RejectionStatusCode = 429)
+                    .AddRateLimiter(Limits);
+                site.App.UseRateLimiter();
+            }
+
             Map(site.App);
             All.Add(await site.StartedAsync());
         }
 
         await SettleAsync(All);
+    }
+
+    /// <summary>Starts one server with the same limits and routes, and without Swim.</summary>
+    public async Task StartWithoutSwimAsync()
+    {
+        var site = new TestWebHost();
+        site.Builder.Services.AddRateLimiter(limits => limits.RejectionStatusCode = 429)
+            .AddRateLimiter(Limits);
+        site.App.UseRateLimiter();
+        Map(site.App);
+        All.Add(await site.StartedAsync());
     }
 
     /// <summary>Sends a request to the next instance in turn.</summary>

@@ -7,39 +7,84 @@ namespace Swim.Web.RateLimiting;
 /// <summary>A named limit at its member.</summary>
 /// <param name="Driver">The rate limiters of the member.</param>
 /// <param name="Limit">The limit.</param>
-/// <param name="Requests">Finds the HTTP request that is being limited; null if the limit is for something else.</param>
+/// <param name="Warnings">Logs the uses of the limit that are probably mistakes.</param>
 internal sealed record LimitSource(
     ExtensionDriver<RateLimitExtension> Driver,
     LocalLimit Limit,
-    IHttpContextAccessor? Requests
-);
-
-/// <summary>
-/// The <see cref="RateLimiter"/> of one key. All state is in the extension, so a partitioned limiter may drop this at any time, and does: it would
-/// otherwise keep one for each key that any client has sent.
-/// </summary>
-internal class ClusterLimiter(LimitSource source, string keyText, LimiterOptions options) : RateLimiter
+    UseWarnings Warnings
+)
 {
-    private readonly LimitKey _key = LimitKey.Of(source.Limit.Table, options.Rule, keyText);
+    /// <summary>Finds the HTTP request that is being limited; null if the limit is for something else.</summary>
+    public IHttpContextAccessor? Requests { get; init; }
 
-    public override TimeSpan? IdleDuration => TimeSpan.MaxValue;
+    /// <summary>Whether the synchronous methods of a limiter wait for the owner of its key.</summary>
+    public bool BlocksForOwner { get; init; }
 
-    /// <summary>Ends the wait of all requests of this limiter.</summary>
-    protected virtual CancellationToken Disposed => CancellationToken.None;
+    public bool IgnoresCase { get; init; }
+}
+
+/// <summary>The <see cref="RateLimiter"/> of one key. Its count and its queue are in the extension, so they outlast this object.</summary>
+internal abstract class ClusterLimiter(LimitSource source, string keyText, LimiterOptions options)
+    : RateLimiter
+{
+    // Microsoft's partitioned limiter drops and disposes a partition that has been idle for longer.
+    private static readonly TimeSpan DropTime = TimeSpan.FromSeconds(10);
+
+    // The extension ends each wait for an owner much sooner, unless the application has given it a clock that stands still.
+    private static readonly TimeSpan LongestBlock = TimeSpan.FromSeconds(5);
+
+    private CancellationTokenSource? _disposed;
+    private int _queued;
+    private volatile bool _isBeingDropped;
+
+    public sealed override TimeSpan? IdleDuration
+    {
+        get
+        {
+            var idle = Volatile.Read(ref _queued) > 0 ? null : ReadIdleTime();
+            _isBeingDropped = idle > DropTime;
+            return idle;
+        }
+    }
+
+    protected LimitSource Source => source;
+
+    protected LimitKey Key { get; } = LimitKey.Of(source.Limit.Table, options.Rule, keyText);
+
+    protected bool IsDisposed => Volatile.Read(ref _disposed)?.IsCancellationRequested == true;
+
+    // It is made at its first use, because most limiters of partitions never queue a request.
+    private CancellationTokenSource Disposed => LazyInitializer.EnsureInitialized(ref _disposed, () => new());
 
     public override RateLimiterStatistics GetStatistics()
     {
+        if (source.BlocksForOwner)
+        {
+            Block(BeginLook());
+        }
+
         using var turn = source.Driver.Enter();
-        var local = source.Limit.Keys.Find(_key);
+        var local = turn.Extension.Refreshed(source.Limit, Key, options.Rule);
 
         return new()
         {
-            CurrentAvailablePermits = local?.AvailableAt(source.Driver.Now.Ticks) ?? options.Rule.Limit,
-            CurrentQueuedCount = local?.Queue?.Permits ?? 0,
+            CurrentAvailablePermits = local.AvailableAt(source.Driver.Now.Ticks),
+            CurrentQueuedCount = local.Queue?.Permits ?? 0,
             TotalSuccessfulLeases = source.Limit.Granted,
             TotalFailedLeases = source.Limit.Refused,
         };
     }
+
+    /// <summary>Returns how long the limiter has not been needed, given that no request waits in its queue.</summary>
+    protected abstract TimeSpan? ReadIdleTime();
+
+    protected virtual void Require(int permitCount) =>
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(permitCount, options.Rule.Limit);
+
+    /// <summary>Is called for each request that has taken permits.</summary>
+    protected virtual void NoteGranted(PermitRequest request) { }
+
+    protected virtual void NoteReleased() { }
 
     protected override RateLimitLease AttemptAcquireCore(int permitCount)
     {
@@ -48,14 +93,14 @@ internal class ClusterLimiter(LimitSource source, string keyText, LimiterOptions
 
         if (WasCounted(context))
         {
-            return PermitLeases.Granted;
+            return PermitLeases.Granted(options.Rule);
         }
 
-        PermitRequest request;
+        var request = Block(Begin(permitCount, options.Queue with { Limit = 0 }, source.BlocksForOwner));
 
-        using (var turn = source.Driver.Enter())
+        if (context is not null)
         {
-            request = turn.Extension.Acquire(source.Limit, _key, options.Rule, permitCount, queue: null);
+            RequestAttempts.Of(context).Note(request);
         }
 
         // The middleware repeats an attempt that has failed, and only that repetition may show.
@@ -73,35 +118,66 @@ internal class ClusterLimiter(LimitSource source, string keyText, LimiterOptions
         Require(permitCount);
         var context = source.Requests?.HttpContext;
 
-        if (WasCounted(context))
+        if (WasCounted(context) || IsRepetitionOfGrant(context, permitCount))
         {
-            return new(PermitLeases.Granted);
+            return new(PermitLeases.Granted(options.Rule));
         }
 
-        PermitRequest request;
-        Task? ended;
-
-        using (var turn = source.Driver.Enter())
-        {
-            request = turn.Extension.Acquire(source.Limit, _key, options.Rule, permitCount, options.Queue);
-            ended = request.Result is null ? request.Ended : null;
-        }
-
+        var (request, ended) = Begin(permitCount, options.Queue, canWait: true);
         return ended is null
             ? new(Conclude(request, context))
             : WaitAsync(request, ended, context, cancellationToken);
     }
 
-    private void Require(int permitCount)
+    /// <summary>
+    /// A partitioned limiter disposes an idle partition while another thread may have just begun to use it, and an application may return one
+    /// limiter for several partitions. So that disposal ends nothing. <c>DisposeAsync</c> calls this too, with false.
+    /// </summary>
+    protected override void Dispose(bool disposing)
     {
-        ObjectDisposedException.ThrowIf(Disposed.IsCancellationRequested, this);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(permitCount, options.Rule.Limit);
+        if (!_isBeingDropped)
+        {
+            // One turn ends all its waits, so that none of them is granted the permits that an earlier one has waited for.
+            using var turn = source.Driver.Enter();
+            Disposed.Cancel();
+        }
+
+        base.Dispose(disposing);
     }
 
     /// <summary>R27.9: the first instance has released its permits of concurrency before it forwarded the request, so those are taken again.</summary>
     private bool WasCounted(HttpContext? context) =>
         options.Rule.Kind != LimitKind.Concurrency
-        && context?.Features.Get<CountedLimits>()?.Elsewhere.Contains((ulong)_key.Digest) == true;
+        && context?.Features.Get<CountedLimits>()?.Elsewhere.Contains((ulong)Key.Digest) == true;
+
+    private bool IsRepetitionOfGrant(HttpContext? context, int permitCount) =>
+        context?.Features.Get<RequestAttempts>()?.TakeGrant(Key, permitCount, source.Warnings) == true;
+
+    /// <summary>Returns the request, and the task of its end unless it has its result already.</summary>
+    private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait)
+    {
+        using var turn = source.Driver.Enter();
+        var request = turn.Extension.Acquire(source.Limit, Key, options.Rule, permits, queue, canWait);
+        return (request, request.Result is null ? request.Ended : null);
+    }
+
+    private (PermitRequest Request, Task? Ended) BeginLook()
+    {
+        using var turn = source.Driver.Enter();
+        var request = turn.Extension.Look(source.Limit, Key, options.Rule);
+        return (request, request.Result is null ? request.Ended : null);
+    }
+
+    /// <summary>The answer arrives on the member's own threads, so this wait needs no thread of the pool to end.</summary>
+    private PermitRequest Block((PermitRequest Request, Task? Ended) begun)
+    {
+        if (begun.Ended?.Wait(LongestBlock) == false)
+        {
+            Abandon(begun.Request);
+        }
+
+        return begun.Request;
+    }
 
     private async ValueTask<RateLimitLease> WaitAsync(
         PermitRequest request,
@@ -110,66 +186,77 @@ internal class ClusterLimiter(LimitSource source, string keyText, LimiterOptions
         CancellationToken cancellationToken
     )
     {
-        using (cancellationToken.Register(Abandon))
-        using (Disposed.Register(Abandon))
+        // A request without a queue waits only for the owner's answer, which a disposal need not end.
+        var queued = options.Queue.Limit > 0 ? 1 : 0;
+        var disposed = queued > 0 ? Disposed.Token : CancellationToken.None;
+        Interlocked.Add(ref _queued, queued);
+
+        using (cancellationToken.Register(() => Abandon(request)))
+        using (disposed.Register(() => Abandon(request)))
         {
             await ended.ConfigureAwait(false);
         }
 
-        if (request.Result == PermitResult.Abandoned)
+        Interlocked.Add(ref _queued, -queued);
+
+        if (request.Result == PermitResult.Abandoned && cancellationToken.IsCancellationRequested)
         {
-            cancellationToken.ThrowIfCancellationRequested();
+            throw new TaskCanceledException(null, null, cancellationToken);
         }
 
         return Conclude(request, context);
+    }
 
-        void Abandon()
-        {
-            using var turn = source.Driver.Enter();
-            turn.Extension.Desk.Abandon(request);
-        }
+    private void Abandon(PermitRequest request)
+    {
+        using var turn = source.Driver.Enter();
+        turn.Extension.Desk.Abandon(request);
     }
 
     private RateLimitLease Conclude(PermitRequest request, HttpContext? context)
     {
         var lease = LeaseOf(request);
-        source.Limit.Count(lease.IsAcquired);
+
+        if (lease.IsAcquired && request.Permits > 0)
+        {
+            NoteGranted(request);
+        }
+
+        if (request.Result != PermitResult.Abandoned)
+        {
+            source.Limit.Count(lease.IsAcquired);
+        }
 
         if (context is not null)
         {
-            LimitedRequests.Note(context, lease, (ulong)_key.Digest);
+            LimitedRequests.Note(context, lease, (ulong)Key.Digest);
         }
 
         return lease;
     }
 
     private RateLimitLease LeaseOf(PermitRequest request) =>
-        request.Result != PermitResult.Granted ? PermitLeases.Refused(request)
-        : options.Rule.Kind == LimitKind.Concurrency && request.Permits > 0
-            ? PermitLeases.Held(() => Release(request))
-        : PermitLeases.Granted;
+        request.Result != PermitResult.Granted ? PermitLeases.Refused(request, options.Rule)
+        : request.NeedsRelease ? PermitLeases.Held(() => Release(request))
+        : PermitLeases.Granted(options.Rule);
 
     private void Release(PermitRequest request)
     {
-        using var turn = source.Driver.Enter();
-        turn.Extension.Desk.Release(request.Key, request.Permits);
+        using (var turn = source.Driver.Enter())
+        {
+            turn.Extension.Desk.Release(request.Key, request.Permits);
+        }
+
+        NoteReleased();
     }
 }
 
-/// <summary>A limiter that the application has created itself, and that ends when the application disposes it.</summary>
-internal sealed class OwnedClusterLimiter(LimitSource source, LimiterOptions options)
-    : ClusterLimiter(source, "", options)
+/// <summary>
+/// The limiter of a partition that <see cref="SwimRateLimit"/> has defined. It asks to be dropped as soon as its queue is empty, because the
+/// partitioned limiter would otherwise keep one for each key that any client has sent.
+/// </summary>
+internal sealed class PartitionLimiter(LimitSource source, string keyText, LimiterOptions options)
+    : ClusterLimiter(source, keyText, options)
 {
-    private readonly CancellationTokenSource _disposed = new();
-
-    public override TimeSpan? IdleDuration => null;
-
-    protected override CancellationToken Disposed => _disposed.Token;
-
-    // DisposeAsync calls this too, with false.
-    protected override void Dispose(bool disposing)
-    {
-        _disposed.Cancel();
-        base.Dispose(disposing);
-    }
+    protected override TimeSpan? ReadIdleTime() => TimeSpan.MaxValue;
 }

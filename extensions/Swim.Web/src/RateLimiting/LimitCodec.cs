@@ -12,6 +12,10 @@ internal static class LimitCodec
     private const byte BatchKind = 1;
     private const byte HandoverKind = 2;
 
+    // These are the flags of a take. The first release reads any flag as the first, which only makes it keep a place for the instance.
+    private const byte WillRepeat = 1;
+    private const byte RefillsEvenly = 2;
+
     private const int KeyAndRuleSize = 8 + 16 + 1 + 4 + 8 + 4 + 4;
     private const int UsageSize = KeyAndRuleSize + 4 + 8 + 8;
     private const int TakeSize = KeyAndRuleSize + 4 + 4 + 1;
@@ -33,7 +37,9 @@ internal static class LimitCodec
             Put(ref fields, take.Key, take.Rule);
             fields.Put(take.Permits);
             fields.Put(take.Lot);
-            fields.Put(Convert.ToByte(take.WillRepeat));
+            fields.Put(
+                (byte)((take.WillRepeat ? WillRepeat : 0) | (take.Rule.RefillsEvenly ? RefillsEvenly : 0))
+            );
         }
 
         return bytes;
@@ -176,13 +182,13 @@ internal static class LimitCodec
 
     private static Take? ReadTake(ref ContentReader fields)
     {
-        var take = new Take(
-            ReadKey(ref fields),
-            ReadRule(ref fields),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<byte>() != 0
-        );
+        var key = ReadKey(ref fields);
+        var rule = ReadRule(ref fields);
+        var permits = fields.ReadNumber<int>();
+        var lot = fields.ReadNumber<int>();
+        var flags = fields.ReadNumber<byte>();
+        rule = rule with { RefillsEvenly = (flags & RefillsEvenly) != 0 };
+        var take = new Take(key, rule, permits, lot, (flags & WillRepeat) != 0);
         return take is { Rule.IsValid: true, Permits: >= 0, Lot: >= 0 } && take.Permits <= take.Rule.Limit
             ? take
             : null;

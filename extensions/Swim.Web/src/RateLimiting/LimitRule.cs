@@ -29,6 +29,19 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
     // The lots of all instances together are at most a 25th of what a period allows, which bounds the permits that expire unused.
     private const int LotDivisor = 25;
 
+    // Microsoft's partitioned limiter refills its buckets this often.
+    private const long EvenStepTime = 100 * TimeSpan.TicksPerMillisecond;
+
+    /// <summary>R27.10: whether a bucket gets its permits in many small steps, and not once in each period.</summary>
+    public bool RefillsEvenly { get; init; }
+
+    /// <summary>The permits that return to a bucket at once.</summary>
+    public int StepSize =>
+        RefillsEvenly ? (int)Math.Clamp(Refill * EvenStepTime / Period, 1, Refill) : Refill;
+
+    /// <summary>The ticks between two such steps. It is rounded up, so the rate is never above that of the options.</summary>
+    public long StepTime => StepSize == Refill ? Period : (((Period * StepSize) - 1) / Refill) + 1;
+
     public bool IsValid =>
         Kind is >= LimitKind.Window and <= LimitKind.Concurrency
         && Limit > 0
@@ -46,6 +59,17 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
         new(LimitKind.Bucket, limit, Math.Min(period.Ticks, MaxWindow), 1, refill);
 
     public static LimitRule OfConcurrency(int limit) => new(LimitKind.Concurrency, limit, 1, 1, 1);
+
+    public long TimeOfSteps(long steps) => Math.Min(steps, MaxWindow / StepTime) * StepTime;
+
+    /// <summary>Estimates how many ticks after the first request of a queue the permits for all of it are back.</summary>
+    public long TimeBehindFirst(int first, long all) =>
+        Kind switch
+        {
+            LimitKind.Window => Math.Min((all - 1) / Limit, MaxWindow / Window) * Window,
+            LimitKind.Bucket => TimeOfSteps(StepsFor(all) - StepsFor(first)),
+            _ => 0,
+        };
 
     /// <summary>R27.2: the most permits that one instance may take before it has requests for them.</summary>
     public int MaxLot(int instances) =>
@@ -72,4 +96,6 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
 
         int PartOf(int whole) => ((whole - 1) / instances) + 1;
     }
+
+    private long StepsFor(long permits) => ((permits - 1) / Math.Min(StepSize, Limit)) + 1;
 }

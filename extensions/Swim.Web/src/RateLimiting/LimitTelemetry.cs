@@ -46,6 +46,18 @@ internal sealed partial class LimitTelemetry
         }
     }
 
+    /// <summary>The owner has granted the permits of an attempt that could not wait for them, and no request has taken its place.</summary>
+    public void AttemptFailedEarly(LocalLimit limit)
+    {
+        var tally = _tallies[limit.Table];
+
+        if (!tally.HasLoggedAttempt)
+        {
+            tally.HasLoggedAttempt = true;
+            AttemptCouldNotWait(_logger, limit.Name);
+        }
+    }
+
     /// <summary>An instance counts for limits of which it has had no request yet. It cannot name these, and so leaves them out.</summary>
     public void Forgot(ulong table, int maxKeys)
     {
@@ -94,6 +106,13 @@ internal sealed partial class LimitTelemetry
     )]
     private static partial void TableIsFull(ILogger logger, string name, int maxKeys);
 
+    [LoggerMessage(
+        404,
+        LogLevel.Warning,
+        "AttemptAcquire has failed at the rate limit {Name} although permits were free, because another instance counts the key and an attempt does not wait for its answer. Call AcquireAsync, or set BlockForOwner in AddClusterRateLimits"
+    )]
+    private static partial void AttemptCouldNotWait(ILogger logger, string name);
+
     private sealed class Tally(LocalLimit limit, MemberTags tags)
     {
         public LocalLimit Limit => limit;
@@ -105,6 +124,8 @@ internal sealed partial class LimitTelemetry
         public long Forgotten { get; set; }
 
         public long? FullLoggedAt { get; set; }
+
+        public bool HasLoggedAttempt { get; set; }
     }
 
     /// <summary>They are read at collection, so a request pays for no listener.</summary>

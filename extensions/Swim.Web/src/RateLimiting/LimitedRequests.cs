@@ -26,7 +26,9 @@ internal static class LimitedRequests
     {
         if (response.StatusCode >= StatusCodes.Status400BadRequest && response.Headers.RetryAfter.Count == 0)
         {
-            response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+            response.Headers.RetryAfter = ((long)Math.Ceiling(wait.TotalSeconds)).ToString(
+                CultureInfo.InvariantCulture
+            );
         }
 
         return Task.CompletedTask;
@@ -50,7 +52,7 @@ internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? glo
         HttpContext resource,
         int permitCount,
         CancellationToken cancellationToken
-    ) => global?.AcquireAsync(resource, permitCount, cancellationToken) ?? new(PermitLeases.Granted);
+    ) => global?.AcquireAsync(resource, permitCount, cancellationToken) ?? new(PermitLeases.Unlimited);
 
     protected override void Dispose(bool disposing)
     {

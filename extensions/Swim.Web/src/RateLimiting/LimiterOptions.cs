@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>Microsoft's options of a limiter, checked and copied. <c>AutoReplenishment</c> is not read, because only time can refill a shared count.</summary>
+/// <summary>Microsoft's options of a limiter, checked and copied.</summary>
 internal readonly record struct LimiterOptions(LimitRule Rule, QueueRule Queue)
 {
     public static LimiterOptions Of(FixedWindowRateLimiterOptions options)
@@ -37,18 +37,18 @@ internal readonly record struct LimiterOptions(LimitRule Rule, QueueRule Queue)
         );
     }
 
+    /// <summary>R27.10: Microsoft's bucket refills evenly unless it has its own timer.</summary>
     public static LimiterOptions Of(TokenBucketRateLimiterOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        RequirePositive(options.TokenLimit, nameof(options.TokenLimit));
-        RequirePositive(options.TokensPerPeriod, nameof(options.TokensPerPeriod));
-        RequirePositive(options.ReplenishmentPeriod, nameof(options.ReplenishmentPeriod));
-        var rule = LimitRule.OfBucket(
-            options.TokenLimit,
-            options.ReplenishmentPeriod,
-            options.TokensPerPeriod
-        );
-        return Of(rule, options.QueueLimit, options.QueueProcessingOrder);
+        return OfBucket(options, refillsEvenly: !options.AutoReplenishment);
+    }
+
+    /// <summary>R27.10: Microsoft's partitions and policies give no bucket its own timer.</summary>
+    public static LimiterOptions OfPartition(TokenBucketRateLimiterOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return OfBucket(options, refillsEvenly: true);
     }
 
     public static LimiterOptions Of(ConcurrencyLimiterOptions options)
@@ -57,6 +57,26 @@ internal readonly record struct LimiterOptions(LimitRule Rule, QueueRule Queue)
         RequirePositive(options.PermitLimit, nameof(options.PermitLimit));
         return Of(
             LimitRule.OfConcurrency(options.PermitLimit),
+            options.QueueLimit,
+            options.QueueProcessingOrder
+        );
+    }
+
+    private static LimiterOptions OfBucket(TokenBucketRateLimiterOptions options, bool refillsEvenly)
+    {
+        RequirePositive(options.TokenLimit, nameof(options.TokenLimit));
+        RequirePositive(options.TokensPerPeriod, nameof(options.TokensPerPeriod));
+        RequirePositive(options.ReplenishmentPeriod, nameof(options.ReplenishmentPeriod));
+        var rule = LimitRule.OfBucket(
+            options.TokenLimit,
+            options.ReplenishmentPeriod,
+            options.TokensPerPeriod
+        );
+        return Of(
+            rule with
+            {
+                RefillsEvenly = refillsEvenly,
+            },
             options.QueueLimit,
             options.QueueProcessingOrder
         );

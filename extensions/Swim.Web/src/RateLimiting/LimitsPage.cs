@@ -22,7 +22,11 @@ internal sealed record LimitReport(
 
 /// <param name="Limits">The limits that have had requests at an instance.</param>
 /// <param name="SilentOwners">The number of instances that do not answer it.</param>
-internal sealed record LimitsReport(LimitReport[] Limits, int SilentOwners);
+internal sealed record LimitsReport(LimitReport[] Limits, int SilentOwners)
+{
+    /// <summary>When the instance began to count; null in the report of a release that does not say.</summary>
+    public DateTimeOffset? Since { get; init; }
+}
 
 [JsonSerializable(typeof(LimitsReport))]
 [JsonSourceGenerationOptions(
@@ -43,10 +47,20 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
     [
         new("granted", "Granted", PageColumnKind.Number),
         new("refused", "Refused", PageColumnKind.Number),
-        new("shared", "Decided by share", PageColumnKind.Number),
-        new("keys", "Keys", PageColumnKind.Number),
-        new("forgotten", "Forgotten keys", PageColumnKind.Number),
+        new("shared", "Decided locally", PageColumnKind.Number),
+        new("keys", "Active keys", PageColumnKind.Number),
+        new("forgotten", "Evicted keys", PageColumnKind.Number),
+        new("since", "Counting since", PageColumnKind.Time),
     ];
+
+    private static readonly Dictionary<string, string> Explanations = new()
+    {
+        ["shared"] =
+            "Requests that a member decided by its share of the limit, because the member that counts the key did not answer in time.",
+        ["keys"] = "Users, addresses or other keys that have permits in use now.",
+        ["forgotten"] = "Keys whose count was lost, because the limit had more keys than MaxKeys.",
+        ["since"] = "The start of the member that has run longest. A member's numbers end when it stops.",
+    };
 
     public string Name => PageName;
 
@@ -72,16 +86,18 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
             select (one.Member, Report: own)
         ).ToList();
         var limits = reports
-            .SelectMany(one => one.Report.Limits.Select(limit => (one.Member, Limit: limit)))
+            .SelectMany(one =>
+                one.Report.Limits.Select(limit => new MemberLimit(one.Member, limit, one.Report.Since))
+            )
             .OrderBy(one => one.Limit.Name, StringComparer.Ordinal)
             .ToList();
-        var byName = limits.Select(one => one.Limit).GroupBy(limit => limit.Name).ToList();
+        var byName = limits.GroupBy(one => one.Limit.Name).ToList();
         PageTable[] tables =
         [
             new(
                 "limits",
                 "Rate limits",
-                [Limit, new("rule", "Latest rule"), .. Counts],
+                [Limit, new("rule", "Latest rule"), .. Counts.Select(Explained)],
                 byName.ConvertAll(TotalRow)
             )
             {
@@ -91,7 +107,7 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
                 "members",
                 "Rate limits by member",
                 [Limit, new("member", "Member", PageColumnKind.Member), .. Counts],
-                limits.ConvertAll(one => MemberRow(one.Member, one.Limit))
+                limits.ConvertAll(MemberRow)
             ),
         ];
         var silent = reports
@@ -100,7 +116,7 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
                 $"{one.Member} gets no answers from another instance, so it allows only its share of some keys."
             );
         var full = byName
-            .Where(limit => limit.Any(one => one.IsFull))
+            .Where(limit => limit.Any(one => one.Limit.IsFull))
             .Select(limit =>
                 $"The rate limit {limit.Key} has more keys than MaxKeys, so some counts are forgotten."
             );
@@ -116,32 +132,41 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
     private static string Duration(long ticks) =>
         FormattableString.Invariant($"{TimeSpan.FromTicks(ticks).TotalSeconds:0.###} s");
 
-    private static JsonObject TotalRow(IGrouping<string, LimitReport> limit)
+    private static PageColumn Explained(PageColumn column) =>
+        column with
+        {
+            Explanation = Explanations.GetValueOrDefault(column.Field),
+        };
+
+    private static JsonObject TotalRow(IGrouping<string, MemberLimit> limit)
     {
         var row = Row([.. limit]);
         row["rule"] = string.Join(
             "; ",
-            limit.Select(one => one.Rule).Where(rule => rule.Length > 0).Distinct()
+            limit.Select(one => one.Limit.Rule).Where(rule => rule.Length > 0).Distinct()
         );
         return row;
     }
 
-    private static JsonObject MemberRow(PageMember member, LimitReport limit)
+    private static JsonObject MemberRow(MemberLimit limit)
     {
         var row = Row([limit]);
-        row["member"] = member.ToJson();
+        row["member"] = limit.Member.ToJson();
         return row;
     }
 
     // The sums are doubles, because those of other members' numbers must not overflow.
-    private static JsonObject Row(LimitReport[] parts) =>
+    private static JsonObject Row(MemberLimit[] parts) =>
         new()
         {
-            ["name"] = parts[0].Name,
-            ["granted"] = parts.Sum(part => (double)part.Granted),
-            ["refused"] = parts.Sum(part => (double)part.Refused),
-            ["shared"] = parts.Sum(part => (double)part.Shared),
-            ["keys"] = parts.Sum(part => (double)part.Keys),
-            ["forgotten"] = parts.Sum(part => (double)part.Forgotten),
+            ["name"] = parts[0].Limit.Name,
+            ["granted"] = parts.Sum(part => (double)part.Limit.Granted),
+            ["refused"] = parts.Sum(part => (double)part.Limit.Refused),
+            ["shared"] = parts.Sum(part => (double)part.Limit.Shared),
+            ["keys"] = parts.Sum(part => (double)part.Limit.Keys),
+            ["forgotten"] = parts.Sum(part => (double)part.Limit.Forgotten),
+            ["since"] = parts.Min(part => part.Since),
         };
+
+    private sealed record MemberLimit(PageMember Member, LimitReport Limit, DateTimeOffset? Since);
 }

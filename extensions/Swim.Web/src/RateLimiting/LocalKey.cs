@@ -37,7 +37,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     private int _nextLot;
     private long? _askedAt;
     private (int Permits, long Until) _refusal;
-    private (int Permits, long Until) _remaining;
+    private FreePermits _free;
 
     public LocalLimit Limit => limit;
 
@@ -53,6 +53,9 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
 
     /// <summary>Whether the last report of held permits has included <see cref="PermitsUnderWay"/>.</summary>
     public bool IsReportProvisional { get; set; }
+
+    /// <summary>The permits of the questions that are repeated because a release may be under way.</summary>
+    public long PermitsAskedAgain { get; set; }
 
     /// <summary>The number of questions to the owner that have no answer yet.</summary>
     public int OpenQuestions { get; set; }
@@ -72,6 +75,16 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>The requests that wait for permits to come back; null if none ever has.</summary>
     public PermitQueue? Queue { get; set; }
 
+    /// <summary>The requests that wait for the answer to an earlier one; null if no request that could be queued has asked yet.</summary>
+    public ArrivalLine? Arrivals { get; set; }
+
+    /// <summary>When the owner last answered; zero if it never has.</summary>
+    public long AnsweredAt => _free.At;
+
+    /// <summary>When a window or a bucket has all its permits again; null if it has lacked none.</summary>
+    public long? FullAt =>
+        Rule.Kind != LimitKind.Concurrency && _free.FullAt > _free.At ? _free.FullAt : null;
+
     public double WorthAt(long now)
     {
         if (Held > 0 || OpenQuestions > 0 || Queue?.IsEmpty == false)
@@ -81,7 +94,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
 
         var isNearLimit = now < _refusal.Until || LotAt(now) > 0;
         var worth = Math.Max(isNearLimit ? 1 : 0, Share?.WorthAt(now) ?? 0);
-        return Math.Max(MostWorth * Math.Min(worth, 1), now < _remaining.Until ? double.Epsilon : 0);
+        return Math.Max(MostWorth * Math.Min(worth, 1), now < _free.FullAt ? double.Epsilon : 0);
     }
 
     /// <summary>Another limit makes the last refusal void.</summary>
@@ -123,12 +136,18 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>Remembers an answer. No permit of a window or a bucket comes back early, so a refusal holds for as long as the owner has said.</summary>
     public void Note(Answer answer, int permits, long now)
     {
-        _remaining = (answer.Remaining, now + answer.Wait);
+        _free = FreePermits.Of(answer, Rule, now);
 
         if (answer.Verdict == Verdict.Refused && Rule.Kind != LimitKind.Concurrency)
         {
             _refusal = (Math.Max(permits, 1), now + answer.Wait);
         }
+    }
+
+    public void Release(int permits)
+    {
+        Held -= permits;
+        _free = _free.Released(permits, Rule);
     }
 
     /// <summary>R27.4: decides without the owner.</summary>
@@ -144,9 +163,9 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         }
 
         // Until the period ends, the key cannot have more permits than the owner has last had left.
-        if (now < _remaining.Until && _remaining.Permits < size)
+        if (now < _free.Until && _free.Count < size)
         {
-            return new Answer(Verdict.Refused, 0, 0, _remaining.Until - now);
+            return new Answer(Verdict.Refused, 0, 0, _free.Until - now);
         }
 
         Share ??= PermitCount.Create(Key, share);
@@ -155,7 +174,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
 
         if (answer.Verdict == Verdict.Granted)
         {
-            _remaining.Permits = Math.Max(0, _remaining.Permits - permits);
+            _free = _free with { Count = Math.Max(0, _free.Count - permits) };
             Unreported = ((int)Math.Min(Rule.Limit, (long)Unreported.Permits + permits), now);
         }
 
@@ -173,7 +192,10 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         return isKnown ? Math.Max(0, _refusal.Until - now) : 0;
     }
 
-    /// <summary>The free permits according to the last answer, or the limit if that is out of date.</summary>
-    public long AvailableAt(long now) =>
-        now < _remaining.Until ? _remaining.Permits + LotAt(now) : Rule.Limit;
+    /// <summary>Estimates the free permits from the last answer, and from what this instance holds or has granted by itself.</summary>
+    public long AvailableAt(long now)
+    {
+        var most = Rule.Limit - Held - (Share?.UsedAt(now) ?? 0);
+        return Math.Max(0, Math.Min(most, _free.CountAt(Rule, now) + LotAt(now)));
+    }
 }

@@ -40,12 +40,13 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
     {
         var member = services.GetMemberContext(Cluster);
         var logger = services.GetRequiredService<ILogger<SwimRateLimit>>();
-        var driver = RateLimitExtension.Attach(member, Options.Checked(), logger);
+        var options = Options.Checked();
+        var driver = RateLimitExtension.Attach(member, options, logger);
         driver.When(
             member.Started,
             _ => member.FindCluster()?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
         );
-        return new NamedLimits(driver, services.GetRequiredService<IHttpContextAccessor>());
+        return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>(), logger);
 
         LimitsReport Report()
         {
@@ -56,11 +57,19 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
 }
 
 /// <summary>Finds the limits of an application by their names, without a turn.</summary>
-internal sealed class NamedLimits(ExtensionDriver<RateLimitExtension> driver, IHttpContextAccessor requests)
+internal sealed class NamedLimits(
+    ExtensionDriver<RateLimitExtension> driver,
+    SwimRateLimitOptions options,
+    IHttpContextAccessor requests,
+    ILogger logger
+)
 {
     private const int MaxNameLength = 64;
 
-    private readonly ConcurrentDictionary<(string Name, bool IsForRequests), SwimRateLimit> _limits = [];
+    private readonly ConcurrentDictionary<
+        string,
+        (SwimRateLimit ForRequests, SwimRateLimit ForOthers)
+    > _limits = [];
 
     public ExtensionDriver<RateLimitExtension> Driver => driver;
 
@@ -75,14 +84,18 @@ internal sealed class NamedLimits(ExtensionDriver<RateLimitExtension> driver, IH
 
     public SwimRateLimit Get(string name, bool isForRequests)
     {
-        if (_limits.TryGetValue((name, isForRequests), out var known))
-        {
-            return known;
-        }
-
         RequireName(name, nameof(name));
+        var known = _limits.TryGetValue(name, out var earlier) ? earlier : _limits.GetOrAdd(name, Create);
+        return isForRequests ? known.ForRequests : known.ForOthers;
+    }
+
+    private (SwimRateLimit ForRequests, SwimRateLimit ForOthers) Create(string name)
+    {
         using var turn = driver.Enter();
-        var source = new LimitSource(driver, turn.Extension.LimitOf(name), isForRequests ? requests : null);
-        return _limits.GetOrAdd((name, isForRequests), new SwimRateLimit(source));
+        var source = new LimitSource(driver, turn.Extension.LimitOf(name), new UseWarnings(name, logger))
+        {
+            BlocksForOwner = options.BlockForOwner,
+        };
+        return (new(source with { Requests = requests }), new(source));
     }
 }

@@ -57,7 +57,11 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
             return new Answer(Verdict.Refused, 0, (int)Math.Max(free, 0), wait);
         }
 
-        _line?.Leave(asker);
+        if (take.Permits > 0)
+        {
+            _line?.Leave(asker);
+        }
+
         var lot = (int)Math.Min(take.Lot, open - take.Permits);
         var granted = take.Permits + lot;
 
@@ -144,7 +148,7 @@ internal sealed class WindowCount(LimitKey key, LimitRule rule) : PermitCount(ke
         _segments is [.., var newest] ? time - ((time - newest.Start) % Rule.Period) : time;
 }
 
-/// <summary>A token bucket, kept as the tokens that it lacks. Its periods begin with the first permit after it was full.</summary>
+/// <summary>A token bucket, kept as the tokens that it lacks. Its refills begin with the first permit after it was full.</summary>
 internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
 {
     private long _used;
@@ -152,34 +156,31 @@ internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(ke
 
     public override long UsedAt(long now)
     {
-        var periods = (now - _refilledAt) / Rule.Period;
-        _refilledAt += periods * Rule.Period;
-        return _used = Refilled(_used, periods);
+        var steps = (now - _refilledAt) / Rule.StepTime;
+        _refilledAt += steps * Rule.StepTime;
+        return _used = Refilled(_used, steps);
     }
 
     public override void Add(PermitUse usage, long now)
     {
         if (_used == 0)
         {
-            _refilledAt = now - (usage.Age % Rule.Period);
+            _refilledAt = now - (usage.Age % Rule.StepTime);
         }
 
-        _used = Math.Min(Rule.Limit, _used + Refilled(usage.Permits, usage.Age / Rule.Period));
+        _used = Math.Min(Rule.Limit, _used + Refilled(usage.Permits, usage.Age / Rule.StepTime));
     }
 
     public override IEnumerable<PermitUse> Export(long now) =>
         _used == 0 ? [] : [new PermitUse(Key, Rule, (int)_used, now - _refilledAt, 0)];
 
-    protected override long TimeUntilReturn(long permits, long now)
-    {
-        var periods = ((permits - 1) / Rule.Refill) + 1;
-        return (Math.Min(periods, LimitRule.MaxWindow / Rule.Period) * Rule.Period) - (now - _refilledAt);
-    }
+    protected override long TimeUntilReturn(long permits, long now) =>
+        Rule.TimeOfSteps(((permits - 1) / Rule.StepSize) + 1) - (now - _refilledAt);
 
     protected override long RestOfPeriod(long now) => _refilledAt + Rule.Period - now;
 
-    private long Refilled(long used, long periods) =>
-        Math.Max(0, used - (Math.Min(periods, used) * Rule.Refill));
+    private long Refilled(long used, long steps) =>
+        Math.Max(0, used - (Math.Min(steps, used) * Rule.StepSize));
 }
 
 /// <summary>R27.5: the permits that each instance holds, according to its last report.</summary>

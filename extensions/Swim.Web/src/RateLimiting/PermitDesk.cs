@@ -1,4 +1,3 @@
-using System.Threading.RateLimiting;
 using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
@@ -7,21 +6,14 @@ namespace Swim.Web.RateLimiting;
 /// Decides the requests of this instance. A request is granted from the key's lot, or refused by the owner's last refusal, without any message.
 /// Otherwise the count decides, here or at its owner. If the owner does not answer in time, this instance's share does.
 /// </summary>
-internal sealed class PermitDesk : ILinkUser
+internal sealed class PermitDesk
 {
-    // An instance that is not the owner says so only while counts move, which takes a few milliseconds.
-    private const long MoveTime = 5 * TimeSpan.TicksPerMillisecond;
-
     private readonly IExtensionEffects _effects;
     private readonly OwnerRoster _roster;
     private readonly OwnedCounts _counts;
     private readonly LimitTelemetry _telemetry;
-    private readonly long _ownerTimeout;
-    private readonly Queue<PermitQuestion> _byDeadline = [];
     private readonly PermitQueues _queues;
-    private List<PermitQuestion> _stalled = [];
-    private List<PermitQuestion> _lastQuestions = [];
-    private bool _isStopped;
+    private List<PermitRequest> _lastRequests = [];
 
     public PermitDesk(
         IExtensionEffects effects,
@@ -35,58 +27,80 @@ internal sealed class PermitDesk : ILinkUser
         _roster = roster;
         _counts = counts;
         _telemetry = telemetry;
-        _ownerTimeout = options.OwnerTimeout.Ticks;
         _queues = new PermitQueues(effects, Decide);
-        Reports = new UsageReports(effects, roster, counts, LinkTo, options.MaxKeys);
+        Questions = new OwnerQuestions(effects, roster, counts, options, Settle);
     }
 
-    public UsageReports Reports { get; }
+    public OwnerQuestions Questions { get; }
 
-    /// <summary>Whether a question that was open at <see cref="Finish"/> still waits for its answer.</summary>
-    public bool AwaitsLastAnswers => _lastQuestions.Exists(question => question.IsOpen);
+    public UsageReports Reports => Questions.Reports;
+
+    /// <summary>Whether a request that waited for its owner at <see cref="Finish"/> still does.</summary>
+    public bool AwaitsLastAnswers =>
+        _lastRequests.Exists(request =>
+            request.Result is null && (request.IsAsking || request.Place is null)
+        );
 
     private long Now => _effects.Now.Ticks;
 
     /// <summary>The request has its result on return, or gets it in a later turn.</summary>
     public void Acquire(PermitRequest request)
     {
-        var isFirstCome = request.Queue is not { Order: QueueProcessingOrder.NewestFirst };
-
-        if (isFirstCome && request.Key.Queue?.Next is { } next)
+        if (request.Permits == 0 || request.Key.Arrivals is not { IsBlocked: true } arrivals)
         {
-            _queues.Refuse(
-                request,
-                Math.Max(request.Key.RefusedFor(next.Permits, Now), PermitCount.PollTime)
-            );
+            Admit(request);
+        }
+        else if (request.CanWait)
+        {
+            arrivals.Add(request);
         }
         else
         {
-            Decide(request);
+            request.End(PermitResult.Undecided, PermitCount.PollTime);
         }
+    }
+
+    /// <summary>Asks the count for no permits, whatever the key's lot and its last refusal say.</summary>
+    public PermitRequest Look(LocalKey key)
+    {
+        var request = new PermitRequest(key, permits: 0, queue: default, canWait: true);
+
+        if (_roster.Counts(key.Key))
+        {
+            DecideByCount(request);
+        }
+        else if (Questions.IsOwnerSilent(key))
+        {
+            request.End(PermitResult.Undecided);
+        }
+        else
+        {
+            Questions.Ask(request);
+        }
+
+        return request;
     }
 
     public void Release(LocalKey key, int permits)
     {
-        key.Held -= permits;
+        key.Release(permits);
         Reports.Report(key);
         _queues.Serve(key);
     }
 
+    /// <summary>The queue continues in a later turn, because a disposal abandons the requests behind this one too.</summary>
     public void Abandon(PermitRequest request)
     {
         if (request.Result is null)
         {
             request.End(PermitResult.Abandoned);
-            _queues.Serve(request.Key);
+            _queues.ServeIn(request.Key, wait: 0);
         }
     }
 
     public void Tick()
     {
-        var stalled = _stalled;
-        _stalled = [];
-        stalled.ForEach(Route);
-        CloseOverdue(Now);
+        Questions.Tick();
         _queues.Tick();
     }
 
@@ -94,66 +108,37 @@ internal sealed class PermitDesk : ILinkUser
     /// R27.3: the stop waits for the open questions, because the share would grant them beyond the limit. It does not wait for later ones, because
     /// steady requests would then hold it up.
     /// </summary>
-    public void Finish() => _lastQuestions = [.. _byDeadline.Where(question => question.IsOpen)];
+    public void Finish()
+    {
+        var open = Questions.AllOpen.ToList();
+        var behind = open.Select(question => question.Key)
+            .Distinct()
+            .SelectMany(key => key.Arrivals?.Waiting ?? []);
+        _lastRequests = [.. open.Select(question => question.Request).OfType<PermitRequest>(), .. behind];
+    }
 
     /// <summary>No tick follows, so nothing may wait any longer. The last requests of the host are decided by the share.</summary>
     public void Stop()
     {
-        _isStopped = true;
         _queues.Stop();
-        CloseOverdue(long.MaxValue);
+        Questions.Stop();
     }
 
-    PermitUse? ILinkUser.TakeReport(LocalKey key) => Reports.Take(key);
-
-    void ILinkUser.Lost(PermitQuestion question)
+    private void Admit(PermitRequest request)
     {
-        Reports.Correct(question.Key);
-        Route(question);
-    }
+        var key = request.Key;
 
-    void ILinkUser.Answered(PermitQuestion question, Answer answer, long sentAt)
-    {
-        TakeAnswer(question, answer, sentAt);
-        Reports.Correct(question.Key);
-    }
-
-    public OwnerLink LinkTo(LimitPeer owner) =>
-        owner.Link ??= new(_effects, owner.Identity, _ownerTimeout, this);
-
-    private void TakeAnswer(PermitQuestion question, Answer answer, long sentAt)
-    {
-        if (answer.Verdict == Verdict.NotOwner)
+        if (request.KeepsOrder && key.Queue?.Next is { } next)
         {
-            Stall(question);
+            _queues.Refuse(request, Math.Max(key.RefusedFor(next.Permits, Now), PermitCount.PollTime));
             return;
         }
 
-        var key = question.Key;
-        var permits = question.Take.Permits;
-        var request = Close(question);
-        key.Note(answer, permits, Now);
+        Decide(request);
 
-        if (answer.Verdict == Verdict.Granted)
+        if (request is { IsAsking: true, Permits: > 0, Queue.Limit: > 0 })
         {
-            // The period is measured from the call's start, so the lot ends here no later than at the owner.
-            var isSpare = request is null && !question.HasUsedShare;
-            key.AddToLot((long)answer.Lot + (isSpare ? permits : 0), sentAt + answer.Wait, Now);
-
-            if (key.Rule.Kind == LimitKind.Concurrency)
-            {
-                Reports.Hold(key);
-            }
-            else if (question.HasUsedShare)
-            {
-                key.Unreported = (Math.Max(0, key.Unreported.Permits - permits), key.Unreported.At);
-            }
-        }
-
-        if (request is not null)
-        {
-            Conclude(request, answer);
-            _queues.ServeAfter(request);
+            (key.Arrivals ??= new()).BlockFor(request);
         }
     }
 
@@ -171,154 +156,54 @@ internal sealed class PermitDesk : ILinkUser
         }
         else if (_roster.Counts(key.Key))
         {
-            var answer = _counts.Decide(TakeOf(request, lot: 0), _roster.Self.Id, Now);
-            key.Note(answer, request.Permits, Now);
-            Conclude(request, answer);
+            DecideByCount(request);
         }
-        else if (IsOwnerSilent(key))
+        else if (Questions.IsOwnerSilent(key))
         {
             DecideByShare(request);
         }
         else
         {
-            Ask(request);
+            Questions.Ask(request);
         }
     }
 
-    /// <summary>An owner that is not known may be about to say that it is one, unless this instance knows no cluster.</summary>
-    private bool IsOwnerSilent(LocalKey key) =>
-        _isStopped
-        || (
-            _roster.OwnerOf(key.Key) is { } owner
-                ? owner.Link?.IsSilent == true
-                : _effects.View.Phase is not (MemberPhase.Syncing or MemberPhase.Joined)
-        );
-
-    private static Take TakeOf(PermitRequest request, int lot) =>
-        new(request.Key.Key, request.Key.Rule, request.Permits, lot, WillRepeat: request.Queue?.Limit > 0);
-
-    /// <summary>R27.8: an attempt asks ahead. The request that follows it takes that question over, so the owner counts the two once.</summary>
-    private void Ask(PermitRequest request)
+    private void DecideByCount(PermitRequest request)
     {
-        var key = request.Key;
+        var answer = _counts.Decide(request.TakeWith(lot: 0), _roster.Self.Id, Now);
 
-        if (request.Queue is null)
+        if (answer.Verdict == Verdict.Refused && request.MayAwaitRelease)
         {
-            request.End(PermitResult.Undecided, PermitCount.PollTime);
+            Questions.Ask(request);
+            return;
+        }
 
-            if (key.Prefetch is null)
+        request.Key.Note(answer, request.Permits, Now);
+        Conclude(request, answer);
+    }
+
+    private void Settle(PermitQuestion question, Answer? answer)
+    {
+        if (question.Request is { Result: null } request)
+        {
+            if (answer is { } given)
             {
-                key.Prefetch = Open(request);
-                Route(key.Prefetch);
+                Conclude(request, given);
+            }
+            else
+            {
+                DecideByShare(request);
+                question.HasUsedShare = request.Result == PermitResult.Granted;
             }
 
-            return;
-        }
-
-        request.IsAsking = true;
-
-        if (key.Prefetch is { } ahead && ahead.Take.Permits == request.Permits)
-        {
-            ahead.Request = request;
-            key.Prefetch = null;
-            return;
-        }
-
-        var question = Open(request);
-        question.Request = request;
-        Route(question);
-    }
-
-    private PermitQuestion Open(PermitRequest request)
-    {
-        var key = request.Key;
-        var lot = key.LotQuestion is null ? key.NextLot(key.Rule.MaxLot(_roster.Instances), Now) : 0;
-        var question = new PermitQuestion(key, TakeOf(request, lot), Now + _ownerTimeout);
-        key.LotQuestion ??= question;
-        key.OpenQuestions++;
-
-        while (_byDeadline.TryPeek(out var oldest) && !oldest.IsOpen)
-        {
-            _byDeadline.Dequeue();
-        }
-
-        _byDeadline.Enqueue(question);
-        _effects.WakeAt(question.Deadline);
-        return question;
-    }
-
-    private void Route(PermitQuestion question)
-    {
-        if (!question.IsOpen)
-        {
-            return;
-        }
-
-        var key = question.Key;
-
-        if (_roster.Counts(key.Key))
-        {
-            TakeAnswer(question, _counts.Decide(question.Take, _roster.Self.Id, Now), Now);
-        }
-        else if (IsOwnerSilent(key))
-        {
-            GiveUp(question);
-        }
-        else if (_roster.OwnerOf(key.Key) is { } owner && owner != _roster.Self)
-        {
-            LinkTo(owner).Ask(question);
-        }
-        else
-        {
-            Stall(question);
-        }
-    }
-
-    private void Stall(PermitQuestion question)
-    {
-        _stalled.Add(question);
-        _effects.WakeAt(Now + MoveTime);
-    }
-
-    private void CloseOverdue(long time)
-    {
-        while (_byDeadline.TryPeek(out var question))
-        {
-            if (question.IsOpen && question.Deadline > time)
-            {
-                _effects.WakeAt(question.Deadline);
-                return;
-            }
-
-            GiveUp(_byDeadline.Dequeue());
-        }
-    }
-
-    private void GiveUp(PermitQuestion question)
-    {
-        if (Close(question) is { } request)
-        {
-            DecideByShare(request);
-            question.HasUsedShare = request.Result == PermitResult.Granted;
             _queues.ServeAfter(request);
         }
-    }
-
-    /// <summary>Returns the request that still waits for this question; null if there is none.</summary>
-    private static PermitRequest? Close(PermitQuestion question)
-    {
-        if (!question.IsOpen)
+        else if (question.Request is null && answer?.Verdict == Verdict.Granted)
         {
-            return null;
+            _telemetry.AttemptFailedEarly(question.Key.Limit);
         }
 
-        var key = question.Key;
-        question.IsOpen = false;
-        question.Request?.IsAsking = false;
-        key.OpenQuestions--;
-        key.LotQuestion = key.LotQuestion == question ? null : key.LotQuestion;
-        key.Prefetch = key.Prefetch == question ? null : key.Prefetch;
-        return question.Request is { Result: null } request ? request : null;
+        question.Key.Arrivals?.Advance(Admit);
     }
 
     private void DecideByShare(PermitRequest request)

@@ -5,39 +5,52 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The leases in which the application gets the results of its requests.</summary>
 internal static class PermitLeases
 {
-    /// <summary>Permits that need no release.</summary>
-    public static readonly RateLimitLease Granted = new Grant(null);
+    /// <summary>The result for a request that no limiter counts.</summary>
+    public static readonly RateLimitLease Unlimited = new Grant([], null);
 
     /// <summary>The result of an attempt that must be repeated with <c>AcquireAsync</c>.</summary>
     public static readonly RateLimitLease Undecided = new Refusal(
         TimeSpan.FromTicks(PermitCount.PollTime),
-        "Another instance has the count, and AttemptAcquire cannot wait for it. Call AcquireAsync."
+        "Another instance has the count, and AttemptAcquire cannot wait for it. Call AcquireAsync, or set BlockForOwner."
     );
 
-    public static RateLimitLease Held(Action release) => new Grant(release);
+    // Microsoft's leases name the metadata of their limiter even if they are granted and have none.
+    private static readonly string[] ConcurrencyNames = [MetadataName.ReasonPhrase.Name];
+    private static readonly RateLimitLease GrantOfConcurrency = new Grant(ConcurrencyNames, null);
+    private static readonly RateLimitLease GrantOfRate = new Grant([MetadataName.RetryAfter.Name], null);
 
-    public static RateLimitLease Refused(PermitRequest request) =>
+    /// <summary>Returns the lease of permits that need no release.</summary>
+    public static RateLimitLease Granted(LimitRule rule) =>
+        rule.Kind == LimitKind.Concurrency ? GrantOfConcurrency : GrantOfRate;
+
+    public static RateLimitLease Held(Action release) => new Grant(ConcurrencyNames, release);
+
+    public static RateLimitLease Refused(PermitRequest request, LimitRule rule) =>
         request.Result switch
         {
             PermitResult.Undecided => Undecided,
             PermitResult.Abandoned => new Refusal(TimeSpan.FromSeconds(1), "The limiter has stopped."),
-
-            // Applications cut this time to whole seconds for their header, and a client that came back early would be refused again.
-            _ => new Refusal(
-                TimeSpan.FromSeconds(
-                    Math.Max(1, Math.Ceiling(TimeSpan.FromTicks(request.RetryAfter).TotalSeconds))
-                ),
-                "The limit of all instances is reached."
-            ),
+            _ => new Refusal(RoundUp(request.RetryAfter, rule), "The limit of all instances is reached."),
         };
 
-    private sealed class Grant(Action? release) : RateLimitLease
+    /// <summary>
+    /// Applications cut this time to whole seconds for their header, and a client that came back early would be refused again. Only a limit whose
+    /// period is under a second gets a finer time, as from Microsoft's limiters.
+    /// </summary>
+    private static TimeSpan RoundUp(long ticks, LimitRule rule)
+    {
+        var isShort = rule.Kind != LimitKind.Concurrency && rule.Window < TimeSpan.TicksPerSecond;
+        var unit = isShort ? TimeSpan.TicksPerMillisecond : TimeSpan.TicksPerSecond;
+        return TimeSpan.FromTicks((((Math.Max(ticks, 1) - 1) / unit) + 1) * unit);
+    }
+
+    private sealed class Grant(string[] metadataNames, Action? release) : RateLimitLease
     {
         private Action? _release = release;
 
         public override bool IsAcquired => true;
 
-        public override IEnumerable<string> MetadataNames => [];
+        public override IEnumerable<string> MetadataNames => metadataNames;
 
         public override bool TryGetMetadata(string metadataName, out object? metadata)
         {

@@ -76,16 +76,22 @@ internal sealed class PermitQueues(IExtensionEffects effects, Action<PermitReque
 
         if (request.Place is null && !TryAdd(request, wait))
         {
-            request.End(PermitResult.Refused, wait);
+            request.End(PermitResult.Refused, wait + TimeBehindQueue(request));
             return;
         }
 
         _waiting.Add(key);
+        ServeIn(key, wait);
+    }
+
+    /// <summary>Lets the queue of a key ask again after so many ticks, unless it does that sooner.</summary>
+    public void ServeIn(LocalKey key, long wait)
+    {
         var dueAt = effects.Now.Ticks + Math.Clamp(wait, 1, LongestWait);
 
-        if (!(key.Queue!.DueAt <= dueAt))
+        if (key.Queue is { } queue && !(queue.DueAt <= dueAt))
         {
-            key.Queue.DueAt = dueAt;
+            queue.DueAt = dueAt;
             _due.Enqueue(key, dueAt);
             effects.WakeAt(dueAt);
         }
@@ -152,8 +158,13 @@ internal sealed class PermitQueues(IExtensionEffects effects, Action<PermitReque
         }
     }
 
+    private static long TimeBehindQueue(PermitRequest request) =>
+        request.KeepsOrder && request.Key.Queue is { Next: { } first } queue
+            ? request.Key.Rule.TimeBehindFirst(first.Permits, queue.Permits + request.Permits)
+            : 0;
+
     private bool TryAdd(PermitRequest request, long wait) =>
         !_isStopped
-        && request.Queue is { Limit: > 0 } rule
-        && (request.Key.Queue ??= new()).TryAdd(request, rule, wait);
+        && request.Queue.Limit > 0
+        && (request.Key.Queue ??= new()).TryAdd(request, request.Queue, wait);
 }

@@ -24,8 +24,9 @@ internal enum PermitResult
 /// <summary>One call of the application for permits. It changes only in turns.</summary>
 /// <param name="key">The key.</param>
 /// <param name="permits">The number of permits.</param>
-/// <param name="queue">The queue that it may wait in; null if it cannot wait at all, not even for the owner.</param>
-internal sealed class PermitRequest(LocalKey key, int permits, QueueRule? queue)
+/// <param name="queue">The queue that it may wait in. That of an attempt has no room.</param>
+/// <param name="canWait">Whether it may wait for the owner's answer.</param>
+internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, bool canWait)
 {
     private TaskCompletionSource? _ended;
 
@@ -33,13 +34,34 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule? queue)
 
     public int Permits => permits;
 
-    public QueueRule? Queue => queue;
+    public QueueRule Queue => queue;
+
+    public bool CanWait => canWait;
+
+    /// <summary>Whether the application must release its permits, if they are granted.</summary>
+    public bool NeedsRelease { get; } = key.Rule.Kind == LimitKind.Concurrency && permits > 0;
+
+    /// <summary>Whether it is decided only after those that came before it. A request for no permits takes nothing from them.</summary>
+    public bool KeepsOrder => queue.Order == QueueProcessingOrder.OldestFirst && permits > 0;
+
+    /// <summary>
+    /// R27.5: whether releases at other instances could make room for it, and no queue would wait for them. Only as many requests wait as could be
+    /// granted, so an overloaded limiter still refuses most requests at once.
+    /// </summary>
+    public bool MayAwaitRelease =>
+        NeedsRelease
+        && canWait
+        && permits > queue.Limit
+        && key.Held + key.PermitsAskedAgain + permits <= key.Rule.Limit;
 
     /// <summary>Null while it waits.</summary>
     public PermitResult? Result { get; private set; }
 
     /// <summary>The ticks after which a refused request may succeed.</summary>
     public long RetryAfter { get; private set; }
+
+    /// <summary>When a window or a bucket has all its permits again, as far as that was known at the end of this request.</summary>
+    public long? FullAt { get; private set; }
 
     /// <summary>Its place in the queue of its key; null if it has none.</summary>
     public LinkedListNode<PermitRequest>? Place { get; set; }
@@ -50,11 +72,14 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule? queue)
     /// <summary>Completes with the request. It must be read before that.</summary>
     public Task Ended => (_ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
+    public Take TakeWith(int lot) => new(key.Key, key.Rule, permits, lot, WillRepeat: queue.Limit > 0);
+
     public void End(PermitResult result, long retryAfter = 0)
     {
         key.Queue?.Remove(this);
         Result = result;
         RetryAfter = retryAfter;
+        FullAt = key.FullAt;
         Pool.Complete(_ended);
     }
 }
@@ -72,6 +97,9 @@ internal sealed class PermitQuestion(LocalKey key, Take take, long deadline)
     public PermitRequest? Request { get; set; }
 
     public bool IsOpen { get; set; } = true;
+
+    /// <summary>R27.5: when the owner first refused it, if it is repeated because a release may be under way.</summary>
+    public long? RefusedAt { get; set; }
 
     /// <summary>Whether its request was granted from this instance's share, because the answer was late.</summary>
     public bool HasUsedShare { get; set; }

@@ -18,18 +18,23 @@ internal sealed class RateLimitExtension : Extension
     private const int SweptEntries = 2_048;
     private const long UpkeepTime = 250 * TimeSpan.TicksPerMillisecond;
 
+    // An application may read the statistics for each request, which must not double the calls to the owner.
+    private const long RefreshTime = 100 * TimeSpan.TicksPerMillisecond;
+
     private readonly Dictionary<string, LocalLimit> _limits = new(StringComparer.Ordinal);
     private readonly OwnerRoster _roster = new();
     private readonly OwnedCounts _counts;
     private readonly CountHandover _handover;
     private readonly LimitTelemetry _telemetry;
     private readonly int _maxKeys;
+    private readonly DateTimeOffset _startedAt;
     private long? _upkeepAt;
 
     private RateLimitExtension(IExtensionEffects effects, SwimRateLimitOptions options, ILogger logger)
         : base(effects)
     {
         _maxKeys = options.MaxKeys;
+        _startedAt = effects.Now.TimeOfDay;
         _telemetry = new LimitTelemetry(effects, logger);
         _counts = new OwnedCounts(_maxKeys, table => _telemetry.Forgot(table, _maxKeys));
         Desk = new PermitDesk(effects, _roster, _counts, options, _telemetry);
@@ -91,29 +96,41 @@ internal sealed class RateLimitExtension : Extension
         LimitKey key,
         LimitRule rule,
         int permits,
-        QueueRule? queue
+        QueueRule queue,
+        bool canWait
     )
     {
-        if (limit.Keys.Find(key) is not { } local)
+        limit.Rule = rule;
+        var request = new PermitRequest(LocalKeyOf(limit, key, rule), permits, queue, canWait);
+        Desk.Acquire(request);
+        return request;
+    }
+
+    /// <summary>Asks how many permits of a key are free. The request ends when its key knows that, or when the owner has not answered in time.</summary>
+    public PermitRequest Look(LocalLimit limit, LimitKey key, LimitRule rule) =>
+        Desk.Look(LocalKeyOf(limit, key, rule));
+
+    /// <summary>Returns what this instance knows of a key. That is exact at its owner. Elsewhere an answer for the next call is fetched.</summary>
+    public LocalKey Refreshed(LocalLimit limit, LimitKey key, LimitRule rule)
+    {
+        var local = LocalKeyOf(limit, key, rule);
+
+        if (_roster.Counts(key) || (local.OpenQuestions == 0 && Now.Ticks >= local.AnsweredAt + RefreshTime))
         {
-            // If there is no room, all keys have requests in progress, whose number the server bounds.
-            limit.Keys.MakeRoom(Now.Ticks);
-            limit.Keys.Add(local = new LocalKey(limit, key, rule));
+            Desk.Look(local);
         }
 
-        limit.Rule = rule;
-        local.Follow(rule);
-        var request = new PermitRequest(local, permits, queue);
-        Desk.Acquire(request);
-        PlanUpkeep();
-        return request;
+        return local;
     }
 
     public LimitsReport Report() =>
         new(
             [.. _limits.Values.Select(limit => _telemetry.ReportOf(limit, _counts.KeysIn(limit.Table)))],
             _roster.Peers.Values.Count(peer => peer.Link?.IsSilent == true)
-        );
+        )
+        {
+            Since = _startedAt,
+        };
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
@@ -225,6 +242,20 @@ internal sealed class RateLimitExtension : Extension
         }
     }
 
+    private LocalKey LocalKeyOf(LocalLimit limit, LimitKey key, LimitRule rule)
+    {
+        if (limit.Keys.Find(key) is not { } local)
+        {
+            // If there is no room, all keys have requests in progress, whose number the server bounds.
+            limit.Keys.MakeRoom(Now.Ticks);
+            limit.Keys.Add(local = new LocalKey(limit, key, rule));
+        }
+
+        local.Follow(rule);
+        PlanUpkeep();
+        return local;
+    }
+
     private Answer[] Decide(PermitBatch batch, ulong asker)
     {
         _handover.Add(batch.Reports.Select(report => report with { Holder = asker }));
@@ -246,7 +277,7 @@ internal sealed class RateLimitExtension : Extension
     {
         if (_roster.Peers.GetValueOrDefault(instance) is { Link: null } peer)
         {
-            Desk.LinkTo(peer).Probe();
+            Desk.Questions.LinkTo(peer).Probe();
         }
     }
 

@@ -94,7 +94,7 @@ public static class SwimRateLimitExtensions
         this RateLimiterOptions options,
         string policyName,
         Action<TokenBucketRateLimiterOptions> configureOptions
-    ) => AddPolicy(options, policyName, configureOptions, LimiterOptions.Of);
+    ) => AddPolicy(options, policyName, configureOptions, LimiterOptions.OfPartition);
 
     /// <summary>Adds a policy with a limit on concurrent requests that all instances share, in place of <c>AddConcurrencyLimiter</c>.</summary>
     /// <param name="options">The options of the middleware.</param>

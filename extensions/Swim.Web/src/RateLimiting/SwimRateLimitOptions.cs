@@ -17,6 +17,13 @@ public sealed class SwimRateLimitOptions
     /// </summary>
     public int MaxKeys { get; set; } = 100_000;
 
+    /// <summary>
+    /// Whether <c>AttemptAcquire</c> and <c>GetStatistics</c> block their thread until the instance that counts the key has answered, which
+    /// takes a round trip and at most <see cref="OwnerTimeout"/>. The default is false: an attempt then fails if it needs that answer, and the
+    /// statistics are those of the last answer.
+    /// </summary>
+    public bool BlockForOwner { get; set; }
+
     internal SwimRateLimitOptions Checked()
     {
         var isInBounds =

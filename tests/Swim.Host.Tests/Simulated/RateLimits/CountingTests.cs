@@ -3,7 +3,7 @@ using Swim.Web.RateLimiting;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R27.1, R27.2, R27.7, R27.8: what healthy instances grant.</summary>
+/// <summary>R27.1, R27.2, R27.7, R27.8, R27.10: what healthy instances grant.</summary>
 public sealed class CountingTests : LimitedCluster
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -60,6 +60,24 @@ public sealed class CountingTests : LimitedCluster
         Assert.Equal(2, Granted(9, rule, "key"));
         Cluster.Run(100);
         Assert.Equal(6, Granted(9, rule, "key"));
+    }
+
+    [Theory, InlineData(7), InlineData(15), InlineData(333)]
+    public void A_bucket_that_refills_evenly_grants_its_rate_in_each_half_of_a_period(int perSecond)
+    {
+        var rule = LimitRule.OfBucket(10 * perSecond, 10 * Second, 10 * perSecond) with
+        {
+            RefillsEvenly = true,
+        };
+        Assert.True(IsGranted(All[0].Acquire(rule, "key", permits: rule.Limit)));
+        List<PermitRequest> requests = [];
+
+        for (var i = 0; i < 500; i++, Cluster.Run(0.01))
+        {
+            requests.AddRange(Enumerable.Range(0, 5).Select(_ => All[i % 3].Acquire(rule, "key")));
+        }
+
+        Assert.InRange(requests.Count(IsGranted), 4.7 * perSecond, 5.02 * perSecond);
     }
 
     [Fact]

@@ -21,7 +21,10 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     [
         LimitRule.OfWindow(20, Window, 1),
         LimitRule.OfWindow(200, Window, 360),
-        LimitRule.OfBucket(20, Window, 20),
+        LimitRule.OfBucket(20, Window, 20) with
+        {
+            RefillsEvenly = true,
+        },
     ];
 
     private readonly Dictionary<VirtualProcess, VirtualLimits> _instances = [];

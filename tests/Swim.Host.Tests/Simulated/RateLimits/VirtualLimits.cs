@@ -106,7 +106,8 @@ internal sealed class VirtualLimits
             KeyOf(rule, key, name),
             rule,
             permits,
-            queue
+            queue ?? default,
+            canWait: queue is not null
         );
     }
 }

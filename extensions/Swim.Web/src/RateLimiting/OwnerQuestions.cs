@@ -1,0 +1,273 @@
+using Swim.Host;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>Is called once for each question, when it has been closed.</summary>
+/// <param name="question">The question.</param>
+/// <param name="answer">The owner's answer; null if none has come in time.</param>
+internal delegate void QuestionClosed(PermitQuestion question, Answer? answer);
+
+/// <summary>Takes each question of this instance to the owner of its key, and repeats it until it has a final answer or its deadline has passed.</summary>
+internal sealed class OwnerQuestions : ILinkUser
+{
+    // An instance that is not the owner says so only while counts move, which takes a few milliseconds.
+    private const long MoveTime = 5 * TimeSpan.TicksPerMillisecond;
+
+    // R27.5: a client's next request can reach the owner before the release of its last one, which comes from another instance.
+    private const long ReleaseTime = 20 * TimeSpan.TicksPerMillisecond;
+
+    private readonly IExtensionEffects _effects;
+    private readonly OwnerRoster _roster;
+    private readonly OwnedCounts _counts;
+    private readonly QuestionClosed _closed;
+    private readonly long _ownerTimeout;
+    private readonly Queue<PermitQuestion> _byDeadline = [];
+    private List<PermitQuestion> _stalled = [];
+    private bool _isStopped;
+
+    public OwnerQuestions(
+        IExtensionEffects effects,
+        OwnerRoster roster,
+        OwnedCounts counts,
+        SwimRateLimitOptions options,
+        QuestionClosed closed
+    )
+    {
+        _effects = effects;
+        _roster = roster;
+        _counts = counts;
+        _closed = closed;
+        _ownerTimeout = options.OwnerTimeout.Ticks;
+        Reports = new UsageReports(effects, roster, counts, LinkTo, options.MaxKeys);
+    }
+
+    public UsageReports Reports { get; }
+
+    public IEnumerable<PermitQuestion> AllOpen => _byDeadline.Where(question => question.IsOpen);
+
+    private long Now => _effects.Now.Ticks;
+
+    /// <summary>An owner that is not known may be about to say that it is one, unless this instance knows no cluster.</summary>
+    public bool IsOwnerSilent(LocalKey key) =>
+        _isStopped
+        || (
+            _roster.OwnerOf(key.Key) is { } owner
+                ? owner.Link?.IsSilent == true
+                : _effects.View.Phase is not (MemberPhase.Syncing or MemberPhase.Joined)
+        );
+
+    /// <summary>R27.8: an attempt asks ahead. The request that follows it takes that question over, so the owner counts the two once.</summary>
+    public void Ask(PermitRequest request)
+    {
+        var key = request.Key;
+
+        if (!request.CanWait)
+        {
+            request.End(PermitResult.Undecided, PermitCount.PollTime);
+
+            if (key.Prefetch is null)
+            {
+                key.Prefetch = Open(request);
+                Route(key.Prefetch);
+            }
+
+            return;
+        }
+
+        request.IsAsking = true;
+
+        if (key.Prefetch is { } ahead && ahead.Take.Permits == request.Permits)
+        {
+            ahead.Request = request;
+            key.Prefetch = null;
+            return;
+        }
+
+        var question = Open(request);
+        question.Request = request;
+        Route(question);
+    }
+
+    public void Tick()
+    {
+        var stalled = _stalled;
+        _stalled = [];
+        stalled.ForEach(Route);
+        CloseOverdue(Now);
+    }
+
+    public void Stop()
+    {
+        _isStopped = true;
+        CloseOverdue(long.MaxValue);
+    }
+
+    PermitUse? ILinkUser.TakeReport(LocalKey key) => Reports.Take(key);
+
+    void ILinkUser.Lost(PermitQuestion question)
+    {
+        Reports.Correct(question.Key);
+        Route(question);
+    }
+
+    void ILinkUser.Answered(PermitQuestion question, Answer answer, long sentAt)
+    {
+        TakeAnswer(question, answer, sentAt);
+        Reports.Correct(question.Key);
+    }
+
+    public OwnerLink LinkTo(LimitPeer owner) =>
+        owner.Link ??= new(_effects, owner.Identity, _ownerTimeout, this);
+
+    private void TakeAnswer(PermitQuestion question, Answer answer, long sentAt)
+    {
+        if (answer.Verdict == Verdict.NotOwner || IsWorthRepeating(question, answer))
+        {
+            Stall(question);
+            return;
+        }
+
+        var key = question.Key;
+        var permits = question.Take.Permits;
+        var wasOpen = Close(question);
+        key.Note(answer, permits, Now);
+
+        if (answer.Verdict == Verdict.Granted)
+        {
+            // The period is measured from the call's start, so the lot ends here no later than at the owner.
+            var isAwaited = wasOpen && question.Request is { Result: null };
+            var isSpare = !isAwaited && !question.HasUsedShare;
+            key.AddToLot((long)answer.Lot + (isSpare ? permits : 0), sentAt + answer.Wait, Now);
+
+            if (key.Rule.Kind == LimitKind.Concurrency)
+            {
+                Reports.Hold(key);
+            }
+            else if (question.HasUsedShare)
+            {
+                key.Unreported = (Math.Max(0, key.Unreported.Permits - permits), key.Unreported.At);
+            }
+        }
+
+        if (wasOpen)
+        {
+            _closed(question, answer);
+        }
+    }
+
+    /// <summary>R27.5: a refusal of concurrency is final only when a release that was under way at its time would have arrived.</summary>
+    private bool IsWorthRepeating(PermitQuestion question, Answer answer)
+    {
+        if (
+            question is not { IsOpen: true, Request: { Result: null } request }
+            || answer.Verdict != Verdict.Refused
+        )
+        {
+            return false;
+        }
+
+        if (question.RefusedAt is null && request.MayAwaitRelease)
+        {
+            question.RefusedAt = Now;
+            question.Key.PermitsAskedAgain += request.Permits;
+        }
+
+        return Now < question.RefusedAt + ReleaseTime;
+    }
+
+    private PermitQuestion Open(PermitRequest request)
+    {
+        var key = request.Key;
+        var asksForLot = key.LotQuestion is null && request.Permits > 0;
+        var lot = asksForLot ? key.NextLot(key.Rule.MaxLot(_roster.Instances), Now) : 0;
+        var question = new PermitQuestion(key, request.TakeWith(lot), Now + _ownerTimeout);
+        key.LotQuestion = asksForLot ? question : key.LotQuestion;
+        key.OpenQuestions++;
+
+        while (_byDeadline.TryPeek(out var oldest) && !oldest.IsOpen)
+        {
+            _byDeadline.Dequeue();
+        }
+
+        _byDeadline.Enqueue(question);
+        _effects.WakeAt(question.Deadline);
+        return question;
+    }
+
+    private void Route(PermitQuestion question)
+    {
+        if (!question.IsOpen)
+        {
+            return;
+        }
+
+        var key = question.Key;
+
+        if (_roster.Counts(key.Key))
+        {
+            TakeAnswer(question, _counts.Decide(question.Take, _roster.Self.Id, Now), Now);
+        }
+        else if (IsOwnerSilent(key))
+        {
+            GiveUp(question);
+        }
+        else if (_roster.OwnerOf(key.Key) is { } owner && owner != _roster.Self)
+        {
+            LinkTo(owner).Ask(question);
+        }
+        else
+        {
+            Stall(question);
+        }
+    }
+
+    private void Stall(PermitQuestion question)
+    {
+        _stalled.Add(question);
+        _effects.WakeAt(Now + MoveTime);
+    }
+
+    private void CloseOverdue(long time)
+    {
+        while (_byDeadline.TryPeek(out var question))
+        {
+            if (question.IsOpen && question.Deadline > time)
+            {
+                _effects.WakeAt(question.Deadline);
+                return;
+            }
+
+            GiveUp(_byDeadline.Dequeue());
+        }
+    }
+
+    /// <summary>A refusal that was being repeated stands, because the share must not grant what the owner has refused a moment ago.</summary>
+    private void GiveUp(PermitQuestion question)
+    {
+        if (Close(question))
+        {
+            _closed(
+                question,
+                question.RefusedAt is null ? null : new(Verdict.Refused, 0, 0, PermitCount.PollTime)
+            );
+        }
+    }
+
+    /// <summary>Returns false if the question has been closed before.</summary>
+    private static bool Close(PermitQuestion question)
+    {
+        if (!question.IsOpen)
+        {
+            return false;
+        }
+
+        var key = question.Key;
+        question.IsOpen = false;
+        question.Request?.IsAsking = false;
+        key.OpenQuestions--;
+        key.PermitsAskedAgain -= question.RefusedAt is null ? 0 : question.Take.Permits;
+        key.LotQuestion = key.LotQuestion == question ? null : key.LotQuestion;
+        key.Prefetch = key.Prefetch == question ? null : key.Prefetch;
+        return true;
+    }
+}

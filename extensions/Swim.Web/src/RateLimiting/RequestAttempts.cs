@@ -1,0 +1,66 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>
+/// R27.8: the attempts of one HTTP request. A middleware whose options did not come from the services has no <see cref="SinglePassLimiter"/>. When
+/// one of its attempts fails, it acquires all limiters of the request again, up to that one. Those that have granted the attempt must not count again.
+/// </summary>
+internal sealed class RequestAttempts
+{
+    private readonly List<(LimitKey Key, int Permits)> _granted = [];
+    private PermitRequest? _failed;
+
+    public static RequestAttempts Of(HttpContext context)
+    {
+        if (context.Features.Get<RequestAttempts>() is not { } attempts)
+        {
+            attempts = new();
+            context.Features.Set(attempts);
+        }
+
+        return attempts;
+    }
+
+    public void Note(PermitRequest attempt)
+    {
+        lock (_granted)
+        {
+            // An earlier grant of the same key was for another use, such as an earlier round of the application's loop.
+            _granted.RemoveAll(one => one.Key == attempt.Key.Key);
+            _failed = attempt.Result == PermitResult.Granted ? null : attempt;
+
+            // The middleware releases the permits of a concurrency limiter before it repeats.
+            if (_failed is null && !attempt.NeedsRelease)
+            {
+                _granted.Add((attempt.Key.Key, attempt.Permits));
+            }
+        }
+    }
+
+    /// <summary>Is called for each <c>AcquireAsync</c>, and returns true if that repeats an attempt which has been granted.</summary>
+    public bool TakeGrant(LimitKey key, int permits, UseWarnings warnings)
+    {
+        lock (_granted)
+        {
+            if (_failed is not { } failed)
+            {
+                return false;
+            }
+
+            if (failed.Key.Key != key)
+            {
+                return _granted.Remove((key, permits));
+            }
+
+            if (failed.Result == PermitResult.Undecided)
+            {
+                warnings.NoteRepetition();
+            }
+
+            _granted.Clear();
+            _failed = null;
+            return false;
+        }
+    }
+}

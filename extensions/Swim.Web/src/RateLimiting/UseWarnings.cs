@@ -1,0 +1,74 @@
+using System.Threading.RateLimiting;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Web.RateLimiting;
+
+/// <summary>Logs each use of one limit that is probably a mistake, once. Any thread may call it.</summary>
+internal sealed partial class UseWarnings(string name, ILogger logger)
+{
+    // A few pipelines often share one quota on purpose.
+    private const int ManyLimiters = 5;
+
+    // The limit's name may have limiters with many different windows, which share no count. Only so many are watched.
+    private const int MostWatched = 64;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<RateLimiter, (LimitKey Count, bool IsPartition)> _keyless = [];
+    private bool _hasWarnedOfKeys;
+    private bool _hasWarnedOfRepetition;
+
+    public void NoteKeyless(RateLimiter limiter, LimitKey count, bool isPartition)
+    {
+        if (!Volatile.Read(ref _hasWarnedOfKeys) && AddKeyless(limiter, count, isPartition))
+        {
+            LimitersShareCount(logger, name);
+        }
+    }
+
+    public void ForgetKeyless(RateLimiter limiter)
+    {
+        lock (_lock)
+        {
+            _keyless.Remove(limiter);
+        }
+    }
+
+    public void NoteRepetition()
+    {
+        if (!Interlocked.Exchange(ref _hasWarnedOfRepetition, true))
+        {
+            RequestWasRepeated(logger, name);
+        }
+    }
+
+    [LoggerMessage(
+        403,
+        LogLevel.Warning,
+        "The rate limit {Name} has several limiters that were created without a key, so they share one count. If each is for its own user or partition, pass its key to the Create method, as in CreateFixedWindowLimiter(key, options). If they should share the count, pass \"\" as the key"
+    )]
+    private static partial void LimitersShareCount(ILogger logger, string name);
+
+    [LoggerMessage(
+        405,
+        LogLevel.Warning,
+        "A request had to repeat its attempt at the rate limit {Name}, so a limiter of Microsoft's that comes before it has counted that request twice. If you pass options to UseRateLimiter, set them in AddRateLimiter instead"
+    )]
+    private static partial void RequestWasRepeated(ILogger logger, string name);
+
+    /// <summary>Returns true if this limiter is the one that shows the mistake.</summary>
+    private bool AddKeyless(RateLimiter limiter, LimitKey count, bool isPartition)
+    {
+        lock (_lock)
+        {
+            if (_hasWarnedOfKeys || _keyless.Count == MostWatched)
+            {
+                return false;
+            }
+
+            _keyless[limiter] = (count, isPartition);
+            var sharing = _keyless.Values.Where(one => one.Count == count).ToList();
+            _hasWarnedOfKeys = sharing.Count >= ManyLimiters || sharing.Count(one => one.IsPartition) > 1;
+            return _hasWarnedOfKeys;
+        }
+    }
+}

@@ -1,0 +1,221 @@
+using System.Threading.RateLimiting;
+using Swim.Web.Tests.RateLimiting.Differential;
+
+namespace Swim.Web.Tests.RateLimiting;
+
+/// <summary>R27.5, R27.8, R27.10: what a limiter that replaces one of Microsoft's says about itself, and the warnings for likely mistakes.</summary>
+public sealed class ConvertedLimiterTests
+{
+    private static readonly FixedWindowRateLimiterOptions Three = new()
+    {
+        PermitLimit = 3,
+        Window = TimeSpan.FromHours(1),
+    };
+    private static readonly LimitShape Window = new(LimiterKind.FixedWindow, 3)
+    {
+        Period = TimeSpan.FromMinutes(1),
+    };
+
+    [Fact]
+    public void Partitions_without_a_key_get_one_warning_and_two_pipelines_get_none()
+    {
+        var members = new VirtualLimiters(1);
+        var first = members.Limits[0].CreateFixedWindowLimiter(Three);
+        var second = members.Limits[0].CreateFixedWindowLimiter(Three);
+        _ = first.IdleDuration;
+        Assert.DoesNotContain(403, members.Log.Ids);
+
+        _ = (second.IdleDuration, first.IdleDuration);
+        Assert.Single(members.Log.Ids, 403);
+    }
+
+    [Fact]
+    public void Many_limiters_without_a_key_get_a_warning_unless_each_is_disposed_before_the_next()
+    {
+        var members = new VirtualLimiters(1);
+        var limit = members.Limits[0];
+
+        for (var i = 0; i < 10; i++)
+        {
+            limit.CreateFixedWindowLimiter(Three).Dispose();
+            limit.CreateFixedWindowLimiter("", Three);
+        }
+
+        Assert.DoesNotContain(403, members.Log.Ids);
+        _ = Enumerable.Range(0, 5).Select(_ => limit.CreateFixedWindowLimiter(Three)).ToList();
+        Assert.Single(members.Log.Ids, 403);
+    }
+
+    [Fact]
+    public async Task An_attempt_that_fails_beside_free_permits_gets_one_warning_unless_a_request_follows_it()
+    {
+        var members = new VirtualLimiters(2);
+        var limiter = Window.Create(members.Limits[1], members.KeyOfFirstMember(Window));
+        members.Run(1);
+        var before = members.Log.Ids.Count(id => id == 404);
+        Assert.False(limiter.AttemptAcquire().IsAcquired);
+        Assert.True((await members.AcquireAsync(limiter)).IsAcquired);
+        members.Run(1);
+        Assert.Equal(before, members.Log.Ids.Count(id => id == 404));
+
+        for (var i = 0; i < 4; i++, members.Run(1))
+        {
+            limiter.AttemptAcquire();
+        }
+
+        Assert.Equal(before + 1, members.Log.Ids.Count(id => id == 404));
+    }
+
+    [Fact]
+    public async Task All_spellings_of_a_name_share_one_count_when_case_is_ignored()
+    {
+        var members = new VirtualLimiters(3);
+        var granted = 0;
+
+        foreach (var (number, name) in ((string[])["émile", "Émile", "ÉMILE", "éMile", "émilE"]).Index())
+        {
+            var limiter = Window.Partition(members.Limits[number % 3].IgnoringCase(), name).Factory(name);
+            granted += (await members.AcquireAsync(limiter)).IsAcquired ? 1 : 0;
+        }
+
+        Assert.Equal(3, granted);
+    }
+
+    [Fact]
+    public async Task A_client_that_never_overlaps_its_requests_is_never_refused_by_a_concurrency_limit_of_one()
+    {
+        var members = new VirtualLimiters(3);
+        var limiters = members.Limits.ConvertAll(limit =>
+            new LimitShape(LimiterKind.Concurrency, 1).Create(limit, "")
+        );
+        var random = new Random(1);
+
+        for (var i = 0; i < 100; i++)
+        {
+            using var lease = await members.AcquireAsync(limiters[random.Next(3)]);
+            Assert.True(lease.IsAcquired);
+        }
+    }
+
+    [Fact]
+    public async Task An_overloaded_concurrency_limiter_lets_only_as_many_requests_wait_for_a_release_as_it_could_grant()
+    {
+        var members = new VirtualLimiters(2);
+        var shape = new LimitShape(LimiterKind.Concurrency, 2);
+        var key = members.KeyOfFirstMember(shape);
+        using var held = await members.AcquireAsync(shape.Create(members.Limits[1], key), 2);
+        var limiter = shape.Create(members.Limits[0], key);
+        var requests = Enumerable
+            .Range(0, 10)
+            .Select(_ => limiter.AcquireAsync(1, Deadline.Token).AsTask())
+            .ToList();
+        Assert.Equal(8, requests.Count(request => request.IsCompleted));
+
+        members.Run(0.03);
+        Assert.DoesNotContain(
+            await Task.WhenAll(requests).Within("all are refused"),
+            lease => lease.IsAcquired
+        );
+    }
+
+    [Theory]
+    [InlineData(LimiterKind.FixedWindow, 60, 180)]
+    [InlineData(LimiterKind.SlidingWindow, 60, 540)]
+    [InlineData(LimiterKind.TokenBucket, 60, 240)]
+    [InlineData(LimiterKind.FixedWindow, 0.1, 0.3)]
+    public void The_time_of_a_refusal_includes_the_queue(LimiterKind kind, double period, double seconds)
+    {
+        var shape = new LimitShape(kind, 3) { Period = TimeSpan.FromSeconds(period), QueueLimit = 6 };
+        var limiter = shape.Create(new VirtualLimiters(1).Limits[0], "");
+        _ = Enumerable.Range(0, 9).Select(_ => limiter.AcquireAsync(1, Deadline.Token).AsTask()).ToList();
+
+        Assert.True(limiter.AttemptAcquire().TryGetMetadata(MetadataName.RetryAfter, out var wait));
+        Assert.Equal(seconds, wait.TotalSeconds);
+    }
+
+    [Theory]
+    [InlineData(LimiterKind.FixedWindow, 59, 0)]
+    [InlineData(LimiterKind.FixedWindow, 61, 3)]
+    [InlineData(LimiterKind.SlidingWindow, 179, 0)]
+    [InlineData(LimiterKind.SlidingWindow, 181, 3)]
+    [InlineData(LimiterKind.TokenBucket, 61, 2)]
+    [InlineData(LimiterKind.TokenBucket, 121, 3)]
+    [InlineData(LimiterKind.Concurrency, 121, 0)]
+    public async Task An_instance_that_has_used_up_a_key_knows_when_its_permits_return(
+        LimiterKind kind,
+        int seconds,
+        int free
+    )
+    {
+        var members = new VirtualLimiters(2);
+        var shape = Window with { Kind = kind };
+        var limiter = shape.Create(members.Limits[1], members.KeyOfFirstMember(shape));
+        using var lease = await members.AcquireAsync(limiter, 3);
+        members.Run(seconds);
+
+        Assert.Equal(free, limiter.GetStatistics()!.CurrentAvailablePermits);
+        Assert.Equal(free == 3, limiter.IdleDuration.HasValue);
+    }
+
+    [Fact]
+    public void A_limiter_that_an_application_returns_for_several_partitions_outlasts_the_drop_of_one()
+    {
+        var members = new VirtualLimiters(1);
+        var shared = members.Limits[0].CreateFixedWindowLimiter(Three);
+        members.Run(11);
+        Assert.Equal(11, shared.IdleDuration!.Value.TotalSeconds);
+        shared.Dispose();
+
+        Assert.True(shared.AttemptAcquire().IsAcquired);
+    }
+
+    [Fact]
+    public async Task The_disposal_of_a_partitioned_limiter_ends_its_waits()
+    {
+        await using var sites = new LimitedSites();
+        await sites.StartAsync(1);
+        var limit = sites.All[0].Services.GetSwimRateLimit("two");
+        var idleCreated = 0;
+        var limiter = PartitionedRateLimiter.Create<string, string>(key =>
+            limit.GetFixedWindowLimiter(
+                key,
+                _ =>
+                {
+                    idleCreated += key == "idle" ? 1 : 0;
+                    return new()
+                    {
+                        PermitLimit = 1,
+                        Window = Three.Window,
+                        QueueLimit = 1,
+                    };
+                }
+            )
+        );
+        limiter.AttemptAcquire("busy");
+        var waiting = limiter.AcquireAsync("busy", 1, Deadline.Token).AsTask();
+        await Deadline.UntilAsync(
+            () => limiter.GetStatistics("idle") is not null && idleCreated > 2,
+            () => "idle partitions have been dropped twice"
+        );
+        Assert.False(waiting.IsCompleted);
+
+        await limiter.DisposeAsync();
+        Assert.False((await waiting.Within("the wait ends")).IsAcquired);
+    }
+
+    [Fact]
+    public async Task Blocking_statistics_are_those_of_the_owner()
+    {
+        await using var sites = new LimitedSites { BlocksForOwner = true };
+        await sites.StartAsync();
+        var limiters = sites.All.ConvertAll(site =>
+            site.Services.GetSwimRateLimit("three").CreateFixedWindowLimiter(Three)
+        );
+
+        for (var used = 1; used <= 3; used++)
+        {
+            Assert.True(limiters[used - 1].AttemptAcquire().IsAcquired);
+            Assert.All(limiters, one => Assert.Equal(3 - used, one.GetStatistics()!.CurrentAvailablePermits));
+        }
+    }
+}
