@@ -23,7 +23,7 @@ internal sealed partial class NodeMessenger
 
         using (var turn = Driver.Enter())
         {
-            turn.Messenger.Begin(transmission, timeout);
+            turn.Messenger.Transmissions.Begin(transmission, timeout);
 
             if (!transmission.HasEnded)
             {

@@ -10,11 +10,11 @@ internal sealed partial class NodeMessenger
         return new NodeSubscription(this, name, NameOwners.Of(name));
     }
 
-    /// <inheritdoc cref="Messenger.FateOf"/>
+    /// <inheritdoc cref="EndEvidence.FateOf"/>
     public Fate FateOf(NodeIdentity process)
     {
         using var turn = Driver.Enter();
-        return turn.Messenger.FateOf(process);
+        return turn.Messenger.Evidence.FateOf(process);
     }
 
     /// <inheritdoc cref="AddCapability"/>
@@ -22,7 +22,7 @@ internal sealed partial class NodeMessenger
     {
         Activate();
         using var turn = Driver.Enter();
-        turn.Messenger.AddCapability(name);
+        turn.Messenger.Offer.AddCapability(name);
     }
 
     /// <inheritdoc cref="AddPublication"/>
@@ -31,7 +31,7 @@ internal sealed partial class NodeMessenger
         Activate();
         using var turn = Driver.Enter();
 
-        if (turn.Messenger.TryAddPublication(topic) is { } error)
+        if (turn.Messenger.Publications.TryAddPublication(topic) is { } error)
         {
             throw error;
         }

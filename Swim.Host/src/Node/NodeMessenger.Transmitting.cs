@@ -151,7 +151,7 @@ internal sealed partial class NodeMessenger
     {
         Activate();
         using var turn = Driver.Enter();
-        turn.Messenger.Begin(transmission, timeout);
+        turn.Messenger.Transmissions.Begin(transmission, timeout);
 
         return !transmission.HasEnded ? EndOf(transmission)
             : transmission.Failure is { } failure ? Task.FromException<ReadOnlyMemory<byte>>(failure)
@@ -181,7 +181,10 @@ internal sealed partial class NodeMessenger
     private void Cancel(object? transmission, CancellationToken cancellationToken)
     {
         using var turn = Driver.Enter();
-        turn.Messenger.Cancel((Transmission)transmission!, new OperationCanceledException(cancellationToken));
+        turn.Messenger.Transmissions.Cancel(
+            (Transmission)transmission!,
+            new OperationCanceledException(cancellationToken)
+        );
     }
 
     private async ValueTask<NodeIdentity> ResolveAsync(

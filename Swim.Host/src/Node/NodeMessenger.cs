@@ -71,7 +71,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
 
         using (var turn = Driver.Enter())
         {
-            turn.Messenger.Stop(limit, () => Scheduler.Post(stopped.SetResult));
+            turn.Messenger.Stopping.Stop(limit, () => Scheduler.Post(stopped.SetResult));
         }
 
         await stopped
@@ -89,7 +89,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
 
         using (var turn = Driver.Enter())
         {
-            turn.Messenger.Close();
+            turn.Messenger.Stopping.Close();
         }
 
         Telemetry.Dispose();
@@ -187,7 +187,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
 
         using (var turn = Driver.Enter())
         {
-            known = turn.Messenger.ReceiversOf(name);
+            known = turn.Messenger.Publications.ReceiversOf(name);
 
             if (turn.Messenger.HasJoined || turn.Messenger.IsClosed)
             {
@@ -207,7 +207,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     public List<PeerBacklog> ReadBacklogs()
     {
         using var turn = Driver.Enter();
-        return turn.Messenger.ReadBacklogs();
+        return turn.Messenger.Channels.ReadBacklogs();
     }
 
     /// <summary>The value of the attribute <c>error.type</c>.</summary>
@@ -249,8 +249,8 @@ internal sealed partial class NodeMessenger : ISwimMessenger
                 _isUsed = true;
                 _used.SetResult();
                 Telemetry.Observe(
-                    () => Read(one => one.ConnectionCount),
-                    () => Read(one => one.BufferedBytes)
+                    () => Read(one => one.Connections.ConnectionCount),
+                    () => Read(one => one.Channels.BufferedBytes)
                 );
             }
         }

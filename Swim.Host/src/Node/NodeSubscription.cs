@@ -23,7 +23,11 @@ internal sealed class NodeSubscription : ISwimSubscription
         _messenger = messenger;
         _replySender = Reply;
         using var turn = messenger.Driver.Enter();
-        _subscriber = turn.Messenger.Subscribe(name, owner, wake ?? (() => Pool.Complete(_arrival)));
+        _subscriber = turn.Messenger.Subscriptions.Subscribe(
+            name,
+            owner,
+            wake ?? (() => Pool.Complete(_arrival))
+        );
 
         // The messenger must neither run the code of the application, nor get an exception from the pool.
         _ = _subscriber.Ready.Task.ContinueWith(
@@ -44,15 +48,15 @@ internal sealed class NodeSubscription : ISwimSubscription
         get
         {
             using var turn = _messenger.Driver.Enter();
-            return turn.Messenger.UnconfirmedTime(_subscriber);
+            return turn.Messenger.Subscriptions.UnconfirmedTime(_subscriber);
         }
     }
 
-    /// <inheritdoc cref="Messenger.RequestConfirmation"/>
+    /// <inheritdoc cref="Subscriptions.RequestConfirmation"/>
     public void RequestConfirmation()
     {
         using var turn = _messenger.Driver.Enter();
-        turn.Messenger.RequestConfirmation(_subscriber);
+        turn.Messenger.Subscriptions.RequestConfirmation(_subscriber);
     }
 
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
@@ -124,13 +128,13 @@ internal sealed class NodeSubscription : ISwimSubscription
             _messenger.Telemetry.Dropped(_subscriber.Inbox.Name, count);
         }
 
-        turn.Messenger.Unsubscribe(_subscriber);
+        turn.Messenger.Subscriptions.Unsubscribe(_subscriber);
     }
 
     public void Dispose()
     {
         using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Unsubscribe(_subscriber);
+        turn.Messenger.Subscriptions.Unsubscribe(_subscriber);
     }
 
     /// <summary>Returns the next message, or null if none waits.</summary>
@@ -170,7 +174,7 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     private SwimMessage? TakeFrom(Messenger messenger)
     {
-        var message = messenger.Take(_subscriber);
+        var message = messenger.Subscriptions.Take(_subscriber);
 
         if (message?.Call is { } call)
         {
@@ -187,7 +191,7 @@ internal sealed class NodeSubscription : ISwimSubscription
     private void Reply(IncomingCall call, byte[] record)
     {
         using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Reply(call, record);
+        turn.Messenger.Calls.Reply(call, record);
     }
 
     private void Count(SwimMessage? message)

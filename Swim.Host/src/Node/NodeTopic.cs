@@ -42,7 +42,7 @@ internal sealed class NodeTopic : ITopicReader
     public void Show(string capability, string[] aliases)
     {
         using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Show(Name, capability, aliases);
+        turn.Messenger.Offer.Show(Name, capability, aliases);
     }
 
     public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)

@@ -206,7 +206,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             _loop.Packets.IsCutOff = value;
             _loop.Streams?.CutOff(value);
             using var turn = Context.Messenger.Driver.Enter();
-            turn.Messenger.CloseConnections(_ => value);
+            turn.Messenger.Connections.CloseConnections(_ => value);
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     {
         _socket = socket;
         _thread.Post(() => _thread.Add(socket, this));
-        _connection = messenger.Accept(this, firstFrame);
+        _connection = messenger.Handshakes.Accept(this, firstFrame);
     }
 
     public void Flush() => _thread.Post(_write);
@@ -97,7 +97,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             if (count > 0)
             {
                 using var turn = _driver.Enter();
-                turn.Messenger.Received(_connection, count);
+                turn.Messenger.Reader.Received(_connection, count);
             }
             else if (error != SocketError.WouldBlock)
             {
@@ -188,7 +188,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         }
 
         using var turn = _driver.Enter();
-        turn.Messenger.Connected(_connection);
+        turn.Messenger.Handshakes.Connected(_connection);
     }
 
     private void WriteFrames()
@@ -226,7 +226,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     private ReadOnlyMemory<byte> TakeOutput()
     {
         using var turn = _driver.Enter();
-        return turn.Messenger.TakeOutput(_connection);
+        return turn.Messenger.Writer.TakeOutput(_connection);
     }
 
     /// <summary>An exception that is none of the socket can come from the application's listener of a metric.</summary>
@@ -234,5 +234,5 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         Fail((exception as SocketException)?.SocketErrorCode ?? SocketError.Fault);
 
     private void Fail(SocketError error) =>
-        _driver.Run(messenger => messenger.Disconnected(_connection, EndOf(error)));
+        _driver.Run(messenger => messenger.Evidence.Disconnected(_connection, EndOf(error)));
 }

@@ -155,7 +155,7 @@ internal sealed class MessengerDriver : IMessengerEffects
             // Its state may be half changed, so it must not continue as if its promises held.
             Failed?.Invoke(exception);
             Log.MessengerFailed(_logger, exception);
-            RunGuarded(messenger => messenger.Close());
+            RunGuarded(messenger => messenger.Stopping.Close());
         }
     }
 

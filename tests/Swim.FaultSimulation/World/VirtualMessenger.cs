@@ -63,7 +63,7 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
         new(this, name, owner ?? NameOwners.Of(name));
 
     public void AddPublication(string topic) =>
-        Assert.Null(Call(messenger => messenger.TryAddPublication(topic)));
+        Assert.Null(Call(messenger => messenger.Publications.TryAddPublication(topic)));
 
     public Transmission Send(MessageTarget to, string name, byte[] payload) =>
         Begin(RecordKind.Sent, to, name, payload, Options.SendTimeout);
@@ -87,7 +87,7 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
         var transmission = new Transmission(kind, to, name, id, record);
         return Call(messenger =>
         {
-            messenger.Begin(transmission, timeout);
+            messenger.Transmissions.Begin(transmission, timeout);
             return transmission;
         });
     }
@@ -101,7 +101,9 @@ internal sealed class VirtualSubscription
     public VirtualSubscription(VirtualMessenger owner, string name, NameOwner nameOwner)
     {
         _owner = owner;
-        Subscriber = owner.Call(messenger => messenger.Subscribe(name, nameOwner, () => owner.Post(Drain)));
+        Subscriber = owner.Call(messenger =>
+            messenger.Subscriptions.Subscribe(name, nameOwner, () => owner.Post(Drain))
+        );
         owner.Post(Drain);
     }
 
@@ -117,7 +119,7 @@ internal sealed class VirtualSubscription
     public bool IsReady => Subscriber.ReadyAt is not null;
 
     public double UnconfirmedSeconds =>
-        _owner.Call(messenger => messenger.UnconfirmedTime(Subscriber)).TotalSeconds;
+        _owner.Call(messenger => messenger.Subscriptions.UnconfirmedTime(Subscriber)).TotalSeconds;
 
     public bool IsReading
     {
@@ -142,15 +144,17 @@ internal sealed class VirtualSubscription
 
     /// <summary>Reads one message, for a reader that is slow.</summary>
     public void ReadOne() =>
-        _owner.Call(messenger => Read.AddRange(messenger.Take(Subscriber) is { } message ? [message] : []));
+        _owner.Call(messenger =>
+            Read.AddRange(messenger.Subscriptions.Take(Subscriber) is { } message ? [message] : [])
+        );
 
-    public void Dispose() => _owner.Call(messenger => messenger.Unsubscribe(Subscriber));
+    public void Dispose() => _owner.Call(messenger => messenger.Subscriptions.Unsubscribe(Subscriber));
 
     private void Drain(Messenger messenger)
     {
-        while (IsReading && messenger.Take(Subscriber) is { } message)
+        while (IsReading && messenger.Subscriptions.Take(Subscriber) is { } message)
         {
-            message.Call?.Sender = (call, record) => _owner.Post(later => later.Reply(call, record));
+            message.Call?.Sender = (call, record) => _owner.Post(later => later.Calls.Reply(call, record));
             message.Call?.Aborted = () => Aborted.Add(message);
             Read.Add(message);
             Handler?.Invoke(message);

@@ -56,7 +56,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         {
             cluster.At(
                 cluster.Ticks + delay,
-                () => owner.Post(messenger => messenger.Connected(Connection!))
+                () => owner.Post(messenger => messenger.Handshakes.Connected(Connection!))
             );
             cluster.At(cluster.Ticks + (2 * delay), () => Fail(SocketEnd.Closed));
         }
@@ -70,7 +70,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             machine.Messages.Sockets.Add(Other);
             cluster.At(
                 cluster.Ticks + delay,
-                () => owner.Post(messenger => messenger.Connected(Connection!))
+                () => owner.Post(messenger => messenger.Handshakes.Connected(Connection!))
             );
         }
     }
@@ -137,7 +137,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             }
             else
             {
-                messenger.Disconnected(Connection, end);
+                messenger.Evidence.Disconnected(Connection, end);
             }
         });
 
@@ -159,7 +159,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
 
         _isBlocked = true;
 
-        byte[] Take() => messenger.TakeOutput(Connection!).ToArray();
+        byte[] Take() => messenger.Writer.TakeOutput(Connection!).ToArray();
     }
 
     private void Carry(byte[] bytes)
@@ -237,7 +237,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
         else if (Connection is null)
         {
-            Connection = messenger.Accept(this, bytes.AsSpan(StreamConnection.PrefixSize));
+            Connection = messenger.Handshakes.Accept(this, bytes.AsSpan(StreamConnection.PrefixSize));
         }
         else if (owner.Observer is { } observer)
         {
@@ -258,7 +258,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             var count = owner.Random.Next(4) == 0 ? owner.Random.Next(1, most + 1) : most;
             bytes.AsSpan(at, count).CopyTo(room);
             at += count;
-            messenger.Received(Connection, count);
+            messenger.Reader.Received(Connection, count);
         }
     }
 

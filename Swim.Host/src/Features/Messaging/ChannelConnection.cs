@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>The socket of a <see cref="ChannelConnection"/>. No call waits, and none calls the messenger back at once.</summary>
 internal interface IChannelSocket
 {
-    /// <summary>Asks to call <see cref="Messenger.TakeOutput"/> and write its bytes, until it returns none.</summary>
+    /// <summary>Asks to call <see cref="RecordWriter.TakeOutput"/> and write its bytes, until it returns none.</summary>
     void Flush();
 
     void Close();
@@ -12,13 +12,13 @@ internal interface IChannelSocket
 /// <summary>All that a <see cref="Messenger"/> needs of the world. No call waits, and none calls the messenger back at once.</summary>
 internal interface IMessengerEffects
 {
-    /// <summary>Begins to connect. The result comes in <see cref="Messenger.Connected"/> or <see cref="Messenger.Disconnected"/>.</summary>
+    /// <summary>Begins to connect. The result comes in <see cref="Handshakes.Connected"/> or <see cref="EndEvidence.Disconnected"/>.</summary>
     IChannelSocket Connect(ChannelConnection connection, NodeIdentity to);
 
     /// <summary>Has the member publish this offer in its metadata.</summary>
     void Declare(MemberOffer offer);
 
-    /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="Messenger.Examined"/>.</summary>
+    /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="EndEvidence.Examined"/>.</summary>
     void Examine(Closure closure);
 
     /// <summary>Tells the member that TCP to another one is still blocked, or passes again, so that it gives or ends a hint.</summary>

@@ -96,7 +96,7 @@ internal sealed class DatagramSocket : IChannelSocket
         if (IsOpening && segment is { Kind: SegmentKind.Data, Token: not 0 })
         {
             _head = _head with { Token = segment.Token };
-            _port.Messenger.Connected(_connection);
+            _port.Messenger.Handshakes.Connected(_connection);
         }
 
         if (segment.Kind == SegmentKind.Open && !_connection.IsOwn)
@@ -109,7 +109,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
         else if (segment.Kind == SegmentKind.Close)
         {
-            _port.Messenger.Disconnected(_connection, SocketEnd.Closed);
+            _port.Messenger.Evidence.Disconnected(_connection, SocketEnd.Closed);
         }
         else if (segment.Kind == SegmentKind.Data)
         {
@@ -131,7 +131,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
         else if (_sending.Timeouts >= MinTimeouts && Now - _sending.WaitingSince >= BreakTime)
         {
-            _port.Messenger.Disconnected(_connection, SocketEnd.Reset);
+            _port.Messenger.Evidence.Disconnected(_connection, SocketEnd.Reset);
         }
         else
         {
@@ -151,7 +151,7 @@ internal sealed class DatagramSocket : IChannelSocket
 
             if (_opens == 2)
             {
-                _port.Messenger.Unanswered(_connection);
+                _port.Messenger.Dialer.Unanswered(_connection);
             }
         }
 
@@ -185,7 +185,7 @@ internal sealed class DatagramSocket : IChannelSocket
             var count = Math.Min(room.Length, bytes.Length);
             bytes[..count].CopyTo(room);
             bytes = bytes[count..];
-            _port.Messenger.Received(_connection, count);
+            _port.Messenger.Reader.Received(_connection, count);
         }
     }
 
@@ -227,7 +227,7 @@ internal sealed class DatagramSocket : IChannelSocket
     {
         if (_uncut.IsEmpty && _connection.IsWriting)
         {
-            _uncut = _port.Messenger.TakeOutput(_connection);
+            _uncut = _port.Messenger.Writer.TakeOutput(_connection);
         }
 
         return !_uncut.IsEmpty;

@@ -229,7 +229,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     private void Tell(Inquiry inquiry)
     {
         var fate = inquiry.Fate;
-        post(messenger => messenger.Examined(inquiry.Closure, fate));
+        post(messenger => messenger.Evidence.Examined(inquiry.Closure, fate));
     }
 
     /// <summary>What has been found out since one closure.</summary>

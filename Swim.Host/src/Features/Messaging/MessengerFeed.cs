@@ -134,7 +134,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
         post(messenger =>
         {
             Interlocked.Decrement(ref _waitingSegments);
-            messenger.Received(segment);
+            messenger.Dialer.Received(segment);
         });
     }
 

@@ -107,7 +107,10 @@ public sealed class CacheTrustTests : CacheTest
 
         caches[2].Machine.KillSidecar();
         Read(15);
-        Assert.NotEqual(Fate.Ended, caches[0].Process.Messages.Logic.FateOf(caches[2].Machine.Identity));
+        Assert.NotEqual(
+            Fate.Ended,
+            caches[0].Process.Messages.Logic.Evidence.FateOf(caches[2].Machine.Identity)
+        );
         Assert.NotEmpty(caches[0].Clearings);
     }
 

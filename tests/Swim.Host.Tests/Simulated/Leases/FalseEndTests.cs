@@ -227,5 +227,5 @@ public sealed class FalseEndTests : LeasedCluster
     }
 
     private static Fate FateAt(VirtualMachine observer, VirtualMachine subject) =>
-        observer.Messages.Logic.FateOf(subject.Identity);
+        observer.Messages.Logic.Evidence.FateOf(subject.Identity);
 }

@@ -19,7 +19,7 @@ public sealed class BackPressureTests : ChannelTest
             .Range(1, 200)
             .Select(number => from.Messages.Publish(Topic, Payload(number, Large)))
             .ToList();
-        Assert.InRange(from.Messages.Logic.BufferedBytes, 256 * Kilobyte, 330 * Kilobyte);
+        Assert.InRange(from.Messages.Logic.Channels.BufferedBytes, 256 * Kilobyte, 330 * Kilobyte);
 
         // The burst takes longer than a publish waits for a subscriber that makes no room.
         Assert.InRange(Cluster.Within(5, () => publishes.All(publish => publish.HasEnded)), 1.1, 5);
@@ -67,7 +67,7 @@ public sealed class BackPressureTests : ChannelTest
             from.Messages.Sockets.Single().Reset(tellsOther: true);
         }
 
-        Cluster.Within(70, () => from.Messages.Logic.ConnectionCount == 0);
+        Cluster.Within(70, () => from.Messages.Logic.Connections.ConnectionCount == 0);
         Cluster.Run(2);
         subscription.IsReading = true;
         from.Messages.Send(to.Identity, Topic, Payload(2));
@@ -223,8 +223,12 @@ public sealed class BackPressureTests : ChannelTest
             .Range(1, 9)
             .Select(number => from.Messages.Publish(Topic, Payload(number, Large)))
             .ToList();
-        from.Messages.Call(messenger => messenger.Cancel(publishes[6], new OperationCanceledException()));
-        from.Messages.Call(messenger => messenger.Cancel(publishes[7], new OperationCanceledException()));
+        from.Messages.Call(messenger =>
+            messenger.Transmissions.Cancel(publishes[6], new OperationCanceledException())
+        );
+        from.Messages.Call(messenger =>
+            messenger.Transmissions.Cancel(publishes[7], new OperationCanceledException())
+        );
         Cluster.Run(0.1);
 
         Assert.Equal("1 2 3 4 5 6 Gap(2) 9", subscription.Story);

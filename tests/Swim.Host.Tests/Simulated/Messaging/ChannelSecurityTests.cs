@@ -171,11 +171,13 @@ public sealed class ChannelSecurityTests : ChannelTest
             ChannelRecords.Message(RecordKind.Call, 1, Topic, TraceHeaders.None, Payload(1))
         );
         Cluster.Run(0.1);
-        member.Messages.Call(messenger => messenger.Disconnected(stranger.Connection, SocketEnd.Closed));
+        member.Messages.Call(messenger =>
+            messenger.Evidence.Disconnected(stranger.Connection, SocketEnd.Closed)
+        );
         subscription.Read[0].Reply("for a victim");
         Cluster.Run(60);
 
-        Assert.Equal((0, 0), (member.Messages.Dials, member.Messages.Logic.BufferedBytes));
+        Assert.Equal((0, 0), (member.Messages.Dials, member.Messages.Logic.Channels.BufferedBytes));
     }
 
     [Fact]
@@ -262,7 +264,7 @@ internal sealed class RawChannel : IChannelSocket
     public RawChannel(VirtualMachine target, byte[] greeting)
     {
         _target = target.Messages;
-        Connection = _target.Call(messenger => messenger.Accept(this, greeting));
+        Connection = _target.Call(messenger => messenger.Handshakes.Accept(this, greeting));
     }
 
     public ChannelConnection Connection { get; }
@@ -302,14 +304,14 @@ internal sealed class RawChannel : IChannelSocket
             var count = Math.Min(room.Length, bytes.Length - at);
             bytes.AsMemory(at, count).CopyTo(room);
             at += count;
-            _target.Call(messenger => messenger.Received(Connection, count));
+            _target.Call(messenger => messenger.Reader.Received(Connection, count));
         }
     }
 
     public void Flush() =>
         _target.Post(messenger =>
         {
-            while (!messenger.TakeOutput(Connection).IsEmpty) { }
+            while (!messenger.Writer.TakeOutput(Connection).IsEmpty) { }
         });
 
     public void Close() => IsClosed = true;

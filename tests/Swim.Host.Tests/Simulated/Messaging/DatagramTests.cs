@@ -95,7 +95,7 @@ public sealed class DatagramTests : ChannelTest
         _segments.Clear();
         Cluster.Run(20);
         Assert.Empty(_segments);
-        Assert.Equal(1, from.Messages.Logic.ConnectionCount);
+        Assert.Equal(1, from.Messages.Logic.Connections.ConnectionCount);
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class DatagramTests : ChannelTest
         Cluster.Run(2);
         all[0].Messages.Send(all[1].Identity, Topic, Payload(1));
         Cluster.Run(90);
-        Assert.Equal(0, all[0].Messages.Logic.ConnectionCount);
+        Assert.Equal(0, all[0].Messages.Logic.Connections.ConnectionCount);
 
         var call = all[0].Messages.Ask(all[1].Identity, Topic, Payload(2));
 
@@ -170,7 +170,7 @@ public sealed class DatagramTests : ChannelTest
         to.Process.Pause(4);
         PublishInTurn(from, 1, 3);
         Cluster.Run(3.9);
-        Assert.Equal(Fate.Unknown, from.Messages.Logic.FateOf(to.Identity));
+        Assert.Equal(Fate.Unknown, from.Messages.Logic.Evidence.FateOf(to.Identity));
 
         Cluster.Within(2, () => subscription.Story == "1 2 3");
     }
@@ -185,7 +185,7 @@ public sealed class DatagramTests : ChannelTest
         all[0].RejectsUdp = true;
         Cluster.Run(20);
 
-        Assert.Equal(Fate.Rejected, all[0].Messages.Logic.FateOf(all[1].Identity));
+        Assert.Equal(Fate.Rejected, all[0].Messages.Logic.Evidence.FateOf(all[1].Identity));
     }
 
     [Fact]
@@ -224,7 +224,10 @@ public sealed class DatagramTests : ChannelTest
         Cluster.Run(0.001);
 
         Assert.Equal((1, 1), (to.Refused(SwimError.Replayed), to.Refused(SwimError.NotEncrypted)));
-        Assert.Equal(("1", Fate.Heard), (subscription.Story, to.Messages.Logic.FateOf(from.Identity)));
+        Assert.Equal(
+            ("1", Fate.Heard),
+            (subscription.Story, to.Messages.Logic.Evidence.FateOf(from.Identity))
+        );
     }
 
     [Fact]
@@ -250,7 +253,7 @@ public sealed class DatagramTests : ChannelTest
         Cluster.Run(20);
 
         Assert.True(Assert.Single(_segments).Segment.Bytes.IsEmpty);
-        Assert.Equal(1, to.Messages.Logic.ConnectionCount);
+        Assert.Equal(1, to.Messages.Logic.Connections.ConnectionCount);
     }
 
     [Fact]

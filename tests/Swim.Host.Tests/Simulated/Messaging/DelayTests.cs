@@ -43,7 +43,9 @@ public sealed class DelayTests : ChannelTest
         Cluster.Run(moment);
         var hasStopped = false;
 
-        from.Messages.Call(messenger => messenger.Stop(TimeSpan.FromSeconds(2), () => hasStopped = true));
+        from.Messages.Call(messenger =>
+            messenger.Stopping.Stop(TimeSpan.FromSeconds(2), () => hasStopped = true)
+        );
         Cluster.Run(0.01);
 
         Assert.True(hasStopped);

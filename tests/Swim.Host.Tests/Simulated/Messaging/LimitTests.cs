@@ -156,7 +156,9 @@ public sealed class LimitTests : ChannelTest
         [.. Enumerable.Range(0, count).Select(_ => begin())];
 
     private static void Cancel(VirtualMachine from, Transmission transmission) =>
-        from.Messages.Call(messenger => messenger.Cancel(transmission, new OperationCanceledException()));
+        from.Messages.Call(messenger =>
+            messenger.Transmissions.Cancel(transmission, new OperationCanceledException())
+        );
 
     /// <summary>Sends more than a reader that stands still has room for, and returns the sends that may wait.</summary>
     private List<Transmission> FillUp(VirtualMachine from, VirtualMachine to, string name)

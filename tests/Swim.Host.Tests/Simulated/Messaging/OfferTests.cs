@@ -78,7 +78,7 @@ public sealed class OfferTests : ChannelTest
                 Tags = new Dictionary<string, string> { ["zone"] = "a" },
             }
         );
-        members[0].Messages.Call(messenger => messenger.AddCapability("shop cache=2/ü"));
+        members[0].Messages.Call(messenger => messenger.Offer.AddCapability("shop cache=2/ü"));
         Cluster.Run(3);
         members[0].Tag(("zone", "b"));
         Cluster.Run(3);

@@ -52,7 +52,7 @@ public sealed class ResumeTests : ChannelTest
             // Each closes its own end, because a member whose connection is closed by the other connects again at once.
             Array.ForEach(
                 members,
-                one => one.Messages.Call(messenger => messenger.CloseConnections(_ => true))
+                one => one.Messages.Call(messenger => messenger.Connections.CloseConnections(_ => true))
             );
             Cluster.Run(1);
         }
@@ -148,7 +148,7 @@ public sealed class ResumeTests : ChannelTest
         Cluster.Split(from);
         Cluster.Run(180);
         PublishInTurn(from, 1, 2);
-        Assert.Equal(0, from.Messages.Logic.BufferedBytes);
+        Assert.Equal(0, from.Messages.Logic.Channels.BufferedBytes);
 
         Cluster.Network.Heal();
         Cluster.Within(120, () => subscription.Story == "Vanished Gap()");

@@ -9,7 +9,9 @@ internal sealed class TracedReceiver : TracedEnd
     public TracedReceiver(VirtualMachine own, VirtualMachine other, StepTrace trace, ChannelWords words)
         : base("receiver", own, other, trace, words)
     {
-        _subscriber = own.Messages.Call(logic => logic.Subscribe(Name, NameOwner.Application, () => { }));
+        _subscriber = own.Messages.Call(logic =>
+            logic.Subscriptions.Subscribe(Name, NameOwner.Application, () => { })
+        );
         HadOffer = HasOffer;
         Add("Subscribe", HadOffer);
         EndStep();
@@ -62,7 +64,7 @@ internal sealed class TracedReceiver : TracedEnd
 
     private List<SwimMessage> ReadAll()
     {
-        while (Logic.Take(_subscriber) is { } message)
+        while (Logic.Subscriptions.Take(_subscriber) is { } message)
         {
             _yielded.Add(message);
         }

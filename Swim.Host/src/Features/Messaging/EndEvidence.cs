@@ -1,10 +1,10 @@
 namespace Swim.Host;
 
-/// <content>Collects the evidence that a process has ended, and has <see cref="EndWatch"/> judge it (R20.11).</content>
-internal sealed partial class Messenger
+/// <summary>Collects the evidence that a process has ended, and has <see cref="EndWatch"/> judge it (R20.11).</summary>
+internal sealed class EndEvidence(Messenger messenger, MessengerState state)
 {
     public Fate FateOf(NodeIdentity process) =>
-        _peers.Find(process)?.Channel switch
+        state.Peers.Find(process)?.Channel switch
         {
             null => Fate.Unknown,
             { HasPeerEnded: true } => Fate.Ended,
@@ -29,14 +29,14 @@ internal sealed partial class Messenger
             HandshakeFailed(channel, end);
         }
 
-        Close(connection);
-        CheckStopped();
+        messenger.Connections.Close(connection);
+        messenger.Stopping.CheckStopped();
     }
 
     /// <summary>Takes the verdict that <see cref="IMessengerEffects.Examine"/> has asked for, or a later one.</summary>
     public void Examined(Closure closure, Fate verdict)
     {
-        if (_peers.Find(closure.Process)?.Channel is not { } channel || channel.Closure != closure)
+        if (state.Peers.Find(closure.Process)?.Channel is not { } channel || channel.Closure != closure)
         {
             return;
         }
@@ -49,14 +49,14 @@ internal sealed partial class Messenger
 
         if (channel.WasRefused || channel.HasPeerEnded)
         {
-            FailCalls(channel, "refuses connections");
+            messenger.Calls.FailCalls(channel, "refuses connections");
         }
 
-        Review(channel);
+        messenger.Channels.Review(channel);
     }
 
     /// <summary>A member that has left is not dialled, so its port is checked after any sign of TCP. It may still be finishing its requests.</summary>
-    private void ExamineIfLeft(PeerChannel channel)
+    public void ExamineIfLeft(PeerChannel channel)
     {
         if (channel is not { Peer.Standing: Standing.Left, HasPeerEnded: false, Verdict: Fate.Unknown })
         {
@@ -71,15 +71,16 @@ internal sealed partial class Messenger
         if (channel.Closure is { } closure && closure != channel.CheckedAfterLeaving)
         {
             channel.CheckedAfterLeaving = closure;
-            effects.Examine(closure);
+            state.Effects.Examine(closure);
         }
     }
 
     /// <summary>One dial shows whether the process has ended. A connection that was closed for being idle must not be opened again.</summary>
-    private bool IsClosureUnexplained(PeerChannel channel) =>
-        channel is { Closure: not null, FailedDials: 0 } && Now - channel.UsedAt < IdleTimeout / 2;
+    public bool IsClosureUnexplained(PeerChannel channel) =>
+        channel is { Closure: not null, FailedDials: 0 }
+        && state.Now - channel.UsedAt < ConnectionTable.IdleTimeout / 2;
 
-    private void HandshakeFailed(PeerChannel channel, SocketEnd end)
+    public void HandshakeFailed(PeerChannel channel, SocketEnd end)
     {
         // Where only datagrams have passed, TCP is refused whether the process runs or not.
         var wasRefused = end == SocketEnd.Refused && !channel.HasUsedDatagrams;
@@ -87,16 +88,16 @@ internal sealed partial class Messenger
 
         // A sidecar accepts the connection and then closes it, so any failure is a reason to look. The calls wait for the verdict, because
         // their errors say whether the process has ended.
-        if (channel is { Closure: { } closure, Verdict: Fate.Unknown } && !_isStopping)
+        if (channel is { Closure: { } closure, Verdict: Fate.Unknown } && !state.IsStopping)
         {
-            effects.Examine(closure);
+            state.Effects.Examine(closure);
         }
         else if (wasRefused || channel.HasPeerEnded)
         {
-            FailCalls(channel, "refuses connections");
+            messenger.Calls.FailCalls(channel, "refuses connections");
         }
 
         // A member that has left is told of no further changes, so it would wait for this process until its time is up.
-        channel.HasPeerStopped |= wasRefused && _isStopping;
+        channel.HasPeerStopped |= wasRefused && state.IsStopping;
     }
 }

@@ -1,13 +1,13 @@
 namespace Swim.Host;
 
-/// <content>Gives up messages that were accepted. None is dropped without a gap for its receiver and a count for the operator (R20.6).</content>
-internal sealed partial class Messenger
+/// <summary>Gives up messages that were accepted. None is dropped without a gap for its receiver and a count for the operator (R20.6).</summary>
+internal sealed class MessageLosses(MessengerState state)
 {
     /// <summary>
     /// Replaces each message in an outbox by a gap of one, under the same number. If the process comes back, it says how many records it
     /// has, and so gets a gap for exactly the messages that it lacks.
     /// </summary>
-    private void DropMessages(PeerChannel channel, string reason)
+    public void DropMessages(PeerChannel channel, string reason)
     {
         var outbox = channel.Outbox;
         var sent = 0;
@@ -25,23 +25,23 @@ internal sealed partial class Messenger
                 // A subscriber that has stopped in order misses nothing.
                 if (kind == RecordKind.Sent || !channel.HasPeerStopped)
                 {
-                    telemetry.Dropped(name);
+                    state.Telemetry.Dropped(name);
                 }
             }
             else if (kind == RecordKind.Reply)
             {
-                outbox.Replace(number, DroppedReply(ChannelRecords.CallIdOf(outbox[number])));
+                outbox.Replace(number, CallTable.DroppedReply(ChannelRecords.CallIdOf(outbox[number])));
             }
         }
 
         if (sent > 0)
         {
-            Log.MessagesUnconfirmed(logger, sent, $"{channel.Peer}", reason);
+            Log.MessagesUnconfirmed(state.Logger, sent, $"{channel.Peer}", reason);
         }
     }
 
     /// <summary>Replaces the records that a process may or may not have received before it forgot the channel.</summary>
-    private static void DropUncertain(PeerChannel channel)
+    public static void DropUncertain(PeerChannel channel)
     {
         var outbox = channel.Outbox;
 
@@ -64,16 +64,16 @@ internal sealed partial class Messenger
     }
 
     /// <summary>A direct message arrived just after its subscription had ended.</summary>
-    private void ReportUnclaimed(PeerChannel channel, string name)
+    public void ReportUnclaimed(PeerChannel channel, string name)
     {
         // The name comes from another process, so it must not become the value of an attribute.
-        telemetry.Dropped(null);
+        state.Telemetry.Dropped(null);
 
-        if (Now >= channel.QuietUntil)
+        if (state.Now >= channel.QuietUntil)
         {
-            channel.QuietUntil = Now + TimeSpan.TicksPerMinute;
+            channel.QuietUntil = state.Now + TimeSpan.TicksPerMinute;
             Log.MessageUnclaimed(
-                logger,
+                state.Logger,
                 name[..Math.Min(name.Length, SharedItem.MaxKeyLength)],
                 $"{channel.Peer}"
             );

@@ -1,15 +1,26 @@
+using System.Text;
+
 namespace Swim.Host;
 
-/// <content>The subscriptions of this member: their queues, their readiness and their marks (R20.4 to R20.7).</content>
-internal sealed partial class Messenger
+/// <summary>The subscriptions of this member: their queues, their readiness and their marks (R20.4, R20.6, R20.7).</summary>
+internal sealed class Subscriptions(Messenger messenger, MessengerState state)
 {
-    // How often the senders to a full queue get credit for what was read.
-    private const long GrantPeriod = 100 * TimeSpan.TicksPerMillisecond;
-
-    private const long MaxExcess = 1L << 30;
-
     private readonly Dictionary<string, Inbox> _inboxes = new(StringComparer.Ordinal);
     private uint _lastSerial;
+
+    public IReadOnlyDictionary<string, Inbox> Inboxes => _inboxes;
+
+    /// <summary>Reads a name, and finds its inbox without making a string of it.</summary>
+    public Inbox? FindInbox(ref ContentReader reader)
+    {
+        var bytes = reader.ReadBytes(reader.ReadNumber<ushort>());
+        Span<char> name = stackalloc char[SharedItem.MaxKeyLength];
+        return
+            Encoding.UTF8.TryGetChars(bytes, name, out var length)
+            && _inboxes.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..length], out var inbox)
+            ? inbox
+            : null;
+    }
 
     /// <param name="name">The name or topic.</param>
     /// <param name="owner">Who uses it.</param>
@@ -17,35 +28,35 @@ internal sealed partial class Messenger
     /// <exception cref="SwimMessageException">The offer has no room for another name.</exception>
     public Subscriber Subscribe(string name, NameOwner owner, Action wake)
     {
-        if (_isStopping)
+        if (state.IsStopping)
         {
-            throw StoppedError();
+            throw GracefulStop.StoppedError();
         }
 
         var isNew = !_inboxes.TryGetValue(name, out var inbox);
 
         if (inbox is null)
         {
-            if (LackOfRoomInOffer(name, _inboxes.Count, "subscribed names") is { } lack)
+            if (messenger.Offer.LackOfRoomInOffer(name, _inboxes.Count, "subscribed names") is { } lack)
             {
                 throw lack;
             }
 
-            var allowance = owner == NameOwner.Application ? _application : Allowance.ForFeature(options);
-            inbox = _inboxes[name] = new Inbox(name, ++_lastSerial, owner, allowance, _clock);
+            var allowance = messenger.Calls.AllowanceFor(owner);
+            inbox = _inboxes[name] = new Inbox(name, ++_lastSerial, owner, allowance, state.Clock);
         }
 
-        var subscriber = new Subscriber(inbox, options.QueueBytes, wake);
+        var subscriber = new Subscriber(inbox, state.Options.QueueBytes, wake);
         inbox.Subscribers.Add(subscriber);
 
         if (isNew)
         {
-            foreach (var peer in _peers.PublishersOf(name))
+            foreach (var peer in state.Peers.PublishersOf(name))
             {
                 ExpectPublisher(peer, inbox);
             }
 
-            Declare();
+            messenger.Offer.Declare();
         }
 
         CheckReady(inbox);
@@ -68,7 +79,7 @@ internal sealed partial class Messenger
         {
             if (message.Call is { } call)
             {
-                Reply(call, ChannelRecords.Reply(call.Id, CallOutcome.NoReceiver, []));
+                messenger.Calls.Reply(call, ChannelRecords.Reply(call.Id, CallOutcome.NoReceiver, []));
             }
         }
 
@@ -76,19 +87,19 @@ internal sealed partial class Messenger
         {
             _inboxes.Remove(inbox.Name);
 
-            foreach (var channel in Channels)
+            foreach (var channel in messenger.Channels.All)
             {
                 channel.Started.Remove(inbox.Name);
             }
         }
 
-        if (!IsClosed)
+        if (!state.IsClosed)
         {
-            ResumeIfRoom(inbox);
+            messenger.Credit.ResumeIfRoom(inbox);
 
             if (inbox.Subscribers.Count == 0)
             {
-                Declare();
+                messenger.Offer.Declare();
             }
         }
     }
@@ -103,9 +114,9 @@ internal sealed partial class Messenger
             message = subscriber.Take();
         } while (message?.Call is { HasEnded: true });
 
-        if (subscriber.Inbox.Paused.Count > 0 && !IsClosed)
+        if (subscriber.Inbox.Paused.Count > 0 && !state.IsClosed)
         {
-            ResumeIfRoom(subscriber.Inbox);
+            messenger.Credit.ResumeIfRoom(subscriber.Inbox);
         }
 
         return message;
@@ -120,7 +131,7 @@ internal sealed partial class Messenger
         }
 
         var oldest = Math.Min(subscriber.Inbox.ConfirmedAt(), subscriber.HandledUntil);
-        return TimeSpan.FromTicks(Now - Math.Max(oldest, readyAt));
+        return TimeSpan.FromTicks(state.Now - Math.Max(oldest, readyAt));
     }
 
     /// <summary>Pings the publishers of a subscription now, and not with the next status.</summary>
@@ -129,61 +140,51 @@ internal sealed partial class Messenger
         foreach (var channel in subscriber.Inbox.Sources.Keys.Where(one => one.IsConnected).ToList())
         {
             channel.IsPingDue = channel.Started.Count > 0;
-            SendStatus(channel);
+            messenger.Writer.SendStatus(channel);
         }
     }
 
     /// <summary>A process that is down can be reached again as soon as it connects, and no change of membership tells of that.</summary>
-    private void TellOfReturn(Peer peer)
+    public void TellOfReturn(Peer peer)
     {
-        foreach (var inbox in _inboxes.Values.Where(inbox => Receives(peer, inbox.Name)))
+        foreach (var inbox in _inboxes.Values.Where(inbox => Transmissions.Receives(peer, inbox.Name)))
         {
             inbox.Subscribers.ForEach(subscriber => subscriber.CountReturn());
         }
     }
 
-    private void ExpectPublisher(Peer peer, Inbox inbox)
+    public void ExpectPublisher(Peer peer, Inbox inbox)
     {
-        if (IsPresent(peer) && peer.Offer.SpeaksChannels)
+        if (ChannelTable.IsPresent(peer) && peer.Offer.SpeaksChannels)
         {
-            AddPublisher(ChannelTo(peer), inbox);
+            AddPublisher(messenger.Channels.ChannelTo(peer), inbox);
         }
     }
 
-    private void AddPublisher(PeerChannel channel, Inbox inbox)
+    public void CheckAllReady()
     {
-        if (!inbox.Sources.GetValueOrDefault(channel).IsPublisher)
+        foreach (var inbox in _inboxes.Values)
         {
-            inbox.Sources[channel] = new InboxSource(Now, IsPublisher: true);
+            CheckReady(inbox);
         }
     }
 
-    private void CheckReady(Inbox inbox)
+    public void EndAllSubscribers()
     {
-        if (_own is { HasPort: false })
+        foreach (var subscriber in _inboxes.Values.SelectMany(inbox => inbox.Subscribers))
         {
-            inbox.Subscribers.ForEach(subscriber => subscriber.Ready.TrySetResult(MessageErrors.NoPort()));
-        }
-        else if (
-            _hasJoined
-            && inbox.Subscribers.Exists(subscriber => subscriber.ReadyAt is null)
-            && inbox.Sources.All(source =>
-                !source.Value.IsPublisher || source.Key.Started.Contains(inbox.Name)
-            )
-        )
-        {
-            inbox.Subscribers.ForEach(subscriber => subscriber.BecomeReady(Now));
+            subscriber.End();
         }
     }
 
-    private void TakeStarted(PeerChannel channel, Inbox inbox, ulong serial, ulong ticksSinceMissed)
+    public void TakeStarted(PeerChannel channel, Inbox inbox, ulong serial, ulong ticksSinceMissed)
     {
         AddPublisher(channel, inbox);
 
         // The record has been under way for some time, so the last message that went out without us is at least that old.
         foreach (var subscriber in inbox.Subscribers)
         {
-            if (subscriber.ReadyAt is { } readyAt && ticksSinceMissed <= (ulong)(Now - readyAt))
+            if (subscriber.ReadyAt is { } readyAt && ticksSinceMissed <= (ulong)(state.Now - readyAt))
             {
                 subscriber.AddGap(channel.Peer.Identity, null);
             }
@@ -196,7 +197,7 @@ internal sealed partial class Messenger
             if (!channel.IsLocal)
             {
                 channel.IsPingDue = true;
-                SendStatus(channel);
+                messenger.Writer.SendStatus(channel);
             }
 
             CheckReady(inbox);
@@ -204,7 +205,7 @@ internal sealed partial class Messenger
     }
 
     /// <summary>The process stays a publisher of the topic, but one that no longer vouches for this subscription.</summary>
-    private void TakeEnded(PeerChannel channel, Inbox? inbox)
+    public void TakeEnded(PeerChannel channel, Inbox? inbox)
     {
         if (inbox is not null)
         {
@@ -213,21 +214,21 @@ internal sealed partial class Messenger
         }
     }
 
-    private void Deliver(PeerChannel channel, Inbox inbox, TraceHeaders trace, ReadOnlySpan<byte> payload)
+    public void Deliver(PeerChannel channel, Inbox inbox, TraceHeaders trace, ReadOnlySpan<byte> payload)
     {
         var sender = channel.Peer.Identity;
-        var message = new SwimMessage(SwimMessageKind.Message, inbox.Name, sender, Copy(payload))
+        var message = new SwimMessage(SwimMessageKind.Message, inbox.Name, sender, RecordReader.Copy(payload))
         {
             Trace = trace,
         };
-        inbox.Sources.TryAdd(channel, new InboxSource(Now, IsPublisher: false));
+        inbox.Sources.TryAdd(channel, new InboxSource(state.Now, IsPublisher: false));
 
         foreach (var subscriber in inbox.Subscribers)
         {
-            if (IsOverflowing(subscriber))
+            if (messenger.Credit.IsOverflowing(subscriber))
             {
                 subscriber.AddGap(sender, 1);
-                telemetry.Dropped(inbox.Name);
+                state.Telemetry.Dropped(inbox.Name);
             }
             else
             {
@@ -235,17 +236,17 @@ internal sealed partial class Messenger
             }
         }
 
-        PauseIfFull(channel, inbox);
+        messenger.Credit.PauseIfFull(channel, inbox);
     }
 
-    private void TakeGap(PeerChannel channel, Inbox inbox, long? count)
+    public void TakeGap(PeerChannel channel, Inbox inbox, long? count)
     {
-        inbox.Sources.TryAdd(channel, new InboxSource(Now, IsPublisher: false));
+        inbox.Sources.TryAdd(channel, new InboxSource(state.Now, IsPublisher: false));
         inbox.Subscribers.ForEach(subscriber => subscriber.AddGap(channel.Peer.Identity, count));
     }
 
     /// <summary>Tells the subscribers that a process sends to that it is gone.</summary>
-    private void MarkEnd(PeerChannel channel, bool isFarewell)
+    public void MarkEnd(PeerChannel channel, bool isFarewell)
     {
         foreach (var inbox in _inboxes.Values)
         {
@@ -270,69 +271,29 @@ internal sealed partial class Messenger
         }
     }
 
-    /// <summary>
-    /// What a sender has under way when it is asked to wait still arrives: its buffer, and one message more. Only a sender with a far larger
-    /// buffer than ours, or one that ignores the request, exceeds what is allowed here.
-    /// </summary>
-    private bool IsOverflowing(Subscriber subscriber)
+    private void AddPublisher(PeerChannel channel, Inbox inbox)
     {
-        var underWay = (long)options.BufferBytes + MessagingOptions.MaxPayloadBytes;
-        return subscriber.Excess >= Math.Min((subscriber.Inbox.Paused.Count + 8) * underWay, MaxExcess);
-    }
-
-    private void PauseIfFull(PeerChannel channel, Inbox inbox)
-    {
-        if (inbox.IsFull && inbox.Paused.Add(channel))
+        if (!inbox.Sources.GetValueOrDefault(channel).IsPublisher)
         {
-            channel.FullHere[inbox.Name] = 0;
-            SendStatus(channel);
+            inbox.Sources[channel] = new InboxSource(state.Now, IsPublisher: true);
         }
     }
 
-    private void ResumeIfRoom(Inbox inbox)
+    private void CheckReady(Inbox inbox)
     {
-        if (inbox.IsFull)
+        if (state.Own is { HasPort: false })
         {
-            GrantCredit(inbox);
-            return;
+            inbox.Subscribers.ForEach(subscriber => subscriber.Ready.TrySetResult(MessageErrors.NoPort()));
         }
-
-        var paused = inbox.Paused.ToList();
-        inbox.Paused.Clear();
-
-        foreach (var channel in paused)
+        else if (
+            state.HasJoined
+            && inbox.Subscribers.Exists(subscriber => subscriber.ReadyAt is null)
+            && inbox.Sources.All(source =>
+                !source.Value.IsPublisher || source.Key.Started.Contains(inbox.Name)
+            )
+        )
         {
-            channel.FullHere.Remove(inbox.Name);
-            SendStatus(channel);
-        }
-    }
-
-    /// <summary>
-    /// Lets the senders to a full queue send half as much as was read. So the queue shrinks, and sends keep completing at the pace of a slow
-    /// reader, which may need minutes for half of its queue.
-    /// </summary>
-    private void GrantCredit(Inbox inbox)
-    {
-        if (Now - inbox.GrantedAt < GrantPeriod || inbox.Paused.Count == 0)
-        {
-            return;
-        }
-
-        var full = inbox.Subscribers.FindAll(subscriber => subscriber.IsFull);
-        var credit = full.Min(subscriber => subscriber.FreedBytes) / 2 / inbox.Paused.Count;
-
-        if (credit == 0)
-        {
-            return;
-        }
-
-        inbox.GrantedAt = Now;
-        full.ForEach(subscriber => subscriber.FreedBytes = 0);
-
-        foreach (var channel in inbox.Paused.ToList())
-        {
-            channel.FullHere[inbox.Name] += credit;
-            SendStatus(channel);
+            inbox.Subscribers.ForEach(subscriber => subscriber.BecomeReady(state.Now));
         }
     }
 }

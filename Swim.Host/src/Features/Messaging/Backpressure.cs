@@ -1,34 +1,13 @@
 namespace Swim.Host;
 
-/// <content>Makes a message wait while its receiver has no room, and skips subscribers that are too slow (R20.5).</content>
-internal sealed partial class Messenger
+/// <summary>Makes a message wait while its receiver has no room, and skips subscribers that are too slow (R20.5).</summary>
+internal sealed class Backpressure(Messenger messenger, MessengerState state)
 {
     // After a publish has waited in vain, the subscriber is not waited for during this many times that wait.
     private const int SkipFactor = 10;
 
-    /// <summary>R20.12: the call of a feature does not wait for the outbox, because the application can keep that full without end.</summary>
-    private bool HasRoom(PeerChannel channel, string name, Transmission? transmission)
-    {
-        var hasRoomInOutbox =
-            !channel.IsOutboxFull
-            || (transmission is { Allowance.IsOfFeature: true } && channel.Outbox.Bytes < FeatureLimit);
-        var isPublish = transmission is null or { Kind: RecordKind.Published };
-
-        // A publish usually takes no credit, because a subscriber that reads slowly must not set the pace for all others.
-        return hasRoomInOutbox
-            && (channel.CreditFor(name) is not { } credit || (credit > 0 && (!isPublish || IsPaced(name))));
-    }
-
-    /// <summary>Whether the publishes of a topic wait for each subscriber that reads at all, as sends do.</summary>
-    private bool IsPaced(string topic) => options.WaitForSlowSubscribers.Contains(topic);
-
-    private TimeSpan PublishWaitOf(string topic) =>
-        IsPaced(topic) && options.SendTimeout > options.MaxPublishWait
-            ? options.SendTimeout
-            : options.MaxPublishWait;
-
     /// <summary>Puts a message into a channel, or into its lane. A publish that must not wait skips the channel.</summary>
-    private void Offer(PeerChannel channel, Transmission transmission)
+    public void Offer(PeerChannel channel, Transmission transmission)
     {
         var name = transmission.Name;
         var lane = channel.Lanes.Count == 0 ? null : channel.Lanes.GetValueOrDefault(name);
@@ -42,62 +21,36 @@ internal sealed partial class Messenger
         }
 
         lane ??= channel.Lanes[name] = new Lane(channel, name);
-        var isSkipped = lane.IsStalled || Now < lane.SkippedUntil || channel.Presence != Presence.Present;
+        var isSkipped =
+            lane.IsStalled || state.Now < lane.SkippedUntil || channel.Presence != Presence.Present;
 
         if (!(isPublish && isSkipped) && TryReserve(transmission))
         {
-            lane.BlockedSince = lane.Waiters.Count == 0 ? Now : lane.BlockedSince;
+            lane.BlockedSince = lane.Waiters.Count == 0 ? state.Now : lane.BlockedSince;
             transmission.Waiters ??= [];
             transmission.Waiters.Add(lane.Waiters.AddLast(new Waiter(lane, transmission)));
 
             // Only a status of the receiver ends the wait, and the connection may have been closed since the last one.
             if (channel is { IsLocal: false, IsConnected: false })
             {
-                Reconnect(channel);
+                messenger.Channels.Reconnect(channel);
             }
         }
         else if (isPublish)
         {
             lane.Miss(lane.Waiters.Last, 1);
-            telemetry.Dropped(name);
+            state.Telemetry.Dropped(name);
         }
         else
         {
-            End(transmission, TooMuchWaits());
+            messenger.Transmissions.End(transmission, TooMuchWaits());
         }
-    }
-
-    private void Admit(PeerChannel channel, Lane? lane, Transmission transmission)
-    {
-        var record = transmission.Record;
-
-        if (channel.FullThere.Count > 0 && channel.FullThere.TryGetValue(transmission.Name, out var credit))
-        {
-            channel.FullThere[transmission.Name] = credit - transmission.Size - 2 * MessageBounds.Overhead;
-        }
-
-        if (lane is not null)
-        {
-            ReportMissed(lane);
-        }
-
-        if (transmission.Baggage.Length > 0)
-        {
-            Append(channel, transmission.Baggage);
-        }
-
-        if (transmission.Kind == RecordKind.Call)
-        {
-            RegisterCall(channel, transmission);
-        }
-
-        Append(channel, record);
     }
 
     /// <summary>Lets waiters into a channel while it has room. The lanes take turns, so that a busy name starves no other.</summary>
-    private void AdmitWaiters(PeerChannel channel)
+    public void AdmitWaiters(PeerChannel channel)
     {
-        channel.IsOutboxFull &= channel.Outbox.Bytes > options.BufferBytes / 2;
+        channel.IsOutboxFull &= channel.Outbox.Bytes > state.Options.BufferBytes / 2;
 
         if (channel.Lanes.Count == 0)
         {
@@ -118,7 +71,7 @@ internal sealed partial class Messenger
             if (next is null or { Kind: RecordKind.Published })
             {
                 lane.IsStalled = false;
-                lane.BlockedSince = Now;
+                lane.BlockedSince = state.Now;
             }
 
             ReportMissed(lane);
@@ -136,39 +89,39 @@ internal sealed partial class Messenger
                 EndIfAccepted(transmission);
                 lanes.Enqueue(lane);
             }
-            else if (Now >= lane.SkippedUntil)
+            else if (state.Now >= lane.SkippedUntil)
             {
                 channel.Lanes.Remove(lane.Name);
             }
         }
 
-        if (_isStopping)
+        if (state.IsStopping)
         {
-            Review(channel);
+            messenger.Channels.Review(channel);
         }
     }
 
     /// <summary>Takes the full names of a status. What is left of earlier credit stays, also a debt from a long message.</summary>
-    private void TakeFullNames(PeerChannel channel, Dictionary<string, long> granted)
+    public void TakeFullNames(PeerChannel channel, Dictionary<string, long> granted)
     {
         var before = channel.FullThere;
         channel.FullThere = granted.ToDictionary(
             entry => entry.Key,
-            entry => Math.Min(before.GetValueOrDefault(entry.Key) + entry.Value, options.BufferBytes),
+            entry => Math.Min(before.GetValueOrDefault(entry.Key) + entry.Value, state.Options.BufferBytes),
             StringComparer.Ordinal
         );
         AdmitWaiters(channel);
     }
 
-    private void EndIfAccepted(Transmission transmission)
+    public void EndIfAccepted(Transmission transmission)
     {
         if (transmission.Kind != RecordKind.Call && transmission.Waiters is not { Count: > 0 })
         {
-            End(transmission, null);
+            messenger.Transmissions.End(transmission, null);
         }
     }
 
-    private void ReportMissed(PeerChannel channel)
+    public void ReportMissed(PeerChannel channel)
     {
         foreach (var lane in channel.Lanes.Values)
         {
@@ -176,18 +129,18 @@ internal sealed partial class Messenger
         }
     }
 
-    private void ReportMissed(Lane lane)
+    public void ReportMissed(Lane lane)
     {
         if (lane.Missed > 0)
         {
             var gap = ChannelRecords.Gap(lane.Name, lane.Missed);
             lane.Missed = 0;
-            Append(lane.Channel, gap);
+            messenger.Writer.Append(lane.Channel, gap);
         }
     }
 
     /// <summary>A publish that is behind others waits on while its lanes move, so that a burst does not cost a healthy subscriber a gap.</summary>
-    private void SkipSlowSubscribers(Transmission transmission)
+    public void SkipSlowSubscribers(Transmission transmission)
     {
         transmission.Deadline = MemberClock.Never;
 
@@ -196,24 +149,24 @@ internal sealed partial class Messenger
             var wait = PublishWaitOf(lane.Name);
             var skipAt = lane.BlockedSince + wait.Ticks;
 
-            if (Now < skipAt)
+            if (state.Now < skipAt)
             {
                 transmission.Deadline = Math.Min(transmission.Deadline, skipAt);
-                WakeAt(skipAt);
+                state.WakeAt(skipAt);
                 continue;
             }
 
             lane.IsStalled = true;
-            lane.SkippedUntil = IsPaced(lane.Name) ? Now : _clock.After(SkipFactor * wait);
+            lane.SkippedUntil = IsPaced(lane.Name) ? state.Now : state.Clock.After(SkipFactor * wait);
             var advice = IsPaced(lane.Name)
                 ? "It has read nothing in that time"
                 : "To wait for each subscriber that keeps reading, add the topic to WaitForSlowSubscribers";
-            Log.SubscriberSkipped(logger, $"{lane.Channel.Peer}", lane.Name, wait, advice);
+            Log.SubscriberSkipped(state.Logger, $"{lane.Channel.Peer}", lane.Name, wait, advice);
             SkipPublishes(lane);
         }
     }
 
-    private void SkipPublishes(Lane lane)
+    public void SkipPublishes(Lane lane)
     {
         for (var node = lane.Waiters.First; node is not null; )
         {
@@ -222,7 +175,7 @@ internal sealed partial class Messenger
             if (node.Value.Transmission is { Kind: RecordKind.Published } publish)
             {
                 lane.Remove(node, isMissed: true);
-                telemetry.Dropped(lane.Name);
+                state.Telemetry.Dropped(lane.Name);
                 EndIfAccepted(publish);
             }
 
@@ -231,7 +184,7 @@ internal sealed partial class Messenger
     }
 
     /// <summary>Ends the waits for a process that is gone. Publishes skip it, and all others fail.</summary>
-    private void FailWaiters(PeerChannel channel)
+    public void FailWaiters(PeerChannel channel)
     {
         foreach (var lane in channel.Lanes.Values)
         {
@@ -239,20 +192,25 @@ internal sealed partial class Messenger
 
             while (lane.Waiters.First is { Value.Transmission: var transmission })
             {
-                End(transmission, MessageErrors.MemberGone(channel.Peer, "is down or has stopped"));
+                messenger.Transmissions.End(
+                    transmission,
+                    MessageErrors.MemberGone(channel.Peer, "is down or has stopped")
+                );
             }
         }
     }
 
     /// <summary>Counts a transmission among the bytes that wait, once. The first always fits, however long it is.</summary>
-    private bool TryReserve(Transmission transmission)
+    public bool TryReserve(Transmission transmission)
     {
         var bytes = transmission.Size + 4 * MessageBounds.Overhead;
         var allowance = transmission.Allowance;
 
         if (
             transmission.WaitingBytes == 0
-            && (allowance.WaitingBytes == 0 || allowance.WaitingBytes + bytes <= options.MaxWaitingBytes)
+            && (
+                allowance.WaitingBytes == 0 || allowance.WaitingBytes + bytes <= state.Options.MaxWaitingBytes
+            )
         )
         {
             transmission.WaitingBytes = bytes;
@@ -262,12 +220,63 @@ internal sealed partial class Messenger
         return transmission.WaitingBytes > 0;
     }
 
-    private static void Release(Transmission transmission)
+    public static void Release(Transmission transmission)
     {
         transmission.Allowance.WaitingBytes -= transmission.WaitingBytes;
         transmission.WaitingBytes = 0;
     }
 
-    private SwimMessageException TooMuchWaits() =>
-        MessageErrors.Limit(nameof(options.MaxWaitingBytes), options.MaxWaitingBytes);
+    public SwimMessageException TooMuchWaits() =>
+        MessageErrors.Limit(nameof(state.Options.MaxWaitingBytes), state.Options.MaxWaitingBytes);
+
+    /// <summary>R20.12: the call of a feature does not wait for the outbox, because the application can keep that full without end.</summary>
+    private bool HasRoom(PeerChannel channel, string name, Transmission? transmission)
+    {
+        var hasRoomInOutbox =
+            !channel.IsOutboxFull
+            || (
+                transmission is { Allowance.IsOfFeature: true }
+                && channel.Outbox.Bytes < messenger.Calls.FeatureLimit
+            );
+        var isPublish = transmission is null or { Kind: RecordKind.Published };
+
+        // A publish usually takes no credit, because a subscriber that reads slowly must not set the pace for all others.
+        return hasRoomInOutbox
+            && (channel.CreditFor(name) is not { } credit || (credit > 0 && (!isPublish || IsPaced(name))));
+    }
+
+    /// <summary>Whether the publishes of a topic wait for each subscriber that reads at all, as sends do.</summary>
+    private bool IsPaced(string topic) => state.Options.WaitForSlowSubscribers.Contains(topic);
+
+    private TimeSpan PublishWaitOf(string topic) =>
+        IsPaced(topic) && state.Options.SendTimeout > state.Options.MaxPublishWait
+            ? state.Options.SendTimeout
+            : state.Options.MaxPublishWait;
+
+    private void Admit(PeerChannel channel, Lane? lane, Transmission transmission)
+    {
+        var record = transmission.Record;
+
+        if (channel.FullThere.Count > 0 && channel.FullThere.TryGetValue(transmission.Name, out var credit))
+        {
+            channel.FullThere[transmission.Name] = credit - transmission.Size - 2 * MessageBounds.Overhead;
+        }
+
+        if (lane is not null)
+        {
+            ReportMissed(lane);
+        }
+
+        if (transmission.Baggage.Length > 0)
+        {
+            messenger.Writer.Append(channel, transmission.Baggage);
+        }
+
+        if (transmission.Kind == RecordKind.Call)
+        {
+            CallTable.RegisterCall(channel, transmission);
+        }
+
+        messenger.Writer.Append(channel, record);
+    }
 }

@@ -2,20 +2,20 @@ using System.Text;
 
 namespace Swim.Host;
 
-/// <content>Matches replies with calls, and tells a handler when its caller no longer waits (R20.10).</content>
-internal sealed partial class Messenger
+/// <summary>Matches replies with calls, and tells a handler when its caller no longer waits (R20.10).</summary>
+internal sealed class CallTable(Messenger messenger, MessengerState state)
 {
-    private readonly Allowance _application = new(options.MaxCallsInFlight, isOfFeature: false);
+    private readonly Allowance _application = new(state.Options.MaxCallsInFlight, isOfFeature: false);
 
     // It is for the calls of features that this member only asks, such as the dashboard pages of others.
-    private readonly Allowance _otherFeatures = Allowance.ForFeature(options);
+    private readonly Allowance _otherFeatures = Allowance.ForFeature(state.Options);
 
     // Replies do not wait for room, because their callers may be what holds up the channel. Beyond this they are replaced by an error.
-    private long ReplyLimit =>
-        (long)options.BufferBytes + options.MaxWaitingBytes + MessagingOptions.MaxPayloadBytes;
+    public long ReplyLimit =>
+        (long)state.Options.BufferBytes + state.Options.MaxWaitingBytes + MessagingOptions.MaxPayloadBytes;
 
     // R20.12: the calls and replies of features may fill an outbox further than those of the application.
-    private long FeatureLimit => ReplyLimit + MessagingOptions.MaxPayloadBytes;
+    public long FeatureLimit => ReplyLimit + MessagingOptions.MaxPayloadBytes;
 
     /// <summary>Sends the reply to a call, unless the call has ended.</summary>
     public void Reply(IncomingCall call, byte[] record)
@@ -29,29 +29,32 @@ internal sealed partial class Messenger
         EndIncoming(call);
         var isTooMuch =
             channel.Outbox.Bytes + record.Length > (call.Allowance.IsOfFeature ? FeatureLimit : ReplyLimit);
-        Append(channel, isTooMuch ? DroppedReply(call.Id) : record);
+        messenger.Writer.Append(channel, isTooMuch ? DroppedReply(call.Id) : record);
 
-        if (_isStopping)
+        if (state.IsStopping)
         {
-            Review(channel);
-            CheckStopped();
+            messenger.Channels.Review(channel);
+            messenger.Stopping.CheckStopped();
         }
     }
 
-    private static byte[] DroppedReply(ulong id) =>
+    public static byte[] DroppedReply(ulong id) =>
         ChannelRecords.Reply(
             id,
             CallOutcome.HandlerFailed,
             "It has run, but its reply was dropped, because the caller did not take the replies before it in time."u8
         );
 
-    private Allowance AllowanceOf(Transmission transmission) =>
+    public Allowance AllowanceFor(NameOwner owner) =>
+        owner == NameOwner.Application ? _application : Allowance.ForFeature(state.Options);
+
+    public Allowance AllowanceOf(Transmission transmission) =>
         transmission.Kind != RecordKind.Call ? _application
-        : _inboxes.TryGetValue(transmission.Name, out var inbox) ? inbox.Allowance
+        : messenger.Subscriptions.Inboxes.TryGetValue(transmission.Name, out var inbox) ? inbox.Allowance
         : NameOwners.Of(transmission.Name) == NameOwner.Application ? _application
         : _otherFeatures;
 
-    private static void UncountCall(Transmission transmission)
+    public static void UncountCall(Transmission transmission)
     {
         if (transmission.Kind == RecordKind.Call)
         {
@@ -60,17 +63,17 @@ internal sealed partial class Messenger
         }
     }
 
-    private static void RegisterCall(PeerChannel channel, Transmission call)
+    public static void RegisterCall(PeerChannel channel, Transmission call)
     {
         call.Sent = (channel, channel.Outbox.End);
         call.Record = [];
         call.Baggage = [];
         channel.OwnCalls[call.CallId] = call;
-        Release(call);
+        Backpressure.Release(call);
     }
 
     /// <summary>Keeps a call from being handled if it has not arrived yet, and otherwise aborts its handler.</summary>
-    private void WithdrawCall(Transmission call)
+    public void WithdrawCall(Transmission call)
     {
         if (call is { HasEnded: false, Sent: var (channel, number) })
         {
@@ -78,7 +81,7 @@ internal sealed partial class Messenger
 
             if (call.MayHaveArrived)
             {
-                Append(channel, ChannelRecords.Cancel(call.CallId));
+                messenger.Writer.Append(channel, ChannelRecords.Cancel(call.CallId));
             }
         }
     }
@@ -86,16 +89,19 @@ internal sealed partial class Messenger
     /// <param name="channel">The channel whose calls fail.</param>
     /// <param name="reason">What the other process has done.</param>
     /// <param name="isUnhandled">Whether it has handled none of them. A farewell proves that, because it follows all replies.</param>
-    private void FailCalls(PeerChannel channel, string reason, bool isUnhandled = false)
+    public void FailCalls(PeerChannel channel, string reason, bool isUnhandled = false)
     {
         foreach (var call in channel.OwnCalls.Values.ToList())
         {
-            Cancel(call, MessageErrors.MemberGone(channel.Peer, reason, call.MayHaveArrived && !isUnhandled));
+            messenger.Transmissions.Cancel(
+                call,
+                MessageErrors.MemberGone(channel.Peer, reason, call.MayHaveArrived && !isUnhandled)
+            );
         }
     }
 
     /// <summary>Ends the calls in both directions.</summary>
-    private void AbortCalls(PeerChannel channel)
+    public void AbortCalls(PeerChannel channel)
     {
         FailCalls(channel, "is down or has stopped");
 
@@ -106,7 +112,7 @@ internal sealed partial class Messenger
         );
     }
 
-    private void AbortIncomingCalls(PeerChannel channel, ReadOnlySpan<byte> reason)
+    public void AbortIncomingCalls(PeerChannel channel, ReadOnlySpan<byte> reason)
     {
         foreach (var call in channel.IncomingCalls.Values.ToList())
         {
@@ -115,7 +121,7 @@ internal sealed partial class Messenger
         }
     }
 
-    private bool TryTakeCall(
+    public bool TryTakeCall(
         PeerChannel channel,
         ulong id,
         string name,
@@ -138,10 +144,10 @@ internal sealed partial class Messenger
         if (
             inbox is null
             || inbox.Allowance.IncomingCalls >= inbox.Allowance.MaxCalls
-            || IsOverflowing(inbox.Subscribers[0])
+            || messenger.Credit.IsOverflowing(inbox.Subscribers[0])
         )
         {
-            Append(
+            messenger.Writer.Append(
                 channel,
                 ChannelRecords.Reply(id, inbox is null ? CallOutcome.NoReceiver : CallOutcome.Overloaded, [])
             );
@@ -156,17 +162,17 @@ internal sealed partial class Messenger
         inbox
             .Subscribers[0]
             .Add(
-                new SwimMessage(SwimMessageKind.Call, name, channel.Peer.Identity, Copy(payload))
+                new SwimMessage(SwimMessageKind.Call, name, channel.Peer.Identity, RecordReader.Copy(payload))
                 {
                     Trace = trace,
                     Call = call,
                 }
             );
-        PauseIfFull(channel, inbox);
+        messenger.Credit.PauseIfFull(channel, inbox);
         return true;
     }
 
-    private bool TryTakeReply(PeerChannel channel, ReadOnlySpan<byte> body)
+    public bool TryTakeReply(PeerChannel channel, ReadOnlySpan<byte> body)
     {
         var reader = new ContentReader(body);
         var id = reader.ReadNumber<ulong>();
@@ -185,27 +191,27 @@ internal sealed partial class Messenger
 
         if (outcome == CallOutcome.Replied)
         {
-            End(call, null, Copy(payload));
+            messenger.Transmissions.End(call, null, RecordReader.Copy(payload));
             return true;
         }
 
         var reason = Encoding.UTF8.GetString(
             payload[..Math.Min(payload.Length, 4 * MessageBounds.MaxReasonLength)]
         );
-        End(call, MessageErrors.Of(outcome, channel.Peer, call.Name, reason));
+        messenger.Transmissions.End(call, MessageErrors.Of(outcome, channel.Peer, call.Name, reason));
         return true;
     }
 
-    private void TakeCancel(PeerChannel channel, ulong id)
+    public void TakeCancel(PeerChannel channel, ulong id)
     {
         if (channel.IncomingCalls.TryGetValue(id, out var call))
         {
             EndIncoming(call);
             call.Aborted?.Invoke();
 
-            if (_isStopping)
+            if (state.IsStopping)
             {
-                Review(channel);
+                messenger.Channels.Review(channel);
             }
         }
     }

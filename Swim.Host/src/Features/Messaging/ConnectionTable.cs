@@ -1,0 +1,164 @@
+namespace Swim.Host;
+
+/// <summary>The connections of all channels. It bounds their number, sends their heartbeats, and closes those that are silent or idle (R20.2).</summary>
+internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
+{
+    public const long HeartbeatPeriod = TimeSpan.TicksPerSecond;
+    public const long IdleTimeout = TimeSpan.TicksPerMinute;
+
+    // For the handshake, and for an open connection from which nothing arrives.
+    private const long SilenceTimeout = 5 * TimeSpan.TicksPerSecond;
+
+    // The connections of processes that have not proved themselves yet. A further one displaces the oldest.
+    private const int MaxHandshakes = 128;
+
+    private const int MaxHandshakeDoublings = 3;
+
+    private readonly HashSet<ChannelConnection> _connections = [];
+    private readonly List<ChannelConnection> _unproved = [];
+    private long _heartbeatAt;
+
+    public int ConnectionCount => _connections.Count - messenger.Dialer.Trials;
+
+    public bool HasRoomForConnection => ConnectionCount - _unproved.Count < state.Options.MaxConnections;
+
+    // All connections beat at the same moments, so one tick serves them all.
+    private long NextHeartbeat => (state.Now / HeartbeatPeriod + 1) * HeartbeatPeriod;
+
+    /// <summary>Closes connections. Their channels connect again, and lose nothing.</summary>
+    public void CloseConnections(Func<ChannelConnection, bool> which)
+    {
+        foreach (var connection in _connections.Where(which).ToList())
+        {
+            Close(connection);
+        }
+    }
+
+    public void TrackUnproved(ChannelConnection connection)
+    {
+        if (_unproved.Count >= MaxHandshakes)
+        {
+            state.Telemetry.Refused(ChannelRefusal.TooManyConnections);
+            Close(_unproved[0]);
+        }
+
+        _unproved.Add(connection);
+        Track(connection);
+    }
+
+    public void NoteProved(ChannelConnection connection) => _unproved.Remove(connection);
+
+    public void Track(ChannelConnection connection)
+    {
+        _connections.Add(connection);
+        state.WakeAt(NextHeartbeat);
+    }
+
+    public void CheckConnections()
+    {
+        if (state.Now >= _heartbeatAt)
+        {
+            _heartbeatAt = NextHeartbeat;
+            CloseConnections(connection => IsSilent(connection) || IsIdle(connection));
+
+            foreach (var connection in _connections.Where(one => one.Stage == ConnectionStage.Open).ToList())
+            {
+                var channel = connection.Channel!;
+                channel.IsStatusDue = true;
+                channel.IsPingDue = channel.Started.Count > 0;
+                messenger.Backpressure.AdmitWaiters(channel);
+                connection.Flush();
+            }
+        }
+
+        if (_connections.Count > 0)
+        {
+            state.WakeAt(_heartbeatAt);
+        }
+    }
+
+    public bool IsSilent(ChannelConnection connection) =>
+        connection.Stage == ConnectionStage.Open
+            ? state.Now - connection.HeardAt > SilenceTimeout
+            : state.Now - connection.CreatedAt > HandshakeTimeout(connection);
+
+    public void Close(ChannelConnection connection)
+    {
+        if (connection.Stage == ConnectionStage.Closed)
+        {
+            return;
+        }
+
+        var wasOpen = connection.Stage == ConnectionStage.Open;
+        var hasLasted = wasOpen && state.Now - connection.CreatedAt >= HeartbeatPeriod;
+        var wasSlow = CountIfSlow(connection);
+        connection.Stage = ConnectionStage.Closed;
+        connection.Socket.Close();
+        connection.Frames.Dispose();
+        _connections.Remove(connection);
+        _unproved.Remove(connection);
+
+        if (connection.Channel is { } tried && tried.Trial == connection)
+        {
+            messenger.Dialer.EndTrial(tried);
+            state.WakeAt(tried.TrialAt ?? MemberClock.Never);
+        }
+        else if (connection.Channel is { } channel && channel.Connection == connection)
+        {
+            channel.Connection = null;
+            channel.Outbox.Trim();
+
+            if (wasOpen)
+            {
+                messenger.Dialer.ForgetTrial(channel);
+            }
+
+            if (!hasLasted)
+            {
+                messenger.Dialer.CountFailedDial(
+                    channel,
+                    wasSlow
+                            ? "it accepts connections, but does not finish their handshakes in time. Is one of the two machines short of processor time?"
+                        : channel.WasTurnedAway
+                            ? "it answers the greeting and then closes the connection. Has it reached its MaxConnections?"
+                        : "no connection to it lasts. Do firewalls let TCP through to its port?"
+                );
+            }
+
+            // The next tick reviews it, because the caller may be in the middle of a change.
+            messenger.Channels.Watch(channel);
+            state.WakeAt(state.Now);
+        }
+    }
+
+    /// <summary>
+    /// R20.2: on an overloaded machine each new attempt only adds work, so a handshake that has run out of time gives the next one twice as
+    /// long. A dial that has no answer at all keeps the short time, so that it is repeated soon after a partition.
+    /// </summary>
+    public long HandshakeTimeout(ChannelConnection connection) =>
+        SilenceTimeout << Math.Min(GreetedPeer(connection)?.SlowHandshakes ?? 0, MaxHandshakeDoublings);
+
+    private bool IsIdle(ChannelConnection connection) =>
+        connection is { Stage: ConnectionStage.Open, Channel: { } channel }
+        && state.Now - channel.UsedAt > IdleTimeout
+        && channel is { NeedsConnection: false, Started.Count: 0, IncomingCalls.Count: 0 };
+
+    private bool CountIfSlow(ChannelConnection connection)
+    {
+        if (
+            connection.Stage == ConnectionStage.Open
+            || state.Now - connection.CreatedAt < SilenceTimeout
+            || GreetedPeer(connection) is not { } peer
+        )
+        {
+            return false;
+        }
+
+        peer.SlowHandshakes++;
+        return true;
+    }
+
+    /// <summary>The other end of a connection, once this one has sent it a greeting.</summary>
+    private Peer? GreetedPeer(ChannelConnection connection) =>
+        connection.OwnGreeting.To == default ? null : state.Peers.Find(connection.OwnGreeting.To);
+}

@@ -1,0 +1,124 @@
+namespace Swim.Host;
+
+/// <summary>Delivers what was accepted, and says farewell (R20.8).</summary>
+internal sealed class GracefulStop(Messenger messenger, MessengerState state)
+{
+    private Action? _stopped;
+    private long _hurryAt = MemberClock.Never;
+
+    /// <summary>
+    /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. It calls back when
+    /// all that can be reached have acknowledged. The caller waits for that limit at most, and then calls <see cref="Close"/>.
+    /// </summary>
+    public void Stop(TimeSpan limit, Action stopped)
+    {
+        _stopped += stopped;
+        state.IsStopping = true;
+        _hurryAt = state.Clock.After(0.75 * limit);
+        state.WakeAt(_hurryAt);
+
+        foreach (var transmission in messenger.Transmissions.Unrouted)
+        {
+            messenger.Transmissions.End(transmission, StoppedError());
+        }
+
+        foreach (var channel in messenger.Channels.All)
+        {
+            messenger.Channels.Review(channel);
+        }
+
+        CheckStopped();
+    }
+
+    /// <summary>Ends all that is under way. Subscribers can still read what they have received.</summary>
+    public void Close()
+    {
+        if (state.IsClosed)
+        {
+            return;
+        }
+
+        state.IsClosed = true;
+        state.IsStopping = true;
+        state.DueAt = MemberClock.Never;
+        CheckStopped();
+
+        messenger.Subscriptions.EndAllSubscribers();
+
+        foreach (var transmission in messenger.Transmissions.Pending)
+        {
+            messenger.Transmissions.End(transmission, StoppedError());
+        }
+
+        messenger.Connections.CloseConnections(_ => true);
+
+        foreach (var channel in messenger.Channels.All)
+        {
+            messenger.Calls.AbortCalls(channel);
+            messenger.Losses.DropMessages(channel, "this member stopped");
+        }
+
+        messenger.Channels.ClearWatched();
+    }
+
+    public static ObjectDisposedException StoppedError() =>
+        new(nameof(SwimNode), "The member has stopped, and sends no more messages.");
+
+    /// <summary>Ends the calls and waits that hold up a farewell, while there is still time to send it.</summary>
+    public void HurryIfLate()
+    {
+        if (state.Now < _hurryAt)
+        {
+            state.WakeAt(_hurryAt);
+            return;
+        }
+
+        foreach (var transmission in messenger.Transmissions.Pending.FindAll(one => one.Waiters?.Count > 0))
+        {
+            messenger.Transmissions.End(
+                transmission,
+                transmission.Kind == RecordKind.Published ? null : StoppedError()
+            );
+        }
+
+        foreach (var channel in messenger.Channels.All)
+        {
+            messenger.Calls.AbortIncomingCalls(channel, "It was cancelled, because its member stopped."u8);
+        }
+    }
+
+    public void SayFarewellIfDone(PeerChannel channel)
+    {
+        if (!state.IsStopping || channel.HasSaidFarewell)
+        {
+            return;
+        }
+
+        var hasWaiters = channel.Lanes.Values.Any(lane => lane.Waiters.Count > 0);
+        var wasUsed = channel.PeerEpoch != 0 || channel.NeedsConnection;
+
+        if (wasUsed && !hasWaiters && channel.IncomingCalls.Count == 0)
+        {
+            channel.HasSaidFarewell = true;
+            messenger.Backpressure.ReportMissed(channel);
+            messenger.Writer.Append(channel, ChannelRecords.Farewell);
+        }
+    }
+
+    public void CheckStopped()
+    {
+        if (_stopped is { } stopped && (state.IsClosed || IsDone()))
+        {
+            _stopped = null;
+            stopped();
+        }
+
+        bool IsDone() =>
+            !messenger.Channels.Watched.Any(IsFinishing)
+            && state.Self?.Channel is not { IncomingCalls.Count: > 0 };
+
+        static bool IsFinishing(PeerChannel channel) =>
+            channel is { IsConnected: true, Connection.IsWriting: true }
+            || (channel.Presence == Presence.Present && !(channel.HasSaidFarewell && channel.Outbox.IsEmpty));
+    }
+}

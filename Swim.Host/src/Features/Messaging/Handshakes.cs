@@ -1,0 +1,276 @@
+namespace Swim.Host;
+
+/// <summary>Opens a connection by exchanging greetings, and resumes its channel behind the last record that has arrived (R20.2, R20.3).</summary>
+internal sealed class Handshakes(Messenger messenger, MessengerState state)
+{
+    private long _warnOfLimitAt;
+
+    /// <summary>Another process connected, and sent this first frame. If it is refused, the socket is closed at once.</summary>
+    public ChannelConnection Accept(IChannelSocket socket, ReadOnlySpan<byte> firstFrame)
+    {
+        var connection = new ChannelConnection(isOwn: false, state.Now) { Socket = socket };
+
+        if (TryWelcome(connection, firstFrame))
+        {
+            messenger.Connections.TrackUnproved(connection);
+        }
+
+        return connection;
+    }
+
+    /// <summary>The socket that <see cref="IMessengerEffects.Connect"/> made is connected.</summary>
+    public void Connected(ChannelConnection connection)
+    {
+        if (connection.Stage != ConnectionStage.Closed)
+        {
+            // While a cluster turns encryption on, some members still send plain packets. A channel is encrypted if both have keys.
+            var peer = connection.Channel!.Peer;
+            var isEncrypted =
+                state.Own!.Credentials.Sending is not null || (peer.HasKeys && state.Keys.Count > 0);
+            connection.Key = isEncrypted ? state.Keys[0] : null;
+            SendGreeting(connection, peer.Identity);
+        }
+    }
+
+    /// <summary>Answers the greeting of a process that has connected, or else closes the connection.</summary>
+    public bool TryWelcome(ChannelConnection connection, ReadOnlySpan<byte> frame)
+    {
+        if (
+            state.IsClosed
+            || state.Own is null
+            || ChannelGreeting.Read(frame) is not { } greeting
+            || !IsWelcome(greeting)
+        )
+        {
+            state.Telemetry.Refused(ChannelRefusal.Greeting);
+            messenger.Connections.Close(connection);
+            return false;
+        }
+
+        connection.Key = state.Keys.FirstOrDefault(key => key.Number == greeting.Key);
+        SendGreeting(connection, greeting.From);
+        TakeGreeting(connection, greeting);
+        return true;
+    }
+
+    /// <summary>Takes the answer to our greeting. Returns false if it is not from the expected process, or names another key.</summary>
+    public bool TryTakeAnswer(ChannelConnection connection, ReadOnlySpan<byte> frame)
+    {
+        var own = connection.OwnGreeting;
+
+        if (
+            ChannelGreeting.Read(frame) is not { } answer
+            || !IsWelcome(answer)
+            || answer.From != own.To
+            || answer.Key != own.Key
+        )
+        {
+            return false;
+        }
+
+        if (connection.Channel!.Trial == connection && !messenger.Dialer.TryPromote(connection))
+        {
+            // This is no fault of the other end.
+            messenger.Connections.Close(connection);
+            return true;
+        }
+
+        TakeGreeting(connection, answer);
+        SendResume(connection);
+        return true;
+    }
+
+    /// <summary>Takes the Resume record of the other end, and opens the connection. Returns false if it must be closed.</summary>
+    public bool TryResume(ChannelConnection connection, ReadOnlySpan<byte> frame)
+    {
+        var isWhole = ChannelRecords.TryTake(ref frame, out var kind, out var body);
+        var reader = new ContentReader(body);
+        var epoch = reader.ReadNumber<ulong>();
+        var knownEpoch = reader.ReadNumber<ulong>();
+        var received = reader.ReadNumber<ulong>();
+
+        if (!isWhole || kind != RecordKind.Resume || reader.HasFailed || epoch == 0 || !frame.IsEmpty)
+        {
+            return false;
+        }
+
+        if (!connection.IsOwn && !TryAdopt(connection, epoch))
+        {
+            // This is no fault of the other end.
+            messenger.Connections.Close(connection);
+            return true;
+        }
+
+        var channel = connection.Channel!;
+
+        if (epoch < channel.PeerEpoch)
+        {
+            return false;
+        }
+
+        if (epoch > channel.PeerEpoch && channel.PeerEpoch != 0)
+        {
+            BeginAgain(channel);
+        }
+
+        // A count that belongs to a state that this end has forgotten says nothing about the present records.
+        channel.PeerEpoch = epoch;
+
+        if (!channel.Outbox.TryAcknowledge(knownEpoch == channel.Epoch ? received : 0))
+        {
+            return false;
+        }
+
+        Open(connection);
+        return true;
+    }
+
+    private bool IsWelcome(ChannelGreeting greeting) =>
+        state.Own!.Credentials.Accepts(greeting.Tag)
+        && greeting.To == state.Own.Identity
+        && state.Own.Networks.Allows(greeting.From)
+        && !greeting.From.HasSameAddress(state.Own.Identity)
+        && (
+            greeting.Key is { } id
+                ? state.Keys.Any(key => key.Number == id)
+                : state.Own.Credentials.Sending is null
+        );
+
+    private void SendGreeting(ChannelConnection connection, NodeIdentity other)
+    {
+        var greeting = ChannelGreeting.Create(
+            state.Own!.Credentials.Tag,
+            connection.Key,
+            state.Own.Identity,
+            other
+        );
+        connection.OwnGreeting = greeting;
+        connection.SendInHandshake(greeting.ToBytes());
+    }
+
+    private static void TakeGreeting(ChannelConnection connection, ChannelGreeting greeting)
+    {
+        connection.Frames.Cipher = connection.Key is { } key
+            ? new ChannelCipher(key, connection.OwnGreeting, greeting)
+            : null;
+        connection.Stage = ConnectionStage.Resuming;
+    }
+
+    private static void SendResume(ChannelConnection connection)
+    {
+        var channel = connection.Channel!;
+        connection.SendInHandshake(ChannelRecords.Resume(channel.Epoch, channel.PeerEpoch, channel.Received));
+    }
+
+    /// <summary>Makes a connection of another process the one of its channel, unless that has a better one.</summary>
+    private bool TryAdopt(ChannelConnection connection, ulong epoch)
+    {
+        var other = connection.OwnGreeting.To;
+        var known = state.Peers.Find(other)?.Channel;
+
+        // If both ends connect at once, TCP wins against datagrams, and then the connection of the older process. It must have been answered,
+        // because a firewall may let only the other one through. And it must be new, because otherwise the other end connects for having lost it.
+        // After slow handshakes it is new for longer, or each end would drop its own for that of the other, again and again.
+        var keepsOwn =
+            known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
+            && state.Now - own.CreatedAt
+                < (
+                    known.Peer.SlowHandshakes > 0
+                        ? messenger.Connections.HandshakeTimeout(own)
+                        : ConnectionTable.HeartbeatPeriod
+                )
+            && (
+                own.UsesDatagrams == connection.UsesDatagrams
+                    ? state.Own!.Identity.IsOlderThan(other)
+                    : connection.UsesDatagrams
+            );
+
+        if (keepsOwn || epoch < known?.PeerEpoch)
+        {
+            return false;
+        }
+
+        // Channels to processes that are no members outlast their connections, so their number is bounded too.
+        if (
+            known?.Connection is null
+            && (
+                !messenger.Connections.HasRoomForConnection
+                || messenger.Channels.Watched.Count >= 4L * state.Options.MaxConnections
+            )
+        )
+        {
+            state.Telemetry.Refused(ChannelRefusal.TooManyConnections);
+            WarnOfLimit(other);
+            return false;
+        }
+
+        var channel = messenger.Channels.ChannelTo(state.Peers.FindOrAdd(other));
+        var replaced = channel.Connection;
+        channel.Connection = connection;
+        connection.Channel = channel;
+        messenger.Connections.NoteProved(connection);
+
+        if (replaced is not null)
+        {
+            messenger.Connections.Close(replaced);
+        }
+
+        return true;
+    }
+
+    private void WarnOfLimit(NodeIdentity refused)
+    {
+        if (state.Now >= _warnOfLimitAt)
+        {
+            _warnOfLimitAt = state.Now + TimeSpan.TicksPerMinute;
+            Log.TooManyChannels(state.Logger, refused, state.Options.MaxConnections);
+        }
+    }
+
+    private void Open(ChannelConnection connection)
+    {
+        var channel = connection.Channel!;
+
+        if (!connection.IsOwn)
+        {
+            SendResume(connection);
+        }
+
+        connection.Stage = ConnectionStage.Open;
+        channel.Outbox.Rewind();
+        channel.FailedDials = 0;
+        channel.Peer.SlowHandshakes =
+            state.Now - connection.CreatedAt < ConnectionTable.HeartbeatPeriod
+                ? 0
+                : channel.Peer.SlowHandshakes;
+        channel.Closure = null;
+        channel.Verdict = Fate.Unknown;
+        channel.WasRefused = false;
+        channel.WasTurnedAway = false;
+        channel.UsedAt = state.Now;
+        channel.IsStatusDue = true;
+        channel.IsPingDue = channel.Started.Count > 0;
+        messenger.Dialer.NoteCarrier(channel);
+        messenger.Channels.Review(channel);
+        messenger.Publications.MatchTopics(channel.Peer);
+        messenger.Backpressure.AdmitWaiters(channel);
+        messenger.Transmissions.RouteWaiting();
+        connection.Flush();
+    }
+
+    /// <summary>
+    /// The other end has forgotten this channel, so it cannot tell which records it got. None that may have arrived is sent again, and
+    /// both directions are numbered from zero.
+    /// </summary>
+    private void BeginAgain(PeerChannel channel)
+    {
+        messenger.Subscriptions.MarkEnd(channel, isFarewell: false);
+        messenger.Calls.AbortCalls(channel);
+        MessageLosses.DropUncertain(channel);
+        channel.Outbox.Renumber();
+        channel.Received = 0;
+        channel.Started.Clear();
+        channel.FullThere.Clear();
+        messenger.Publications.EndFeeds(channel);
+    }
+}

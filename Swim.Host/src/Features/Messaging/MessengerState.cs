@@ -1,0 +1,56 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Host;
+
+/// <summary>What all parts of a <see cref="Messenger"/> share: its options, its clock, the known processes, and how far its life has come.</summary>
+internal sealed class MessengerState(
+    MessagingOptions options,
+    IMessengerEffects effects,
+    MessageTelemetry telemetry,
+    ILogger logger,
+    DateTimeOffset startedAt
+)
+{
+    // Deadlines are rounded up to this, so that many of them share one tick.
+    private const long Resolution = 10 * TimeSpan.TicksPerMillisecond;
+
+    public MessagingOptions Options => options;
+
+    public IMessengerEffects Effects => effects;
+
+    public MessageTelemetry Telemetry => telemetry;
+
+    public ILogger Logger => logger;
+
+    public MemberClock Clock { get; } = new(startedAt);
+
+    public long Now => Clock.Now;
+
+    /// <summary>When the next tick is due.</summary>
+    public long DueAt { get; set; } = MemberClock.Never;
+
+    public PeerDirectory Peers { get; } = new();
+
+    /// <summary>What membership says of this member; null until it has started.</summary>
+    public OwnFacts? Own { get; set; }
+
+    /// <summary>This process among the peers; null until its member has started.</summary>
+    public Peer? Self { get; set; }
+
+    /// <summary>The keys with which a connection may be encrypted.</summary>
+    public IReadOnlyList<SwimKey> Keys => Own!.Credentials.Keys.Accepted;
+
+    public bool HasJoined { get; set; }
+
+    public bool IsStopping { get; set; }
+
+    public bool IsClosed { get; set; }
+
+    public void WakeAt(long time)
+    {
+        if (time < DueAt)
+        {
+            DueAt = (time + Resolution - 1) / Resolution * Resolution;
+        }
+    }
+}

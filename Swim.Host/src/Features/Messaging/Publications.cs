@@ -1,0 +1,183 @@
+namespace Swim.Host;
+
+/// <summary>The topics that this member publishes, and their subscribers (R20.4).</summary>
+internal sealed class Publications(Messenger messenger, MessengerState state)
+{
+    private readonly Dictionary<string, Publication> _publications = new(StringComparer.Ordinal);
+
+    public IEnumerable<string> Topics => _publications.Keys;
+
+    /// <summary>Returns the error if the offer has no room for another name.</summary>
+    public SwimMessageException? TryAddPublication(string topic)
+    {
+        if (_publications.ContainsKey(topic))
+        {
+            return null;
+        }
+
+        if (messenger.Offer.LackOfRoomInOffer(topic, _publications.Count, "published topics") is { } lack)
+        {
+            return lack;
+        }
+
+        _publications[topic] = new Publication();
+        messenger.Offer.Declare();
+
+        foreach (var peer in state.Peers.SubscribersOf(topic).ToList())
+        {
+            MatchFeed(peer, topic);
+        }
+
+        return null;
+    }
+
+    /// <summary>The processes to which a message of this name can go now.</summary>
+    public NodeIdentity[] ReceiversOf(string name) =>
+        [
+            .. state
+                .Peers.SubscribersOf(name)
+                .Where(peer => ChannelTable.IsPresent(peer) && Transmissions.Receives(peer, name))
+                .Select(peer => peer.Identity),
+        ];
+
+    /// <summary>This member has a new identity, under which no message has gone out yet.</summary>
+    public void ResetCounts()
+    {
+        foreach (var publication in _publications.Values)
+        {
+            publication.Count = 0;
+        }
+    }
+
+    public void Publish(Transmission transmission)
+    {
+        var publication = _publications[transmission.Name];
+        publication.PublishedAt = state.Now;
+        publication.Count++;
+
+        foreach (var channel in publication.Subscribers)
+        {
+            messenger.Backpressure.Offer(channel, transmission);
+        }
+
+        messenger.Backpressure.EndIfAccepted(transmission);
+
+        if (!transmission.HasEnded)
+        {
+            transmission.Deadline = state.Clock.After(state.Options.MaxPublishWait);
+            state.WakeAt(transmission.Deadline);
+        }
+    }
+
+    /// <summary>Brings what goes to a process and what is expected from it in line with its offer.</summary>
+    public void MatchTopics(Peer peer)
+    {
+        var fed = peer.Channel?.Feeds.Keys ?? Enumerable.Empty<string>();
+
+        foreach (
+            var topic in peer.Offer.Subscriptions.Keys.Union(fed).Where(_publications.ContainsKey).ToList()
+        )
+        {
+            MatchFeed(peer, topic);
+        }
+
+        foreach (var topic in peer.Offer.Publications)
+        {
+            if (messenger.Subscriptions.Inboxes.TryGetValue(topic, out var inbox))
+            {
+                messenger.Subscriptions.ExpectPublisher(peer, inbox);
+            }
+        }
+    }
+
+    public void EndFeeds(PeerChannel channel)
+    {
+        foreach (var topic in channel.Feeds.Keys.ToList())
+        {
+            EndFeed(channel, topic);
+        }
+    }
+
+    /// <summary>
+    /// Begins or ends to send a topic to a process. The Started record precedes the first message. It says how long ago the last message
+    /// went out without that process, which can then tell whether it has missed any. That needs no common clock.
+    /// </summary>
+    private void MatchFeed(Peer peer, string topic)
+    {
+        var publication = _publications[topic];
+
+        if (!Transmissions.Receives(peer, topic))
+        {
+            if (peer.Channel?.Feeds.ContainsKey(topic) == true)
+            {
+                EndFeed(peer.Channel, topic);
+            }
+
+            return;
+        }
+
+        if (
+            !ChannelTable.IsPresent(peer)
+            || peer.Channel?.HasSaidFarewell == true
+            || state.Own is { HasPort: false }
+            || state.IsClosed
+        )
+        {
+            return;
+        }
+
+        var channel = messenger.Channels.ChannelTo(peer);
+        var serial = peer.Offer.Subscriptions[topic];
+        var wasFed = channel.Feeds.TryGetValue(topic, out var fedSerial);
+
+        if (wasFed && fedSerial == serial)
+        {
+            return;
+        }
+
+        channel.Feeds[topic] = serial;
+        publication.Subscribers.Add(channel);
+        channel.EndedFeeds.Remove(topic, out var countAtEnd);
+        var hasMissed = !wasFed && publication.Count > countAtEnd;
+        var sinceMissed = hasMissed
+            ? (ulong)(state.Now - publication.PublishedAt)
+            : ChannelRecords.NeverMissed;
+        messenger.Backpressure.ReportMissed(channel);
+        messenger.Writer.Append(channel, ChannelRecords.Started(topic, serial, sinceMissed));
+    }
+
+    /// <summary>
+    /// Stops sending a topic to a process, and tells it so. Its subscription may live on, if this member has given it up or has an outdated
+    /// offer of it, and then it must not take later echoes as proof that it misses nothing.
+    /// </summary>
+    private void EndFeed(PeerChannel channel, string topic)
+    {
+        var publication = _publications[topic];
+        publication.Subscribers.Remove(channel);
+        channel.Feeds.Remove(topic);
+        channel.EndedFeeds[topic] = publication.Count;
+
+        if (channel.Lanes.TryGetValue(topic, out var lane))
+        {
+            messenger.Backpressure.SkipPublishes(lane);
+            messenger.Backpressure.ReportMissed(lane);
+        }
+
+        if (!channel.HasSaidFarewell)
+        {
+            messenger.Writer.Append(channel, ChannelRecords.Ended(topic));
+        }
+    }
+
+    /// <summary>A topic that this member publishes.</summary>
+    private sealed class Publication
+    {
+        public HashSet<PeerChannel> Subscribers { get; } = [];
+
+        /// <summary>The messages that went out under this member's present identity.</summary>
+        public long Count { get; set; }
+
+        /// <summary>When the last of them went out.</summary>
+        public long PublishedAt { get; set; }
+    }
+}

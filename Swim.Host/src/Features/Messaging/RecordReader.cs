@@ -1,0 +1,254 @@
+namespace Swim.Host;
+
+/// <summary>Reads the frames of a connection, and gives each record to the part of the messenger that it is for.</summary>
+internal sealed class RecordReader(Messenger messenger, MessengerState state)
+{
+    // A receiver that sends nothing itself acknowledges after this many bytes, or with its next heartbeat.
+    private const int AcknowledgeAfterBytes = 128 << 10;
+
+    /// <summary>So many bytes arrived in the room of the connection's frames.</summary>
+    public void Received(ChannelConnection connection, int count)
+    {
+        connection.HeardAt = state.Now;
+        connection.Frames.Filled(count);
+        var isFaulty = false;
+
+        while (connection.Stage != ConnectionStage.Closed && !isFaulty)
+        {
+            var isOpen = connection.Stage == ConnectionStage.Open;
+            var maxSize = isOpen ? ChannelFrames.MaxSize : ChannelFrames.MaxHandshakeSize;
+
+            if (!connection.Frames.TryRead(maxSize, out var frame, out isFaulty))
+            {
+                break;
+            }
+
+            if (connection is { Stage: ConnectionStage.Greeting, IsOwn: false })
+            {
+                messenger.Handshakes.TryWelcome(connection, frame);
+                continue;
+            }
+
+            isFaulty = connection.Stage switch
+            {
+                ConnectionStage.Greeting => !messenger.Handshakes.TryTakeAnswer(connection, frame),
+                ConnectionStage.Resuming => !messenger.Handshakes.TryResume(connection, frame),
+                _ => !TryTakeRecords(connection.Channel!, frame),
+            };
+        }
+
+        if (isFaulty)
+        {
+            state.Telemetry.Refused(ChannelRefusal.Frame);
+            messenger.Connections.Close(connection);
+        }
+
+        messenger.Stopping.CheckStopped();
+    }
+
+    public bool TryTakeNumbered(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
+    {
+        var reader = new ContentReader(body);
+
+        switch (kind)
+        {
+            case RecordKind.Sent or RecordKind.Published or RecordKind.Call:
+                return TryTakeMessage(channel, kind, body);
+            case RecordKind.Reply:
+                return messenger.Calls.TryTakeReply(channel, body);
+            case RecordKind.Cancel:
+                messenger.Calls.TakeCancel(channel, reader.ReadNumber<ulong>());
+                return !reader.HasFailed;
+            case RecordKind.Gap:
+                return TryTakeGap(channel, body);
+            case RecordKind.Started:
+                return TryTakeStarted(channel, body);
+            case RecordKind.Ended:
+                messenger.Subscriptions.TakeEnded(channel, messenger.Subscriptions.FindInbox(ref reader));
+                return !reader.HasFailed;
+            case RecordKind.Echo:
+                var ping = reader.ReadNumber<ulong>();
+                channel.WholeAsOf = Math.Max(channel.WholeAsOf, (long)Math.Min(ping, (ulong)state.Now));
+                return !reader.HasFailed;
+            case RecordKind.Farewell:
+                messenger.Subscriptions.MarkEnd(channel, isFarewell: true);
+                channel.HasPeerStopped = true;
+                messenger.Calls.FailCalls(channel, "has stopped", isUnhandled: true);
+                messenger.Publications.EndFeeds(channel);
+                messenger.Channels.Review(channel);
+                return true;
+            case RecordKind.Nothing:
+                channel.NextTrace = ChannelRecords.ReadBaggage(body);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    public static byte[] Copy(ReadOnlySpan<byte> payload)
+    {
+        var copy = GC.AllocateUninitializedArray<byte>(payload.Length);
+        payload.CopyTo(copy);
+        return copy;
+    }
+
+    /// <summary>Returns false if a record is malformed, or the other end breaks a rule.</summary>
+    private bool TryTakeRecords(PeerChannel channel, ReadOnlySpan<byte> frame)
+    {
+        while (!frame.IsEmpty)
+        {
+            if (!ChannelRecords.TryTake(ref frame, out var kind, out var body))
+            {
+                return false;
+            }
+
+            if (kind == RecordKind.Status)
+            {
+                if (!TryTakeStatus(channel, body))
+                {
+                    return false;
+                }
+
+                continue;
+            }
+
+            // After its farewell a process only answers pings, which no longer matter.
+            if (!channel.HasPeerStopped && !TryTakeNumbered(channel, kind, body))
+            {
+                return false;
+            }
+
+            channel.Received++;
+            channel.UnreportedBytes += ChannelRecords.HeadSize + body.Length + MessageBounds.Overhead;
+            channel.UsedAt = state.Now;
+        }
+
+        if (
+            channel.UnreportedBytes >= AcknowledgeAfterBytes
+            || ((state.IsStopping || channel.HasPeerStopped) && channel.UnreportedBytes > 0)
+        )
+        {
+            messenger.Writer.SendStatus(channel);
+        }
+
+        // Replies and echoes are added without a wait, so a process that asks for them and never acknowledges must be stopped.
+        return channel.Outbox.Bytes < 2 * messenger.Calls.ReplyLimit;
+    }
+
+    private bool TryTakeStatus(PeerChannel channel, ReadOnlySpan<byte> body)
+    {
+        var reader = new ContentReader(body);
+        var received = reader.ReadNumber<ulong>();
+        var ping = reader.ReadNumber<ulong>();
+        var granted = new Dictionary<string, long>(StringComparer.Ordinal);
+
+        while (!reader.Rest.IsEmpty && !reader.HasFailed && granted.Count < MessagingOptions.MaxNames)
+        {
+            granted[reader.ReadText()] = (long)Math.Min(reader.ReadNumber<ulong>(), int.MaxValue);
+        }
+
+        if (reader.HasFailed || !reader.Rest.IsEmpty || !channel.Outbox.TryAcknowledge(received))
+        {
+            return false;
+        }
+
+        messenger.Backpressure.TakeFullNames(channel, granted);
+
+        // R20.7: the echo follows all that was accepted so far, or the gaps that stand for it. A gap that is behind a waiting message
+        // cannot be sent yet, so the ping then stays unanswered.
+        if (
+            ping != 0
+            && !channel.HasSaidFarewell
+            && !channel.Lanes.Values.Any(lane => lane.HasGapBehindWaiter)
+        )
+        {
+            messenger.Backpressure.ReportMissed(channel);
+            messenger.Writer.Append(channel, ChannelRecords.Echo(ping));
+        }
+
+        return true;
+    }
+
+    private bool TryTakeGap(PeerChannel channel, ReadOnlySpan<byte> body)
+    {
+        var reader = new ContentReader(body);
+        var inbox = messenger.Subscriptions.FindInbox(ref reader);
+        var count = reader.ReadNumber<ulong>();
+
+        if (!reader.HasFailed && inbox is not null)
+        {
+            messenger.Subscriptions.TakeGap(
+                channel,
+                inbox,
+                count is 0 or > long.MaxValue ? null : (long)count
+            );
+        }
+
+        return !reader.HasFailed;
+    }
+
+    private bool TryTakeStarted(PeerChannel channel, ReadOnlySpan<byte> body)
+    {
+        var reader = new ContentReader(body);
+        var inbox = messenger.Subscriptions.FindInbox(ref reader);
+        var serial = reader.ReadNumber<ulong>();
+        var ticksSinceMissed = reader.ReadNumber<ulong>();
+
+        if (!reader.HasFailed && inbox is not null)
+        {
+            messenger.Subscriptions.TakeStarted(channel, inbox, serial, ticksSinceMissed);
+        }
+
+        return !reader.HasFailed;
+    }
+
+    private bool TryTakeMessage(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
+    {
+        var reader = new ContentReader(body);
+        var callId = kind == RecordKind.Call ? reader.ReadNumber<ulong>() : 0;
+        var named = reader;
+        var inbox = messenger.Subscriptions.FindInbox(ref reader);
+        var trace = new TraceHeaders(reader.ReadText(), reader.ReadText());
+        var payload = reader.Rest;
+
+        if (
+            reader.HasFailed
+            || payload.Length > MessagingOptions.MaxPayloadBytes
+            || Math.Max(trace.Parent.Length, trace.State.Length) > TraceHeaders.MaxSize
+        )
+        {
+            return false;
+        }
+
+        // The message that the baggage was for may have been replaced by a gap.
+        if (channel.NextTrace is { } announced)
+        {
+            trace = announced.Parent == trace.Parent ? trace with { Baggage = announced.Baggage } : trace;
+            channel.NextTrace = null;
+        }
+
+        if (kind == RecordKind.Call)
+        {
+            var name = inbox?.Name ?? named.ReadText();
+            return messenger.Calls.TryTakeCall(
+                channel,
+                callId,
+                name,
+                inbox ?? messenger.Offer.InboxOfAlias(name),
+                trace,
+                payload
+            );
+        }
+
+        if (inbox is not null)
+        {
+            messenger.Subscriptions.Deliver(channel, inbox, trace, payload);
+        }
+        else if (kind == RecordKind.Sent)
+        {
+            messenger.Losses.ReportUnclaimed(channel, named.ReadText());
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,230 @@
+namespace Swim.Host;
+
+/// <summary>Begins and ends transmissions, and finds their receivers (R20.1).</summary>
+internal sealed class Transmissions(Messenger messenger, MessengerState state)
+{
+    // A service may take long to start, and a first instance waits for AloneAfter. A message must not fail for either.
+    private static readonly TimeSpan JoinWait = TimeSpan.FromMinutes(2);
+
+    private readonly LinkedList<Transmission> _pending = [];
+    private readonly LinkedList<Transmission> _unrouted = [];
+
+    /// <summary>A copy of the transmissions that have had to wait and have not ended.</summary>
+    public List<Transmission> Pending => [.. _pending];
+
+    /// <summary>A copy of those among them that have no receiver yet.</summary>
+    public List<Transmission> Unrouted => [.. _unrouted];
+
+    // A member that has just joined or subscribed is known to all within this time.
+    private TimeSpan GossipTime =>
+        TimeSpan.FromTicks(Math.Max(2 * state.Own!.ProbePeriod.Ticks, TimeSpan.TicksPerSecond));
+
+    /// <summary>Begins a send, a publish or a call. It has usually ended on return, unless it is a call.</summary>
+    public void Begin(Transmission transmission, TimeSpan timeout)
+    {
+        transmission.Timeout = timeout;
+        transmission.Allowance = messenger.Calls.AllowanceOf(transmission);
+        var waitsForJoin = !state.HasJoined && transmission.Kind != RecordKind.Call;
+        transmission.Deadline = state.Clock.After(waitsForJoin && timeout < JoinWait ? JoinWait : timeout);
+
+        if (Refusal(transmission) is { } refusal)
+        {
+            transmission.End(refusal, default);
+            return;
+        }
+
+        transmission.Allowance.OwnCalls += transmission.Kind == RecordKind.Call ? 1 : 0;
+
+        if (!TryRoute(transmission))
+        {
+            if (messenger.Backpressure.TryReserve(transmission))
+            {
+                transmission.Unrouted = _unrouted.AddLast(transmission);
+            }
+            else
+            {
+                End(transmission, messenger.Backpressure.TooMuchWaits());
+            }
+        }
+
+        if (!transmission.HasEnded)
+        {
+            transmission.Pending = _pending.AddLast(transmission);
+            state.WakeAt(transmission.Deadline);
+        }
+    }
+
+    /// <summary>Ends a transmission before its time. The subscribers that a publish has not reached get a gap.</summary>
+    public void Cancel(Transmission transmission, Exception reason)
+    {
+        messenger.Calls.WithdrawCall(transmission);
+        End(transmission, reason);
+    }
+
+    /// <summary>The member has joined, so the time of the messages that have waited for that begins.</summary>
+    public void BeginTimeouts()
+    {
+        foreach (var transmission in _unrouted.Where(one => one.Kind != RecordKind.Call))
+        {
+            transmission.Deadline = state.Clock.After(transmission.Timeout);
+            state.WakeAt(transmission.Deadline);
+        }
+
+        RouteWaiting();
+    }
+
+    public void End(Transmission transmission, Exception? failure, ReadOnlyMemory<byte> reply = default)
+    {
+        if (transmission.HasEnded)
+        {
+            return;
+        }
+
+        foreach (var node in transmission.Waiters?.ToList() ?? [])
+        {
+            var isMissed = transmission.Kind == RecordKind.Published;
+            node.Value.Lane.Remove(node, isMissed);
+
+            if (isMissed)
+            {
+                state.Telemetry.Dropped(transmission.Name);
+            }
+        }
+
+        transmission.Pending?.List?.Remove(transmission.Pending);
+        transmission.Unrouted?.List?.Remove(transmission.Unrouted);
+        Backpressure.Release(transmission);
+        CallTable.UncountCall(transmission);
+        transmission.End(failure, reply);
+    }
+
+    public void RouteWaiting()
+    {
+        foreach (var transmission in _unrouted.Count == 0 ? [] : _unrouted.ToList())
+        {
+            if (!transmission.HasEnded && TryRoute(transmission))
+            {
+                transmission.Unrouted!.List?.Remove(transmission.Unrouted);
+                transmission.RouteBy = null;
+            }
+        }
+    }
+
+    public static bool Receives(Peer peer, string name) =>
+        peer.Offer.SpeaksChannels && peer.Offer.Subscriptions.ContainsKey(name);
+
+    public void ExpireTransmissions()
+    {
+        RouteWaiting();
+
+        foreach (var transmission in _pending.ToList())
+        {
+            if (state.Now < transmission.Deadline)
+            {
+                state.WakeAt(transmission.Deadline);
+            }
+            else if (transmission is { Kind: RecordKind.Published, Waiters.Count: > 0 })
+            {
+                messenger.Backpressure.SkipSlowSubscribers(transmission);
+            }
+            else if (!transmission.HasEnded)
+            {
+                Cancel(transmission, MessageErrors.Timeout(transmission, state.HasJoined));
+            }
+        }
+    }
+
+    private Exception? Refusal(Transmission transmission) =>
+        transmission.Kind switch
+        {
+            _ when state.IsStopping => GracefulStop.StoppedError(),
+            RecordKind.Call when transmission.Allowance.OwnCalls >= transmission.Allowance.MaxCalls =>
+                MessageErrors.Limit(nameof(state.Options.MaxCallsInFlight), transmission.Allowance.MaxCalls),
+            RecordKind.Published => messenger.Publications.TryAddPublication(transmission.Name),
+            _ => null,
+        };
+
+    /// <summary>Returns false if the transmission must wait until more is known of the cluster.</summary>
+    private bool TryRoute(Transmission transmission)
+    {
+        if (state.Own is { HasPort: false })
+        {
+            End(transmission, MessageErrors.NoPort());
+            return true;
+        }
+
+        if (!state.HasJoined)
+        {
+            return false;
+        }
+
+        if (transmission.Kind == RecordKind.Published)
+        {
+            messenger.Publications.Publish(transmission);
+            return true;
+        }
+
+        var peer = FindReceiver(transmission.Target, transmission.Name);
+
+        if (peer is not null && ChannelTable.IsPresent(peer) && Accepts(peer, transmission))
+        {
+            SendTo(peer, transmission);
+            return true;
+        }
+
+        transmission.RouteBy ??= state.Clock.After(GossipTime);
+        var isGone = peer is not null && !ChannelTable.IsPresent(peer) && transmission.Target.Name is null;
+
+        if (!isGone && state.Now < Math.Min(transmission.RouteBy.Value, transmission.Deadline))
+        {
+            state.WakeAt(transmission.RouteBy.Value);
+            return false;
+        }
+
+        End(
+            transmission,
+            peer is null ? MessageErrors.UnknownMember(transmission)
+                : ChannelTable.IsPresent(peer) ? MessageErrors.NoReceiver(peer, transmission.Name)
+                : MessageErrors.MemberGone(peer, "is down or has left")
+        );
+        return true;
+    }
+
+    /// <summary>R20.1: a voter that has withdrawn its offer must still be asked, or its holder would lose the quorum.</summary>
+    private static bool Accepts(Peer peer, Transmission transmission) =>
+        Receives(peer, transmission.Name)
+        || (transmission.Allowance.IsOfFeature && peer is { HadOffer: true, Offer.SpeaksChannels: false });
+
+    private Peer? FindReceiver(MessageTarget target, string name) =>
+        target.Name is null
+            ? state.Peers.Find(target.Identity!.Value)
+            : state
+                .Peers.Named(target.Name)
+                .MaxBy(peer =>
+                    (
+                        ChannelTable.IsPresent(peer),
+                        Receives(peer, name),
+                        peer.Standing == Standing.Active,
+                        peer.Identity.Generation
+                    )
+                );
+
+    private void SendTo(Peer peer, Transmission transmission)
+    {
+        if (
+            peer != state.Self
+            && peer.Channel?.Connection is null
+            && !messenger.Connections.HasRoomForConnection
+        )
+        {
+            End(
+                transmission,
+                MessageErrors.Limit(nameof(state.Options.MaxConnections), state.Options.MaxConnections)
+            );
+            return;
+        }
+
+        messenger.Backpressure.Offer(messenger.Channels.ChannelTo(peer), transmission);
+        messenger.Backpressure.EndIfAccepted(transmission);
+    }
+}
