@@ -12,10 +12,12 @@ spec:
   publishNotReadyAddresses: true
   selector:
     app: peer-list
+  # A service mesh such as Istio routes connections between pods only to declared ports, and must not take this one for HTTP.
+  # It leaves UDP alone.
   ports:
-    - name: swim
+    - name: tcp-swim
       port: 7946
-      protocol: UDP
+      appProtocol: tcp
 ---
 apiVersion: apps/v1
 kind: StatefulSet

@@ -11,6 +11,12 @@ spec:
   publishNotReadyAddresses: true
   selector:
     app: web
+  # A service mesh such as Istio routes connections between pods only to declared ports, and must not take this one for HTTP.
+  # It leaves UDP alone.
+  ports:
+    - name: tcp-swim
+      port: 7946
+      appProtocol: tcp
 ---
 # What an ingress or another service calls.
 apiVersion: v1
@@ -56,6 +62,8 @@ spec:
           labelSelector:
             matchLabels:
               app: web
+          # Only the pods of one release count, because the old pods would otherwise keep the new ones from their nodes.
+          matchLabelKeys: [pod-template-hash]
       # Swim does not call the API of Kubernetes.
       automountServiceAccountToken: false
       # The two security contexts have what the Pod Security level "restricted" asks for.

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using k8s;
 using k8s.Models;
 
@@ -24,10 +25,7 @@ public sealed class DeploymentTests
 
         var container = Assert.Single(members.Spec.Template.Spec.Containers);
         var port = Assert.Single(service.Spec.Ports);
-        Assert.Contains(
-            container.Ports,
-            other => other.ContainerPort == port.Port && other.Protocol == "UDP" && port.Protocol == "UDP"
-        );
+        Assert.Contains(container.Ports, other => other.ContainerPort == port.Port);
         Assert.Contains(
             container.Env,
             variable =>
@@ -58,6 +56,59 @@ public sealed class DeploymentTests
             setting => Assert.NotNull(typeof(SwimOptions).GetProperty(setting.Name.Split("__")[1]))
         );
     }
+
+    /// <summary>Istio passes connections between pods only on the TCP ports of a Service, and guesses their protocol unless it is declared.</summary>
+    [Fact]
+    public void Each_headless_service_declares_the_TCP_port_of_the_members()
+    {
+        var services = AllManifests()
+            .OfType<V1Service>()
+            .Where(service => service.Spec.ClusterIP == "None")
+            .ToList();
+
+        Assert.NotEmpty(services);
+        Assert.All(
+            services,
+            service =>
+                Assert.Contains(
+                    service.Spec.Ports ?? [],
+                    port => port is { Port: 7946, Protocol: null or "TCP", AppProtocol: "tcp" }
+                )
+        );
+    }
+
+    /// <summary>Otherwise the scheduler counts the old pods of a rolling update, and usually leaves two of three new ones on one node.</summary>
+    [Fact]
+    public void Each_deployment_spreads_the_pods_of_one_release_over_the_nodes()
+    {
+        var deployments = AllManifests().OfType<V1Deployment>().ToList();
+
+        Assert.NotEmpty(deployments);
+        Assert.All(
+            deployments,
+            deployment =>
+            {
+                var pod = deployment.Spec.Template;
+                var spread = Assert.Single(pod.Spec.TopologySpreadConstraints);
+                Assert.Equal(pod.Metadata.Labels, spread.LabelSelector.MatchLabels);
+                Assert.Equal(["pod-template-hash"], spread.MatchLabelKeys);
+            }
+        );
+    }
+
+    /// <summary>A network policy can name only TCP, UDP and SCTP.</summary>
+    [Fact]
+    public void No_page_asks_for_a_network_policy_that_allows_ICMP() =>
+        Offenders.AssertNone(
+            from page in RepositoryFiles.Files(".", ".md")
+            where
+                Regex.IsMatch(
+                    RepositoryFiles.Read(page),
+                    @"network polic[^.|]*\ballow[^.|]*ICMP",
+                    RegexOptions.IgnoreCase
+                )
+            select page
+        );
 
     [Fact]
     public void The_pods_start_from_a_local_image_in_a_restricted_namespace()
@@ -111,4 +162,9 @@ public sealed class DeploymentTests
         host.Services.GetRequiredService<IStartupValidator>().Validate();
         Assert.Equal((bound, "peer-list-0"), (node!.BindEndPoint.ToString(), node.Name));
     }
+
+    private static IEnumerable<object> AllManifests() =>
+        RepositoryFiles
+            .Files("deploy", ".yaml")
+            .SelectMany(file => KubernetesYaml.LoadAllFromString(RepositoryFiles.Read(file), strict: true));
 }
