@@ -7,6 +7,7 @@ internal sealed class SendWindow
     public const int MaxSize = 32;
 
     private const int FirstSize = 4;
+    private const int MaxDoublings = 8;
     private const long MinPatience = 30 * TimeSpan.TicksPerMillisecond;
     private const long MaxPatience = 400 * TimeSpan.TicksPerMillisecond;
 
@@ -14,6 +15,10 @@ internal sealed class SendWindow
     private long _first;
     private int _size = FirstSize;
     private long _roundTrip = 50 * TimeSpan.TicksPerMillisecond;
+
+    // The timeouts since the round trip was last measured. If an acknowledgement alone ended the doubled wait, each segment on a path that
+    // has become slower would be repeated, and none would ever measure the new delay.
+    private int _doublings;
 
     // How many entries have been sent since the last timeout.
     private int _sent;
@@ -29,7 +34,7 @@ internal sealed class SendWindow
 
     public bool HasRoom => _entries.Count < _size;
 
-    private long Patience => Math.Min((MinPatience + (2 * _roundTrip)) << Math.Min(Timeouts, 8), MaxPatience);
+    private long Patience => Math.Min((MinPatience + (2 * _roundTrip)) << _doublings, MaxPatience);
 
     /// <summary>The caller sends it before the next acknowledgement can come.</summary>
     public void Add(byte[] bytes, long now)
@@ -70,6 +75,7 @@ internal sealed class SendWindow
         if (_entries[0].Copies == 1)
         {
             _roundTrip = (_roundTrip + now - _entries[count - 1].AddedAt) / 2;
+            _doublings = 0;
         }
 
         _entries.RemoveRange(0, count);
@@ -84,6 +90,7 @@ internal sealed class SendWindow
     /// <summary>Begins again at the oldest segment. It sends fewer at a time, because the loss may have come from too many.</summary>
     public void TimedOut(long now)
     {
+        _doublings = Math.Min(_doublings + 1, MaxDoublings);
         Timeouts++;
         _sent = 0;
         _size = Math.Max(_size / 2, 2);

@@ -1,3 +1,5 @@
+using Swim.Simulation;
+
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
@@ -34,6 +36,74 @@ public sealed class DelayTests : ChannelTest
         Cluster.Run(0.05);
 
         Assert.Equal("1", subscription.Story);
+    }
+
+    [Theory, InlineData(40), InlineData(100), InlineData(150)]
+    public void R20_14_After_the_delay_of_a_path_has_risen_segments_are_soon_sent_only_once(int milliseconds)
+    {
+        var (from, _, subscription) = PairWithoutTcp(0);
+        var delay = TimeSpan.FromMilliseconds(milliseconds);
+        Cluster.Network.Quality = new Quality(
+            Latency.NewUniform(delay, delay),
+            0,
+            null,
+            0,
+            0,
+            TimeSpan.Zero,
+            0
+        );
+        PublishSlowly(1, 5);
+        var sent = new List<long>();
+        Cluster.CarriesSegment = (sender, segment) =>
+        {
+            if (sender == from && !segment.Bytes.IsEmpty)
+            {
+                sent.Add(segment.Number);
+            }
+
+            return true;
+        };
+
+        PublishSlowly(6, 30);
+
+        Assert.Equal(Numbers(1, 30), subscription.Story);
+        Assert.NotEmpty(sent);
+        Assert.Distinct(sent);
+
+        void PublishSlowly(int first, int last)
+        {
+            for (var number = first; number <= last; number++)
+            {
+                from.Messages.Publish(Topic, Payload(number));
+                Cluster.Run(0.5);
+            }
+        }
+    }
+
+    [Fact]
+    public void R20_14_The_doubled_wait_ends_with_the_next_measurement_and_not_with_an_acknowledgement()
+    {
+        var window = new SendWindow();
+        const long Millisecond = TimeSpan.TicksPerMillisecond;
+        Send(now: 0);
+        Assert.Equal(130 * Millisecond, window.DueAt);
+        window.TimedOut(130 * Millisecond);
+        window.TakeNext();
+        window.Acknowledge(1, 200 * Millisecond);
+        Assert.Equal(0, window.Timeouts);
+
+        Send(now: 1000);
+        Assert.Equal(1260 * Millisecond, window.DueAt);
+        window.Acknowledge(2, 1050 * Millisecond);
+
+        Send(now: 2000);
+        Assert.Equal(2130 * Millisecond, window.DueAt);
+
+        void Send(long now)
+        {
+            window.Add([1], now * Millisecond);
+            window.TakeNext();
+        }
     }
 
     [Theory, InlineData(0), InlineData(0.5)]
