@@ -60,6 +60,16 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_member_is_listed_although_it_has_left_a_row_under_a_cluster_name_of_another_case()
+    {
+        var database = new SeedDatabase(Source, new() { TableName = Table });
+        await database.RegisterAsync(new("shop", IPEndPoint.Parse("10.0.0.1:1"), "a"), Deadline.Token);
+        await database.RegisterAsync(new("Shop", IPEndPoint.Parse("10.0.0.1:1"), "a"), Deadline.Token);
+
+        Assert.Single(await database.ReadAsync(["Shop"], Deadline.Token));
+    }
+
+    [Fact]
     public async Task A_row_expires_by_the_clock_of_the_database_unless_it_is_renewed()
     {
         var own = new SeedRegistration("it's; --", IPEndPoint.Parse("[::1]:7946"), "a");

@@ -143,7 +143,7 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
 
     private protected void Name(SwimWitnessOptions options) => options.TableName = Table;
 
-    private protected void Execute(string sql)
+    private protected virtual void Execute(string sql)
     {
         using var connection = Source.OpenConnection();
         using var transaction = connection.BeginTransaction();

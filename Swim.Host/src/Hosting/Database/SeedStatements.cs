@@ -24,13 +24,14 @@ internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
             )
             """;
 
+    /// <summary>MySQL and SQL Server may find a row whose cluster name has another case, so they write the name too.</summary>
     public string Register =>
         kind switch
         {
             SeedDatabaseKind.MySql =>
                 $"{Insert} ON DUPLICATE KEY UPDATE cluster_name = @cluster, expires_at = {Expiry}{Commit}",
             SeedDatabaseKind.SqlServer =>
-                $"UPDATE {table} SET expires_at = {Expiry} WHERE {OwnRow}; IF @@ROWCOUNT = 0 {Insert}",
+                $"UPDATE {table} SET cluster_name = @cluster, expires_at = {Expiry} WHERE {OwnRow}; IF @@ROWCOUNT = 0 {Insert}",
             _ =>
                 $"{Insert} ON CONFLICT (cluster_name, address, machine) DO UPDATE SET expires_at = excluded.expires_at",
         };
