@@ -9,14 +9,16 @@ internal static class Reading
 
     /// <summary>It passes no token, so the cache has done all that it can without waiting when this returns.</summary>
     public static Task<string> GetAsync(this HybridCache cache, string key, Func<Task<string>> load) =>
-        cache
-            .GetOrCreateAsync(
-                key,
-                async _ => await load(),
-                tags: [key[..1]],
-                cancellationToken: CancellationToken.None
-            )
-            .AsTask();
+        ContextReading.IsForAllReads
+            ? cache.GetWithContextAsync(key, _ => load())
+            : cache
+                .GetOrCreateAsync(
+                    key,
+                    async _ => await load(),
+                    tags: [key[..1]],
+                    cancellationToken: CancellationToken.None
+                )
+                .AsTask();
 
     /// <summary>Returns the cached value or null, and caches nothing. HybridCache has no method for that, so users set these flags.</summary>
     public static Task<string?> LookUpAsync(this HybridCache cache, string key)

@@ -59,7 +59,11 @@ public sealed class InternalsTests
     [Fact]
     public void Internals_are_shown_only_to_assemblies_of_the_repository()
     {
-        var all = Project.All.Select(project => project.AssemblyName).ToHashSet();
+        // Swim.Caching makes that one at run time.
+        var all = Project
+            .All.Select(project => project.AssemblyName)
+            .Append("Swim.Caching.Generated")
+            .ToHashSet();
 
         Offenders.AssertNone(
             from project in Project.All

@@ -25,7 +25,11 @@ public sealed class MistakeListTests
     ];
 
     /// <summary>Files that have logic and need no mistake, with the reason.</summary>
-    private static readonly Dictionary<string, string> Exempt = [];
+    private static readonly Dictionary<string, string> Exempt = new()
+    {
+        ["ContextOverload"] =
+            "Its logic runs only on .NET 11, where .ci/net11 tests it, and the mistakes are tried on .NET 10.",
+    };
 
     /// <summary>A file has logic if it contains one of these branches or loops.</summary>
     private static readonly SyntaxKind[] Branches =

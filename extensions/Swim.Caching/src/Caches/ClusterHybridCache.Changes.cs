@@ -3,7 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace Swim.Caching;
 
 /// <content>The changes of this instance, which go to the second level first and then to the others, and the removals of the others.</content>
-internal sealed partial class ClusterHybridCache
+internal partial class ClusterHybridCache
 {
     // So many removals go to the second level at once. The others are told after each part, because their repairs need a prompt removal.
     private const int SecondLevelPartSize = 64;
@@ -30,6 +30,12 @@ internal sealed partial class ClusterHybridCache
         if (CircuitsFor(tags) is { } circuits)
         {
             await circuits.SetAsync(key, value, options, tags, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (DeferredStore.For(key) is { } store)
+        {
+            await store.StoreAsync(value, options, cancellationToken).ConfigureAwait(false);
             return;
         }
 

@@ -1,9 +1,12 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Caching.Hybrid;
 
 namespace Swim.Caching;
 
 /// <summary>Microsoft's cache, with its removals sent to the other instances. This file has the reads.</summary>
-internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
+/// <remarks><see cref="ContextOverload"/> creates it, and may derive from it for that.</remarks>
+internal partial class ClusterHybridCache : HybridCache, ILocalCache
 {
     private readonly Backplane _backplane;
     private readonly RecentWrites _writes;
@@ -45,11 +48,84 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         HybridCacheEntryOptions? options = null,
         IEnumerable<string>? tags = null,
         CancellationToken cancellationToken = default
+    ) =>
+        DeferredStore.Follows<TState>(options)
+            ? ReadBeforeStoreAsync(key, state, factory, options, tags, cancellationToken)
+            : ReadAsync(key, new Loader<TState, T>(state, factory, null), options, tags, cancellationToken);
+
+    /// <summary>The body of the overload whose factory gets the context of its entry.</summary>
+    protected internal ValueTask<T> ReadWithContextAsync<TState, T, TContext>(
+        string key,
+        TState state,
+        Func<TState, TContext, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken
+    )
+    {
+        var loader = new Loader<
+            (TState State, Func<TState, TContext, CancellationToken, ValueTask<T>> Factory),
+            T
+        >(
+            (state, factory),
+            null,
+            static (call, context, stop) => call.Factory(call.State, (TContext)context, stop)
+        );
+        return ReadAsync(key, loader, options, tags, cancellationToken);
+    }
+
+    /// <summary>Calls that overload of another cache. Only the class that overrides the overload can name it.</summary>
+    protected internal virtual ValueTask<T> AskWithContextAsync<TState, T>(
+        HybridCache cache,
+        string key,
+        TState state,
+        Func<TState, object, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken
+    ) => throw new UnreachableException();
+
+    /// <summary>This method is not async, because its caller must keep the <see cref="DeferredStore"/> that it begins.</summary>
+    private ValueTask<T> ReadBeforeStoreAsync<TState, T>(
+        string key,
+        TState state,
+        Func<TState, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken
+    )
+    {
+        var store = new DeferredStore(_backplane.Removals, key, tags);
+        store.Begin();
+        var loader = new Loader<TState, T>(
+            state,
+            (known, stop) => store.LoadAsync(Levels.Cache, known, factory, stop),
+            null
+        );
+        return ReadAsync(key, loader, options, tags, cancellationToken);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ValueTask<T> ReadAsync<TState, T>(
+        string key,
+        Loader<TState, T> loader,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken
     )
     {
         if (CircuitsFor(tags) is { } circuits)
         {
-            return circuits.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
+            return loader.FactoryWithContext is { } factory
+                ? AskWithContextAsync(circuits, key, loader.State, factory, options, tags, cancellationToken)
+                : circuits.GetOrCreateAsync(
+                    key,
+                    loader.State,
+                    loader.Factory!,
+                    options,
+                    tags,
+                    cancellationToken
+                );
         }
 
         var thread = ReadingThread.Current;
@@ -57,15 +133,8 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
         var ticket = thread.SpareTicket ?? new LoadTicket();
         thread.SpareTicket = null;
 
-        var read = new Read<TState, T>(this, ticket, key, state, factory, tags);
-        var result = cache.GetOrCreateAsync(
-            key,
-            read,
-            static (read, stop) => read.LoadAsync(stop),
-            options,
-            tags,
-            cancellationToken
-        );
+        var read = new Read<TState, T>(this, ticket, key, loader, tags);
+        var result = read.AskAsync(cache, options, cancellationToken);
 
         // A load that this caller has joined may be complete already, and its value is no hit.
         if (!result.IsCompletedSuccessfully || !(thread.HasHit || ticket.HasLoaded))
@@ -115,36 +184,61 @@ internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
 
         return read.Ticket.HasLoaded || !isInDoubt
             ? value
-            : await BeginRead(ReadingThread.Current, read.Key)
-                .GetOrCreateAsync(
-                    read.Key,
-                    read,
-                    static (read, stop) => read.LoadAsync(stop),
-                    options,
-                    read.Tags,
-                    cancellationToken
-                )
+            : await read.AskAsync(BeginRead(ReadingThread.Current, read.Key), options, cancellationToken)
                 .ConfigureAwait(false);
     }
+
+    /// <summary>The caller's factory, which is of one of two kinds, and its state.</summary>
+    private readonly record struct Loader<TState, T>(
+        TState State,
+        Func<TState, CancellationToken, ValueTask<T>>? Factory,
+        Func<TState, object, CancellationToken, ValueTask<T>>? FactoryWithContext
+    );
 
     private readonly record struct Read<TState, T>(
         ClusterHybridCache Cache,
         LoadTicket Ticket,
         string Key,
-        TState State,
-        Func<TState, CancellationToken, ValueTask<T>> Factory,
+        Loader<TState, T> Loader,
         IEnumerable<string>? Tags
     )
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public ValueTask<T> AskAsync(
+            HybridCache inner,
+            HybridCacheEntryOptions? options,
+            CancellationToken cancellationToken
+        ) =>
+            Loader.FactoryWithContext is null
+                ? inner.GetOrCreateAsync(
+                    Key,
+                    this,
+                    static (read, stop) => read.LoadAsync(null, stop),
+                    options,
+                    Tags,
+                    cancellationToken
+                )
+                : Cache.AskWithContextAsync(
+                    inner,
+                    Key,
+                    this,
+                    static (read, context, stop) => read.LoadAsync(context, stop),
+                    options,
+                    Tags,
+                    cancellationToken
+                );
+
         /// <summary>This method is not async, because its caller must see the operation that it begins.</summary>
-        public ValueTask<T> LoadAsync(CancellationToken stop)
+        private ValueTask<T> LoadAsync(object? context, CancellationToken stop)
         {
             Ticket.HasLoaded = true;
             var load = new CacheOperation(Cache._backplane.Removals, ValueSource.Factory, Key, Tags);
 
             // The scope needs no end, because Microsoft's cache runs each load in a flow of its own.
             Cache._backplane.BeginLoad();
-            var value = Factory(State, stop);
+            var value = context is null
+                ? Loader.Factory!(Loader.State, stop)
+                : Loader.FactoryWithContext!(Loader.State, context, stop);
             CacheOperation.Current = load;
             return value;
         }

@@ -46,7 +46,7 @@ public static class CachingBuilderExtensions
             builder,
             "cache",
             options,
-            (services, backplane) => new ClusterHybridCache(backplane, services, CreateInner)
+            (services, backplane) => ContextOverload.CreateCache(backplane, services, CreateInner)
         );
         KeyedCaches.Of(builder.Services).AddAll(builder, options);
         return builder;

@@ -113,7 +113,7 @@ internal sealed class KeyedCaches
         {
             var backplane = registration.BackplaneOf(services);
             return backplane.Attach(
-                new ClusterHybridCache(
+                ContextOverload.CreateCache(
                     backplane,
                     services,
                     levels => (HybridCache)inner.KeyedImplementationFactory!(levels, key)
