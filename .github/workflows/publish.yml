@@ -38,7 +38,7 @@ jobs:
         with:
           dotnet-version: 10.0.x
       - run: dotnet pack Swim.sln -p:PackForAllSystems=true -o artifacts/packages
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: portable
           path: artifacts/packages
@@ -82,7 +82,7 @@ jobs:
           unzip -q artifacts/packages/Swim.Cli."$RUNTIME".*.nupkg -d artifacts/tool
           chmod +x "$PROGRAM"
           SWIM_TOOL=$GITHUB_WORKSPACE/$PROGRAM dotnet test tests/Swim.Cli.Tests
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: native-${{ matrix.runtime }}
           path: artifacts/packages/Swim.Cli.${{ matrix.runtime }}.*.nupkg
@@ -97,11 +97,11 @@ jobs:
     permissions:
       id-token: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: portable
           path: packages
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           pattern: native-*
           merge-multiple: true

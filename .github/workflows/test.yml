@@ -60,6 +60,47 @@ jobs:
         if: ${{ !cancelled() }}
         run: dotnet run --project tests/Swim.Platforms
 
+  net11:
+    name: .NET 11
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The version of the packages comes from the history.
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/net11
+
+  sql-server:
+    name: SQL Server
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    # The password protects nothing, because the server exists only within this job.
+    services:
+      sql-server:
+        image: mcr.microsoft.com/mssql/server:2022-latest
+        ports: ["1433:1433"]
+        env:
+          ACCEPT_EULA: "Y"
+          MSSQL_SA_PASSWORD: Only-for-tests-1
+        options: >-
+          --health-cmd "/opt/mssql-tools18/bin/sqlcmd -C -b -S localhost -U sa -P Only-for-tests-1 -Q 'SELECT 1'"
+          --health-interval 5s --health-timeout 10s --health-retries 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The version of the packages comes from the history.
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/sql-server
+        env:
+          SWIM_SQL_SERVER: Server=127.0.0.1,1433;User ID=sa;Password=Only-for-tests-1;TrustServerCertificate=true
+
   all-checks:
     name: .ci/run
     runs-on: ubuntu-latest
@@ -78,7 +119,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
