@@ -13,6 +13,9 @@ internal static partial class UnknownSettings
         ["Peers"] = "Seeds",
         ["Port"] = "Bind",
         ["BindEndPoint"] = "Bind",
+        ["AdvertiseEndPoint"] = "Advertise",
+        ["AdvertiseWithin"] = "Advertise",
+        ["MembersPath"] = "MembersFile",
         ["Config"] = "Preset",
         ["EncryptionKey"] = "Keys",
     };
@@ -23,8 +26,9 @@ internal static partial class UnknownSettings
         var meant = KeySettingMeant(setting);
         var nearest =
             meant ?? OtherNames.GetValueOrDefault(setting.Key) ?? Spelling.Nearest(setting.Key, known);
-        var advice = nearest is null
-            ? $"Write one of {string.Join(", ", known)}."
+        var advice =
+            meant is null && OptionsInCode.AdviceFor(setting) is { } inCode ? inCode
+            : nearest is null ? $"Write one of {string.Join(", ", known)}."
             : $"Did you mean {nearest}?";
 
         return new SettingProblem(

@@ -18,6 +18,13 @@ public sealed class OwnSettingsTests : IDisposable
     [Theory]
     [InlineData("Enabled=true", "Swim:Enabled is not a setting")]
     [InlineData("Ownership:WeightTag=weight", "Swim:Ownership is not a setting")]
+    [InlineData(
+        "Presence:LeaveDelay=10s",
+        "Swim:Presence is not a setting. These options are set in code, with AddClusterPresence("
+    )]
+    [InlineData("leave-delay=10s", "LeaveDelay is set in code, with AddClusterPresence(")]
+    [InlineData("Report:TimeLimit=1h", "TimeLimit is set in code, with AddClusterJob(")]
+    [InlineData("Cluster=shop", "Did you mean ClusterName?")]
     [InlineData("Port=7001", "Did you mean Bind?")]
     [InlineData("Seed:0=a", "Did you mean Seeds?")]
     [InlineData("KeyPrefix=orders", "Swim:KeyPrefix is not a setting")]
