@@ -160,7 +160,11 @@ internal sealed class JobElection(
             && view.Member.Misconfiguration is null;
         var isStuck =
             lacksMembers || view.Member.Misconfiguration is not null || (mayRun && lease?.IsStuck == true);
-        Explain(reason, isStuck, isLogged: !mayRun || lease?.Number is null);
+        Explain(
+            reason,
+            isStuck,
+            isLogged: !mayRun || (lease?.Number is null && lease != LeaseReasons.Asking)
+        );
 
         return !mayRun ? null
             : lease is null ? number ?? view.Now.ToUnixTimeMilliseconds()

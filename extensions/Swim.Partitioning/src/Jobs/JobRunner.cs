@@ -277,6 +277,12 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         {
             var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
             _metrics!.HasTurn = Turns.HasTurn;
+
+            if (Turns.HasTurn)
+            {
+                Jobs.WaitLog.Forget(Job);
+            }
+
             Jobs.SpreadHint.Note(this, Turns.CouldSpread);
             DueAt = Math.Min(Now.Ticks + wait?.Ticks ?? MemberClock.Never, _work.WithdrawIfStarved());
         }
@@ -315,6 +321,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Lease?.Founded -= Founded;
         Lease?.Close();
         Jobs.Remove(this);
+        Jobs.WaitLog.Forget(Job);
         _metrics?.Stop();
         Effects.Defer(_ended.SetResult);
     }

@@ -372,7 +372,7 @@ internal sealed class JobRuns
             PhaseAfter = after,
             FollowsOverdue = _wasOverdue,
         };
-        _log.Begins(occasion, _election.Candidates);
+        _log.Begins(occasion, _election.Candidates, isNewJob: _schedule?.IsNew == true);
         _effects.Begin(occasion);
         return Active;
     }

@@ -8,7 +8,7 @@ internal sealed class RunLog(JobIdentity job, ILogger logger)
 {
     private LatestRun? _loggedDoubt;
 
-    public void Begins(JobRun run, int candidates)
+    public void Begins(JobRun run, int candidates, bool isNewJob)
     {
         if (job.IsLeader)
         {
@@ -22,7 +22,7 @@ internal sealed class RunLog(JobIdentity job, ILogger logger)
         {
             JobLog.Begins(logger, job.Name, candidates);
         }
-        else if (run is { IsCatchUp: true, Attempt: 1 })
+        else if (run is { IsCatchUp: true, Attempt: 1 } && !isNewJob)
         {
             JobLog.CatchUpBegins(logger, job.Name, run.Attempt, time);
         }

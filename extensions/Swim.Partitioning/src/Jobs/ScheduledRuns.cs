@@ -25,6 +25,9 @@ internal sealed class ScheduledRuns(
     // A run that begins later than this after its time makes up for it.
     private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(5);
 
+    // The first member of a cluster tries its seeds before SettleTime begins.
+    private static readonly TimeSpan UsualJoinTime = TimeSpan.FromSeconds(30);
+
     private readonly SteadyTime _time = new(MaxSkew);
     private RunMark? _known;
     private RunMark? _reported;
@@ -40,6 +43,10 @@ internal sealed class ScheduledRuns(
 
     /// <summary>The last run that is known to have succeeded.</summary>
     public RunMark? Known => _ended ?? _known;
+
+    /// <summary>Whether the job has never run, and its cluster is so new that a late run has only waited for the first election.</summary>
+    public bool IsNew =>
+        Known is { HasRun: false } start && _time.Now - start.Time < options.SettleTime + UsualJoinTime;
 
     /// <summary>What every member does in each step, whether it is its turn or not.</summary>
     /// <param name="view">What the member knows.</param>

@@ -4,7 +4,7 @@ namespace Swim.Partitioning;
 
 /// <summary>
 /// Logs why the jobs of one member wait. An entry is held back for a second, so that jobs with the same reason share it, and the passing
-/// stages of an election are left out. Any thread may use it.
+/// stages of an election are left out. A job does not repeat its last entry after such a stage. Any thread may use it.
 /// </summary>
 internal sealed class WaitLog(TimeProvider clock)
 {
@@ -14,6 +14,7 @@ internal sealed class WaitLog(TimeProvider clock)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Cause, Entry> _entries = [];
+    private readonly Dictionary<JobIdentity, Cause> _written = [];
 
     /// <summary>Adds a job to the entry for its reason.</summary>
     public void Add(JobIdentity job, ILogger logger, string reason, bool isWarning)
@@ -22,6 +23,11 @@ internal sealed class WaitLog(TimeProvider clock)
 
         lock (_lock)
         {
+            if (!isWarning && _written.GetValueOrDefault(job) == cause)
+            {
+                return;
+            }
+
             if (!_entries.TryGetValue(cause, out var entry))
             {
                 entry = new Entry(
@@ -43,6 +49,15 @@ internal sealed class WaitLog(TimeProvider clock)
         }
     }
 
+    /// <summary>The job no longer waits, so its next reason is news.</summary>
+    public void Forget(JobIdentity job)
+    {
+        lock (_lock)
+        {
+            _written.Remove(job);
+        }
+    }
+
     private void Write(Cause cause)
     {
         Entry? entry;
@@ -50,9 +65,14 @@ internal sealed class WaitLog(TimeProvider clock)
         lock (_lock)
         {
             _entries.Remove(cause, out entry);
+
+            foreach (var job in entry!.Jobs.Keys)
+            {
+                _written[job] = cause;
+            }
         }
 
-        entry!.Timer.Dispose();
+        entry.Timer.Dispose();
         var jobs = entry.Jobs.OrderBy(one => one.Key.Name, StringComparer.Ordinal).ToList();
         var isShared = jobs.Count > MaxNamed;
         var others = string.Join(", ", jobs.Skip(1).Take(MaxNamed).Select(one => one.Key.Name));

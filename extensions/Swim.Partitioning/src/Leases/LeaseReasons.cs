@@ -9,6 +9,12 @@ internal static class LeaseReasons
 {
     public static readonly LeaseStatus NotJoined = new(null, "this member has not joined yet");
 
+    /// <summary>A healthy start has this stage each time that a member joins. If no answer comes, another reason replaces it.</summary>
+    public static readonly LeaseStatus Asking = new(
+        null,
+        "this member is asking the others who holds its lease"
+    );
+
     public static LeaseStatus Of(Verdict verdict, LeaseSettings settings, LeaseMembers members) =>
         verdict switch
         {
@@ -53,7 +59,7 @@ internal static class LeaseReasons
                 IsStuck: true
             ),
             { IsHeldElsewhere: true } => new(null, "another member holds its lease"),
-            { IsAsking: true } => new(null, "this member is asking the others who holds its lease"),
+            { IsAsking: true } => Asking,
             { IsNotChosen: true } => new(null, "its Filter does not choose this member"),
             { IsSettling: true } => new(
                 null,

@@ -3,6 +3,8 @@ namespace Swim.Host.Tests.Simulated;
 /// <summary>R22.6: the runs of a job with a lease and a schedule of one minute, their occasions, and their failures.</summary>
 public sealed class LeasedRunTests
 {
+    private const int Waits = 5;
+    private const int RunBegins = 12;
     private const int CatchUpBegins = 19;
     private const int RunInDoubt = 20;
 
@@ -80,6 +82,31 @@ public sealed class LeasedRunTests
 
         Assert.Equal("2:60#1+", Story);
         Assert.Single(_job.Log.Entries(CatchUpBegins));
+    }
+
+    [Fact]
+    public void The_first_run_of_a_new_cluster_follows_one_entry_that_it_waits_and_is_not_logged_as_late()
+    {
+        (_options.Schedule, _job.RunSeconds) = ("2s", 1);
+        var first = Form(1)[0];
+
+        for (var count = 0; count < 2; count++)
+        {
+            _cluster.Run(2.5);
+            var next = _cluster.Add(null, first);
+            next.Job = new VirtualJob(_cluster, _options);
+            next.Start();
+        }
+
+        _cluster.Within(10, () => _job.History.Count == 1);
+
+        Assert.True(_job.History[0].Occasion.IsCatchUp);
+        Assert.Equal(
+            [Waits, RunBegins],
+            _job.Log.Entries()
+                .Select(entry => entry.Id)
+                .Where(id => id is Waits or RunBegins or CatchUpBegins)
+        );
     }
 
     [Fact]
