@@ -17,20 +17,7 @@ public sealed class PresenceCircuitTests : HubFarm
     {
         var site = await Own(new PresenceSite()).StartedAsync();
         var browser = await ConnectAsync(site);
-        var circuit = await browser.InvokeAsync<string>(
-            "StartCircuit",
-            $"{site.Url}/",
-            $"{site.Url}/",
-            "[]",
-            "",
-            Deadline.Token
-        );
-        await browser.InvokeAsync(
-            "UpdateRootComponents",
-            """{"batchId":1,"operations":[]}""",
-            "",
-            Deadline.Token
-        );
+        var circuit = await StartCircuitAsync(site, browser);
         await ShowsCircuitAsync();
 
         await browser.StopAsync(Deadline.Token);
@@ -55,6 +42,53 @@ public sealed class PresenceCircuitTests : HubFarm
             await site.ShowsAsync("ann", 1, "document", "page 1");
             await site.ShowsAsync("ann", null, "lobby");
         }
+    }
+
+    [Fact]
+    public async Task R28_4_A_circuit_keeps_its_data_when_it_moves_to_a_new_connection_and_when_it_ends()
+    {
+        var site = await Own(new PresenceSite()).StartedAsync();
+        var first = await ConnectAsync(site);
+        var circuit = await StartCircuitAsync(site, first);
+        await site.ShowsAsync("ann", 1, data: "writing");
+        await using var changes = site
+            .Presence.WatchAsync(null, Deadline.Token)
+            .GetAsyncEnumerator(Deadline.Token);
+        await changes.MoveNextAsync();
+
+        var second = await ConnectAsync(site);
+        Assert.True(await second.InvokeAsync<bool>("ConnectCircuit", circuit, Deadline.Token));
+        await first.StopAsync(Deadline.Token);
+        await site.ShowsAsync("ann", 1, data: "writing");
+
+        // A browser posts this when its tab is closed.
+        using var client = new HttpClient();
+        using var form = new FormUrlEncodedContent([new("circuitId", circuit)]);
+        using var response = await client.PostAsync($"{site.Url}/_blazor/disconnect", form, Deadline.Token);
+        await site.ShowsAsync("ann", null, "document");
+        await second.StopAsync(Deadline.Token);
+
+        await changes.MoveNextAsync();
+        Assert.Equal((SwimPresenceChangeKind.Left, "writing"), (changes.Current.Kind, changes.Current.Data));
+    }
+
+    private static async Task<string> StartCircuitAsync(PresenceSite site, HubConnection browser)
+    {
+        var circuit = await browser.InvokeAsync<string>(
+            "StartCircuit",
+            $"{site.Url}/",
+            $"{site.Url}/",
+            "[]",
+            "",
+            Deadline.Token
+        );
+        await browser.InvokeAsync(
+            "UpdateRootComponents",
+            """{"batchId":1,"operations":[]}""",
+            "",
+            Deadline.Token
+        );
+        return circuit;
     }
 
     private async Task<HubConnection> ConnectAsync(PresenceSite site)

@@ -11,18 +11,52 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
 
     private static readonly PageColumn[] Counts =
     [
-        new("users", "Users online", PageColumnKind.Number),
-        new("groups", "Groups", PageColumnKind.Number),
-        new("entries", "Own entries", PageColumnKind.Number),
-        new("incomplete", "Instances being read", PageColumnKind.Number),
-        new("untracked", "Untracked connections", PageColumnKind.Number),
+        Count(
+            "users",
+            "Users in the cluster",
+            "The users who are online at any instance, as this instance sees them. Every row counts the same users, so do not add them up."
+        ),
+        Count(
+            "groups",
+            "Groups in the cluster",
+            "The groups that have a user at any instance. Every row counts the same groups."
+        ),
+        Count(
+            "entries",
+            "Entries here",
+            "One for each user who is connected to this instance, and one for each group of such a user. MaxEntries limits them."
+        ),
+        Count(
+            "incomplete",
+            "Instances not yet synced",
+            "The other instances whose users this one is still loading. It is 0, except just after a start or a network failure."
+        ),
+        Count(
+            "untracked",
+            "Missed connections",
+            "The connections that presence has left out since this instance started, because they exceeded a limit."
+        ),
+    ];
+
+    private static readonly PageColumn[] InstanceColumns =
+    [
+        new("member", "Member", PageColumnKind.Member),
+        new("name", "Application") { Explanation = "The instances of one application share their users." },
+        .. Counts,
     ];
 
     private static readonly PageColumn[] UserColumns =
     [
         new("user", "User"),
-        new("connections", "Connections", PageColumnKind.Number),
-        new("data", "Data", PageColumnKind.Detail),
+        Count(
+            "connections",
+            "Connections",
+            "The user's connections at all instances. A user with 0 has just disconnected, and stays for LeaveDelay."
+        ),
+        new("data", "Data", PageColumnKind.Detail)
+        {
+            Explanation = "What the application has set for the user, such as a display name.",
+        },
     ];
 
     public string Name => "presence";
@@ -44,12 +78,7 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
             .Reports.Where(report => report.Content.ValueKind == JsonValueKind.Object)
             .OrderBy(report => report.Member, PageOrder.OfMembers)
             .ToList();
-        var instances = new PageTable(
-            "instances",
-            "Instances",
-            [new("member", "Member", PageColumnKind.Member), new("name", "Application"), .. Counts],
-            reports.ConvertAll(RowOf)
-        );
+        var instances = new PageTable("instances", "Instances", InstanceColumns, reports.ConvertAll(RowOf));
         var troubles =
             from report in reports
             let untracked = CountIn(report, "untracked")
@@ -65,12 +94,30 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
                 request.MayControl ? [instances, UsersFrom(request.LookUp ?? "")] : [instances]
             )
             {
+                Summary = SummaryOf(reports),
                 LookUpLabel = request.MayControl ? "Beginning of a user id" : null,
                 RevealLabel = "Show users",
                 Troubles = [.. troubles],
             }
         );
     }
+
+    private static PageColumn Count(string field, string title, string explanation) =>
+        new(field, title, PageColumnKind.Number) { Explanation = explanation };
+
+    /// <summary>Each application has one number of users. Its instances differ only for a moment or in a partition, so the highest is shown.</summary>
+    private static string SummaryOf(List<PageReport> reports) =>
+        string.Join(
+            ' ',
+            from report in reports
+            group CountIn(report, "users") ?? 0 by NameIn(report) into application
+            select $"{application.Key ?? "An application"} has {PageDocument.Counted(application.Max(), "user")} online."
+        );
+
+    private static string? NameIn(PageReport report) =>
+        report.Content.TryGetProperty("name", out var name) && name.ValueKind == JsonValueKind.String
+            ? name.GetString()
+            : null;
 
     private static long? CountIn(PageReport report, string field) =>
         report.Content.TryGetProperty(field, out var value)
@@ -81,13 +128,7 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
 
     private static JsonObject RowOf(PageReport report)
     {
-        var hasName =
-            report.Content.TryGetProperty("name", out var name) && name.ValueKind == JsonValueKind.String;
-        var row = new JsonObject
-        {
-            ["member"] = report.Member.ToJson(),
-            ["name"] = hasName ? name.GetString() : null,
-        };
+        var row = new JsonObject { ["member"] = report.Member.ToJson(), ["name"] = NameIn(report) };
         Array.ForEach(Counts, column => row[column.Field] = CountIn(report, column.Field));
         return row;
     }

@@ -51,11 +51,19 @@ public sealed class SwimCircuitPresence : ISwimPresenceConnection
         _groups.Remove(group);
     }
 
-    /// <summary>The previous connection gives up the groups, because it may stay open until its timeout, and would miss a later leave.</summary>
+    /// <summary>
+    /// The previous connection gives up the groups, because it may stay open until its timeout, and would miss a later leave. It gives up the
+    /// data only after a new connection has it, because the user would otherwise have none in between, or as a leaver.
+    /// </summary>
     private void MoveTo(ISwimPresenceConnection? connection)
     {
         using var scope = _lock.EnterScope();
-        _connection?.SetData(null);
+        connection?.SetData(_data);
+
+        if (connection is not null && connection != _connection)
+        {
+            _connection?.SetData(null);
+        }
 
         foreach (var group in _groups.Keys)
         {
@@ -63,7 +71,6 @@ public sealed class SwimCircuitPresence : ISwimPresenceConnection
         }
 
         _connection = connection;
-        connection?.SetData(_data);
 
         foreach (var (group, data) in _groups)
         {

@@ -286,6 +286,21 @@ public sealed class PresenceTests
     }
 
     [Fact]
+    public void R28_7_Two_instances_whose_link_fails_drop_each_others_users_and_the_third_has_all()
+    {
+        var all = VirtualPresence.Form(_cluster, 3);
+        all[0].Api.Track("ann");
+        all[1].Api.Track("bob");
+        _cluster.Run(1);
+
+        _cluster.Network.Cut([all[0].Machine.Number], [all[1].Machine.Number]);
+        _cluster.Network.Cut([all[1].Machine.Number], [all[0].Machine.Number]);
+
+        _cluster.Within(17, () => all.Select(one => one.Users()).SequenceEqual(["ann", "bob", "ann bob"]));
+        Assert.True(_cluster.IsWhole);
+    }
+
+    [Fact]
     public void R28_7_An_instance_that_was_paused_does_not_think_that_the_users_of_others_have_left()
     {
         var all = VirtualPresence.Form(_cluster, 3);
