@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.AspNetCore.Tests;
@@ -130,6 +132,67 @@ public sealed class DoctorTests
 
         (code, _) = await server.SwimAsync("doctor", "--members", "1");
         Assert.Equal(0, code);
+    }
+
+    [Fact]
+    public async Task The_advice_of_all_members_is_one_warning_and_no_problem()
+    {
+        await using var first = await TestHost.StartMemberAsync();
+        await using var second = await TestHost.StartMemberAsync(first.Cluster);
+        await first.Cluster.SeesAsync(1);
+        Array.ForEach(
+            [first, second],
+            host => host.Cluster.GetContext().Checks.Set(ProductionCheck.NoAffinity, "Call it.")
+        );
+
+        var view = await new Doctor(first.Cluster, TimeProvider.System)
+            .ExamineAsync()
+            .Within("the members report");
+
+        var warning = Assert.Single(view.Warnings!);
+        Assert.Equal(("no-affinity", 2, "Call it."), (warning.Id, warning.At.Count, warning.Text));
+        Assert.DoesNotContain(view.Problems, problem => problem.Id == warning.Id);
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_tool_ends_with_the_number_of_warnings_and_fails_on_them_only_if_asked()
+    {
+        await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });
+        node.GetContext().Checks.Set(ProductionCheck.DefaultName, "Name it.");
+        await using var server = await DashboardServer.StartAsync(node);
+
+        var (code, output) = await server.SwimAsync("doctor");
+        Assert.Matches(
+            @"(?s)^ready: no problem.*warning: default-name at .*\nready, but with 1 warning[^\n]*\s*$",
+            output
+        );
+        Assert.Equal(0, code);
+
+        (code, output) = await server.SwimAsync("doctor", "--fail-on-warnings", "--json");
+        var json = JsonElement.Parse(output);
+        Assert.Equal((1, false), (code, json.GetProperty("isReady").GetBoolean()));
+        Assert.Equal("default-name", Assert.Single(json.Items("warnings")).Text("id"));
+        Assert.Empty(json.Items("problems"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task An_agent_that_collects_no_warnings_passes_unless_the_tool_is_to_fail_on_them()
+    {
+        const string Answer =
+            """{"isReady":true,"members":1,"reports":1,"linksTried":0,"isOnLoopback":false,"problems":[]}""";
+        await using var server = await DashboardServer.StartAsync(
+            _cluster,
+            mapOwnRoutes: app =>
+                app.MapGet("/swim/doctor", () => Results.Text(Answer, "application/json")).WithOrder(-1)
+        );
+
+        var (code, output) = await server.SwimAsync("doctor");
+        Assert.Equal((0, false), (code, output.Contains("warning")));
+
+        (code, output) = await server.SwimAsync("doctor", "--fail-on-warnings");
+        Assert.Equal((1, true), (code, output.Contains("warning: no-report")));
     }
 
     [Fact]

@@ -180,6 +180,7 @@ public sealed class RoomTests
             ["RateLimiting"] = [],
             ["SignalR"] = [],
             ["Presence"] = ["SignalR"],
+            ["Checks"] = ["Presence"],
         },
         ["Swim.Yarp"] = new() { ["."] = [] },
     };

@@ -19,6 +19,18 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
     /// <summary>Whether the member may be meant for one machine: its environment is Development, or it has none, or a test host runs it.</summary>
     public bool IsDevelopment { get; init; } = true;
 
+    /// <summary>The findings that are only advice, without the acknowledged ones.</summary>
+    public IReadOnlyList<(string Id, string Text)> ReadAdvice()
+    {
+        using var scope = _lock.EnterScope();
+        return
+        [
+            .. _findings
+                .Where(pair => pair.Value.IsAdvice && !IsAcknowledged(pair.Key))
+                .Select(pair => (pair.Key, pair.Value.Text)),
+        ];
+    }
+
     /// <summary>Reports what a check has found, or withdraws that if the text is null.</summary>
     /// <param name="check">The check.</param>
     /// <param name="text">Names the mistake and its cure.</param>

@@ -47,8 +47,25 @@ internal sealed partial class SwimService
             attach(services, Context);
         }
 
+        AttachWebChecks();
         _ = services.GetKeyedService<EarlyDisposal>(name);
         AppDomain.CurrentDomain.ProcessExit += FinishAtExit;
+    }
+
+    /// <summary>
+    /// The class is found by its name, because the application may have the package Swim.Web and call nothing of it. The findings are about
+    /// the whole application, so a named member leaves them to the default one.
+    /// </summary>
+    private void AttachWebChecks()
+    {
+        if (
+            (name.Length == 0 || services.GetKeyedService<SwimService>(Options.DefaultName) is null)
+            && Type.GetType("Swim.Web.Checks.WebChecks, Swim.Web") is { } type
+            && Activator.CreateInstance(type) is IApplicationChecks checks
+        )
+        {
+            checks.Attach(services, Context);
+        }
     }
 
     /// <summary>A tool may return from its main method without stopping its host, and what it has sent must still arrive.</summary>

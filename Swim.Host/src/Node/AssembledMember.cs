@@ -24,7 +24,8 @@ internal sealed record Surroundings(
     Feature Watcher,
     Action<ClusterEvent> Published,
     Action Joined,
-    Action<Action<Messenger>> PostToMessenger
+    Action<Action<Messenger>> PostToMessenger,
+    CheckBoard Checks
 );
 
 /// <summary>A <see cref="HostedMember"/> with the features that its options ask for. Nodes and simulations both start it here.</summary>
@@ -55,7 +56,7 @@ internal sealed class AssembledMember
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
         Diagnosis.Hints.Changed = ExtensionFeed.LookSoon;
         Arrival = new Arrival(Member, Joiner is not null, () => Arrived(world.Joined));
-        var checkup = new Checkup(Member, Diagnosis.Hints);
+        var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
             Diagnosis,
             Diagnosis.Hints,
@@ -77,7 +78,7 @@ internal sealed class AssembledMember
             options.Name is { } name ? new Namesakes(Member, name) : null,
             Asking,
             .. StateFeatures(Lifetimes = new(Member)),
-            new QueryAnswering(Member, answer => checkup.Begin(report => answer(report.Encode()))),
+            new QueryAnswering(Member, checkup.Answer),
             checkup,
             TcpHints = new(Member, Diagnosis.Hints),
             new ClusterEvents(Member, world.Published + ExtensionFeed.Published),

@@ -53,7 +53,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 _readers,
                 _readers.Publish,
                 () => Pool.Complete(_readers.Joined),
-                messenger.Post
+                messenger.Post,
+                Context.Checks
             );
             _parts = new AssembledMember(options, world, create);
             options.KeyProvider?.KeysChanged += OnKeysChanged;

@@ -2,7 +2,7 @@ namespace Swim.Host;
 
 /// <summary>A check of a member's set-up. The table in <c>docs/production.md</c> lists them all.</summary>
 /// <param name="Id">The name by which settings and pipelines refer to it. It never changes.</param>
-/// <param name="IsAdvice">Whether its finding is only logged. A hint would fail deployments that passed before the check was added.</param>
+/// <param name="IsAdvice">Whether its finding is only a warning of the log and of the doctor. A hint would fail deployments that passed before the check was added.</param>
 internal sealed record ProductionCheck(string Id, bool IsAdvice)
 {
     // It comes first, because the initializers below fill it in their order.
@@ -25,6 +25,9 @@ internal sealed record ProductionCheck(string Id, bool IsAdvice)
     public static ProductionCheck MixedGuarantees { get; } = Define("mixed-guarantees");
     public static ProductionCheck DefaultName { get; } = Define("default-name", isAdvice: true);
     public static ProductionCheck HiddenCrashes { get; } = Define("hidden-crashes", isAdvice: true);
+    public static ProductionCheck LoginKeysLocal { get; } = Define("login-keys-local", isAdvice: true);
+    public static ProductionCheck NoAffinity { get; } = Define("no-affinity", isAdvice: true);
+    public static ProductionCheck NoPresence { get; } = Define("no-presence", isAdvice: true);
 
     private static ProductionCheck Define(string id, bool isAdvice = false)
     {

@@ -40,7 +40,7 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
 
         try
         {
-            var question = BeliefsFormat.EncodeAsked(asked);
+            byte[] question = [.. BeliefsFormat.EncodeAsked(asked).Span, CheckupReport.AdviceWish];
             var answers = cluster.QueryAsync(QueryAnswering.CheckupQueryName, question, Timeout);
 
             await foreach (var answer in answers.Take(asked.Count).ConfigureAwait(false))
@@ -57,9 +57,15 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
             // The member has left or ended, or speaks the protocol of foca, which has no queries. All others get the finding no-report.
         }
 
-        // The own hints need not fit into a packet.
+        // The own hints and advice need not fit into a packet.
         var own = reports.GetValueOrDefault(before.Identity) ?? new(0, [], []);
-        reports[before.Identity] = own with { Findings = Checkup.FindingsOf(cluster.Hints) };
+        reports[before.Identity] = own with
+        {
+            Findings = Checkup.FindingsOf(cluster.Hints),
+            Advice = cluster.FindContext() is { } member
+                ? Checkup.AdviceOf(member.Checks.ReadAdvice())
+                : own.Advice,
+        };
         Volatile.Write(ref _endedAt, clock.GetTimestamp());
         return new DoctorVerdict(cluster.Snapshot, asked, reports, cluster.IsJoining).View();
     }

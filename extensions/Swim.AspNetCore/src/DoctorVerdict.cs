@@ -10,13 +10,15 @@ namespace Swim.AspNetCore;
 /// <param name="LinksTried">How often one of them has tried to reach another.</param>
 /// <param name="IsOnLoopback">Whether the member that asked has a loopback address, so that the cluster is on one machine.</param>
 /// <param name="Problems">What is wrong, with the causes before their symptoms.</param>
+/// <param name="Warnings">What the checks that are only advice have found; null from an agent of an earlier release.</param>
 internal sealed record DoctorView(
     bool IsReady,
     int Members,
     int Reports,
     int LinksTried,
     bool IsOnLoopback,
-    IReadOnlyList<ProblemView> Problems
+    IReadOnlyList<ProblemView> Problems,
+    IReadOnlyList<ProblemView>? Warnings = null
 );
 
 /// <summary>One thing that is wrong.</summary>
@@ -82,7 +84,8 @@ internal sealed class DoctorVerdict(
             reports.Count,
             reports.Values.Sum(report => report.Tried),
             IPAddress.IsLoopback(snapshot.Identity.EndPoint.Address),
-            problems
+            problems,
+            [.. Warnings()]
         );
     }
 
@@ -151,18 +154,36 @@ internal sealed class DoctorVerdict(
         }
     }
 
-    /// <summary>Instances have the same settings, so each id is one problem, with the text of one member that has it.</summary>
     private IEnumerable<ProblemView> Findings(List<FailedLink> failed) =>
-        from report in reports
-        from finding in report.Value.Findings
-        where !failed.Exists(link => link.Explains(finding, report.Key))
-        orderby finding.IsCause descending, report.Key != snapshot.Identity
-        group (Member: report.Key, finding.Text) by finding.Id into same
+        Merge(
+            from report in reports
+            from finding in report.Value.Findings
+            where !failed.Exists(link => link.Explains(finding, report.Key))
+            select (report.Key, finding),
+            "The log and the dashboard of that member have the details."
+        );
+
+    private IEnumerable<ProblemView> Warnings() =>
+        Merge(
+            from report in reports
+            from finding in report.Value.Advice
+            select (report.Key, finding),
+            "The log of that member has the details, in entry 62."
+        );
+
+    /// <summary>Instances have the same settings, so each id is one problem, with the text of one member that has it.</summary>
+    private IEnumerable<ProblemView> Merge(
+        IEnumerable<(NodeIdentity Member, CheckupFinding Finding)> findings,
+        string withoutText
+    ) =>
+        from one in findings
+        orderby one.Finding.IsCause descending, one.Member != snapshot.Identity
+        group (one.Member, one.Finding.Text) by one.Finding.Id into same
         let text = same.Select(each => each.Text).FirstOrDefault(text => text.Length > 0)
         select new ProblemView(
             same.Key,
             [.. same.Select(each => snapshot.Describe(each.Member))],
-            text ?? "The log and the dashboard of that member have the details.",
+            text ?? withoutText,
             []
         );
 

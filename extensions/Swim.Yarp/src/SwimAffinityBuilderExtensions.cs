@@ -29,6 +29,7 @@ public static class SwimAffinityBuilderExtensions
             return builder;
         }
 
+        services.AddSingleton<AffinityMark>();
         services.AddSingleton<InstanceToken>();
         services.AddSingleton<InstanceAffinity>();
         services.AddSingleton<MatcherPolicy, NegotiationPolicy>();

@@ -53,7 +53,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             this,
             Published.Add,
             Joined: () => { },
-            Context.Messenger.Driver.Post
+            Context.Messenger.Driver.Post,
+            Context.Checks
         );
         Parts = new AssembledMember(options, world, Create);
         Context.Attach(new RefusingMember(this), _messages.Connect);

@@ -41,6 +41,7 @@ public sealed class AdviceCheckTests
         Assert.Equal(isLogged ? ["default-name"] : [], log.Entries(Advice).Select(one => IdOf(one.Message)));
         Assert.DoesNotContain("default-name", log.Entries(84).Select(one => IdOf(one.Message)));
         Assert.DoesNotContain("default-name", hinted);
+        Assert.Equal(isLogged ? ["default-name"] : [], board.ReadAdvice().Select(one => one.Id));
     }
 
     [Theory]

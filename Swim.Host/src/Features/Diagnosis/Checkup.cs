@@ -3,13 +3,17 @@ using System.Text.Json;
 namespace Swim.Host;
 
 /// <summary>
-/// Makes the report that <c>swim doctor</c> asks for: the hints of this member, and which others it cannot reach over UDP or TCP.
+/// Makes the report that <c>swim doctor</c> asks for: the hints and the advice of this member, and which others it cannot reach over UDP or TCP.
 /// <para>
 /// It sends each of them an Announce by datagram and one over a stream. Members of every release answer that with a Feed, on the way
 /// that the Announce came (R16.8), so the Feed proves that way in both directions.
 /// </para>
 /// </summary>
-internal sealed class Checkup(HostedMember member, HintBoard hints) : Feature
+internal sealed class Checkup(
+    HostedMember member,
+    HintBoard hints,
+    Func<IReadOnlyList<(string Id, string Text)>> readAdvice
+) : Feature
 {
     /// <summary>How long a member takes at most for its report.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(3);
@@ -27,7 +31,7 @@ internal sealed class Checkup(HostedMember member, HintBoard hints) : Feature
     private int _round;
 
     /// <summary>Calls back in a later tick. Those who ask while a trial runs share its result.</summary>
-    public void Begin(Action<CheckupReport> report)
+    public void Answer(ReadOnlyMemory<byte> question, Action<ReadOnlyMemory<byte>> answer)
     {
         if (_askers.Count == 0)
         {
@@ -38,7 +42,7 @@ internal sealed class Checkup(HostedMember member, HintBoard hints) : Feature
 
         if (_askers.Count < MaxWaitingAskers)
         {
-            _askers.Add(report);
+            _askers.Add(report => answer(report.AnswerTo(question.Span).Encode()));
         }
     }
 
@@ -117,7 +121,10 @@ internal sealed class Checkup(HostedMember member, HintBoard hints) : Feature
         var failures = _unanswered
             .Where(pair => snapshot.StandingOf(pair.Key) == Standing.Active)
             .Select(pair => (pair.Key, pair.Value));
-        var report = new CheckupReport(_tried, [.. failures], FindingsOf(hints.Read()));
+        var report = new CheckupReport(_tried, [.. failures], FindingsOf(hints.Read()))
+        {
+            Advice = AdviceOf(readAdvice()),
+        };
         _unanswered.Clear();
         _askers.ForEach(asker => asker(report));
         _askers.Clear();
@@ -132,6 +139,9 @@ internal sealed class Checkup(HostedMember member, HintBoard hints) : Feature
                 .DistinctBy(finding => finding.Id)
                 .OrderByDescending(finding => finding.IsCause),
         ];
+
+    public static List<CheckupFinding> AdviceOf(IEnumerable<(string Id, string Text)> advice) =>
+        [.. advice.Select(one => new CheckupFinding(one.Id, IsCause: false, one.Text))];
 
     private static CheckupFinding FindingOf(SwimHint hint) =>
         hint.Kind == SwimHintKind.CheckFailed && hint.Text.Split(": ", 2) is [var id, var text]

@@ -27,13 +27,40 @@ internal sealed record CheckupReport(
     IReadOnlyList<CheckupFinding> Findings
 )
 {
+    /// <summary>Asks for advice if it follows the identities of a question. It is no identity, so members of earlier releases ignore it.</summary>
+    public const byte AdviceWish = 0xFF;
+
     private const byte Version = 1;
 
     // A longer answer needs a stream, and blocked TCP is one of the things that it reports.
     private const int MaxLength = 1000;
     private const int FindingOverhead = 5;
 
-    /// <summary>The ids of the findings take precedence over their texts, and earlier findings over later ones.</summary>
+    private enum FindingKind : byte
+    {
+        Hint,
+        Cause,
+        Advice,
+    }
+
+    /// <summary>What its checks that are only advice have found.</summary>
+    public IReadOnlyList<CheckupFinding> Advice { get; init; } = [];
+
+    /// <summary>Leaves out the advice unless the question asks for it, because the doctor of an earlier release would take it for a problem.</summary>
+    public CheckupReport AnswerTo(ReadOnlySpan<byte> question)
+    {
+        var length = 0;
+
+        while (NodeIdentityCodec.TryDecodeIdentity(question, ref length, out _))
+        {
+            question = question[length..];
+            length = 0;
+        }
+
+        return question is [AdviceWish, ..] ? this : this with { Advice = [] };
+    }
+
+    /// <summary>The ids of the findings take precedence over their texts, earlier findings over later ones, and hints over advice.</summary>
     public ReadOnlyMemory<byte> Encode()
     {
         var writer = new ContentWriter();
@@ -49,15 +76,20 @@ internal sealed record CheckupReport(
             writer.WriteNumber((byte)carriers);
         }
 
-        var room = MaxLength - writer.Length - Findings.Sum(finding => FindingOverhead + finding.Id.Length);
+        List<(CheckupFinding Finding, FindingKind Kind)> all =
+        [
+            .. Findings.Select(one => (one, one.IsCause ? FindingKind.Cause : FindingKind.Hint)),
+            .. Advice.Select(one => (one, FindingKind.Advice)),
+        ];
+        var room = MaxLength - writer.Length - all.Sum(one => FindingOverhead + one.Finding.Id.Length);
 
-        foreach (var finding in Findings)
+        foreach (var (finding, kind) in all)
         {
             var length = Encoding.UTF8.GetByteCount(finding.Text);
             var fits = length <= room;
             room -= fits ? length : 0;
             writer.Write(finding.Id);
-            writer.WriteNumber((byte)(finding.IsCause ? 1 : 0));
+            writer.WriteNumber((byte)kind);
             writer.Write(fits ? finding.Text : "");
         }
 
@@ -72,6 +104,7 @@ internal sealed record CheckupReport(
         var tried = reader.ReadNumber<byte>();
         List<(NodeIdentity, FailedCarriers)> failures = [];
         List<CheckupFinding> findings = [];
+        List<CheckupFinding> advice = [];
 
         for (var count = reader.ReadNumber<byte>(); count > 0; count--)
         {
@@ -88,9 +121,14 @@ internal sealed record CheckupReport(
 
         while (!reader.HasFailed && !reader.Rest.IsEmpty)
         {
-            findings.Add(new(reader.ReadText(), reader.ReadNumber<byte>() == 1, reader.ReadText()));
+            var id = reader.ReadText();
+            var kind = (FindingKind)reader.ReadNumber<byte>();
+            var list = kind == FindingKind.Advice ? advice : findings;
+            list.Add(new(id, kind == FindingKind.Cause, reader.ReadText()));
         }
 
-        return reader.HasFailed || version != Version ? null : new(tried, failures, findings);
+        return reader.HasFailed || version != Version
+            ? null
+            : new(tried, failures, findings) { Advice = advice };
     }
 }

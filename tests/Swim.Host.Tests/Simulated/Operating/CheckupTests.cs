@@ -31,6 +31,19 @@ public sealed class CheckupTests : ChannelTest
     }
 
     [Fact]
+    public void Advice_is_reported_only_to_a_doctor_that_asks_for_it_and_never_as_a_finding()
+    {
+        var all = Cluster.Form(2);
+        all[1].Process.Context.Checks.Set(ProductionCheck.NoAffinity, "Call it.");
+
+        var forEarlier = Examine(all)[all[1].Identity];
+        var forCurrent = Examine(all, wishes: [CheckupReport.AdviceWish])[all[1].Identity];
+
+        Assert.Empty(forEarlier.Findings.Concat(forEarlier.Advice).Concat(forCurrent.Findings));
+        Assert.Equal([new("no-affinity", false, "Call it.")], forCurrent.Advice);
+    }
+
+    [Fact]
     public void Blocked_TCP_and_blocked_UDP_are_told_apart()
     {
         var all = Cluster.Form(2);
@@ -190,9 +203,17 @@ public sealed class CheckupTests : ChannelTest
     private static (int, int, int) Counts(CheckupReport report) =>
         (report.Tried, report.Failures.Count, report.Findings.Count);
 
-    private Dictionary<NodeIdentity, CheckupReport> Examine(VirtualMachine[] asked, double seconds = 6)
+    private Dictionary<NodeIdentity, CheckupReport> Examine(
+        VirtualMachine[] asked,
+        double seconds = 6,
+        byte[]? wishes = null
+    )
     {
-        var question = BeliefsFormat.EncodeAsked([.. asked.Select(one => one.Identity)]);
+        byte[] question =
+        [
+            .. BeliefsFormat.EncodeAsked([.. asked.Select(one => one.Identity)]).Span,
+            .. wishes ?? [],
+        ];
         var answers = asked[0].Ask(QueryAnswering.CheckupQueryName, seconds, payload: question);
         Cluster.Within(seconds, () => answers.OfType<QueryAnswer>().Count() == asked.Length);
         return answers

@@ -209,12 +209,13 @@ module Guide =
         {
             About =
                 "Asks the members of a cluster what their production checks have found, and has them\n\
-                 try UDP and TCP to each other. Exits with 0 only if nothing is wrong."
+                 try UDP and TCP to each other. Exits with 1 if there is a problem."
             Examples = [ "swim doctor"; "swim doctor --agent 10.0.0.1:8080 --members 3 --json" ]
             Usages =
                 [
                     "--agent", "--agent http://127.0.0.1:8080/"
                     "--members", "--members 3"
+                    "--fail-on-warnings", "--fail-on-warnings"
                     "--json", "--json"
                 ]
         }

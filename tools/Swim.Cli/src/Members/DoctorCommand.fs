@@ -17,18 +17,8 @@ module DoctorCommand =
     let private countOf (count: int) (noun: string) : string =
         if count = 1 then $"1 {noun}" else $"{count} {noun}s"
 
-    let private withProblems (problems: ProblemView[]) (view: DoctorView) : DoctorView =
-        DoctorView(
-            Array.isEmpty problems,
-            view.Members,
-            view.Reports,
-            view.LinksTried,
-            view.IsOnLoopback,
-            problems
-        )
-
     /// No member knows of an instance that has never joined, so only the caller can miss it, or know that a member that is down was replaced.
-    let private expecting (expected: int option) (view: DoctorView) : DoctorView =
+    let private problemsOf (expected: int option) (view: DoctorView) : ProblemView[] =
         match expected with
         | Some count when view.Members < count ->
             let found = countOf view.Members "member"
@@ -36,13 +26,38 @@ module DoctorCommand =
             let text =
                 $"The cluster has {found}, and {count} are expected. The log of a missing instance says why it has stopped or not joined."
 
-            withProblems [| yield! view.Problems; ProblemView("too-few-members", [||], text, [||]) |] view
+            [| yield! view.Problems; ProblemView("too-few-members", [||], text, [||]) |]
         | Some _ ->
-            let others =
-                view.Problems |> Seq.filter (fun problem -> problem.Id <> DoctorVerdict.MemberDown)
+            view.Problems
+            |> Seq.filter (fun problem -> problem.Id <> DoctorVerdict.MemberDown)
+            |> Seq.toArray
+        | None -> Seq.toArray view.Problems
 
-            withProblems (Seq.toArray others) view
-        | None -> view
+    /// A pipeline that is to fail on warnings must not pass because the agent is too old to collect them.
+    let private warningsOf (failsOnWarnings: bool) (view: DoctorView) : ProblemView[] =
+        match view.Warnings with
+        | null when failsOnWarnings ->
+            let text =
+                "The member that was asked runs a release that collects no warnings. Ask a newer one."
+
+            [| ProblemView("no-report", [||], text, [||]) |]
+        | null -> [||]
+        | warnings -> Seq.toArray warnings
+
+    let private judge (expected: int option) (failsOnWarnings: bool) (view: DoctorView) : DoctorView =
+        let problems = problemsOf expected view
+        let warnings = warningsOf failsOnWarnings view
+        let isReady = Array.isEmpty problems && (Array.isEmpty warnings || not failsOnWarnings)
+
+        DoctorView(
+            isReady,
+            view.Members,
+            view.Reports,
+            view.LinksTried,
+            view.IsOnLoopback,
+            problems,
+            warnings
+        )
 
     let private describe (problem: ProblemView) : string =
         let names = problem.At |> Seq.truncate mostNamed |> String.concat ", "
@@ -57,10 +72,14 @@ module DoctorCommand =
 
     let private print (view: DoctorView) : unit =
         let members = countOf view.Members "member"
+        let warnings = warningsOf false view
+        let warned = countOf warnings.Length "warning"
 
         if view.IsReady then
             let links = countOf view.LinksTried "link"
             Prose.print $"ready: no problem among {members}; {view.Reports} reported, and {links} answered"
+        elif view.Problems.Count = 0 then
+            Prose.print $"not ready: {warned} among {members}"
         else
             let problems = countOf view.Problems.Count "problem"
             Prose.print $"not ready: {problems} among {members}"
@@ -69,11 +88,23 @@ module DoctorCommand =
             Prose.print ""
             Prose.print (describe problem)
 
+        for warning in warnings do
+            Prose.print ""
+            Prose.print $"warning: {describe warning}"
+
         if view.IsOnLoopback then
             Prose.print ""
 
             Prose.print
                 "These members have loopback addresses, so this says nothing about a deployment on several machines."
+
+        if warnings.Length > 0 then
+            Prose.print ""
+
+            if view.IsReady then
+                Prose.print $"ready, but with {warned}; to fail on warnings, add --fail-on-warnings"
+            else
+                Prose.print $"not ready, with {warned}"
 
     /// Has the cluster checked, and returns the exit code.
     let runAsync (arguments: ParseResults<DoctorArgument>) (stop: CancellationToken) : Task<int> =
@@ -85,7 +116,8 @@ module DoctorCommand =
 
             use client = AgentClient.Parse(arguments.TryGetResult DoctorArgument.Agent)
             let! answer = client.GetAsync("doctor", stop)
-            let view = client.Read<DoctorView> answer |> expecting expected
+            let failsOnWarnings = arguments.Contains DoctorArgument.Fail_On_Warnings
+            let view = client.Read<DoctorView> answer |> judge expected failsOnWarnings
 
             if arguments.Contains DoctorArgument.Json then
                 Console.Out.WriteLine(JsonSerializer.Serialize(view, DashboardJson.Default.DoctorView))

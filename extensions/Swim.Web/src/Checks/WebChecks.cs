@@ -1,0 +1,59 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Swim.Host;
+
+namespace Swim.Web.Checks;
+
+/// <summary>Names the calls that a web application needs and has not made. Swim.Host finds this class by its name.</summary>
+internal sealed class WebChecks : IApplicationChecks
+{
+    public void Attach(IServiceProvider services, IMemberContext member)
+    {
+        Run(member, ProductionCheck.NoPresence, () => ForgottenPresence.Find(services));
+
+        // Only then are all endpoints mapped, and the member has its options.
+        services
+            .GetService<IHostApplicationLifetime>()
+            ?.ApplicationStarted.Register(() => CheckDeployment(services, member));
+    }
+
+    /// <summary>A member without seeds is meant to be alone, or another check reports that it has none.</summary>
+    private static void CheckDeployment(IServiceProvider services, IMemberContext member)
+    {
+        var hasSeeds = member.Options is { Seeds.Count: > 0 } or { SeedProviders.Count: > 0 };
+
+        if (hasSeeds && !member.Checks.IsDevelopment)
+        {
+            var application = new WebFeatures(services);
+            Run(member, ProductionCheck.LoginKeysLocal, () => FindLocalKeys(application));
+            Run(member, ProductionCheck.NoAffinity, () => FindMissingAffinity(application));
+        }
+    }
+
+    private static string? FindLocalKeys(WebFeatures application) =>
+        application.UsersOfDataProtection().ToList() is [_, ..] users && !application.HasKeyStore()
+            ? $"Data Protection has no shared store for its keys, so {List(users)} of one instance fail at the others. Call AddDataProtection().PersistKeysToSwim(), or use another store that all instances share."
+            : null;
+
+    private static string? FindMissingAffinity(WebFeatures application) =>
+        !application.Has<AffinityMark>() && application.StatesInMemory().ToList() is [_, ..] states
+            ? $"This application has {List(states)}, whose requests fail if they reach another instance. Add the package Swim.Yarp and call AddSwim().AddInstanceAffinity(), unless the load balancer has sticky sessions."
+            : null;
+
+    private static string List(List<string> names) =>
+        names.Count == 1 ? names[0] : $"{string.Join(", ", names[..^1])} and {names[^1]}";
+
+    private static void Run(IMemberContext member, ProductionCheck check, Func<string?> find)
+    {
+        try
+        {
+            member.Checks.Set(check, find());
+        }
+#pragma warning disable CA1031 // Options and endpoints are the application's code, whose failure must not stop a start that worked before.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            member.Checks.Set(check, $"This check could not run. {exception.Message}");
+        }
+    }
+}

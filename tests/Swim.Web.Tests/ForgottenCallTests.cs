@@ -1,0 +1,142 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Hosting;
+
+namespace Swim.Web.Tests;
+
+/// <summary>The production checks that name a call which a web application needs and has not made.</summary>
+public sealed class ForgottenCallTests
+{
+    private const int Advice = 62;
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("api", "")]
+    [InlineData("cookies", "login-keys-local")]
+    [InlineData("bearer", "login-keys-local")]
+    [InlineData("form", "login-keys-local")]
+    [InlineData("cookies ephemeral", "login-keys-local")]
+    [InlineData("cookies folder", "")]
+    [InlineData("hub", "no-affinity")]
+    [InlineData("unmapped", "")]
+    [InlineData("session", "login-keys-local no-affinity")]
+    [InlineData("blazor", "login-keys-local no-affinity")]
+    [InlineData("blazor keys", "no-affinity")]
+    [InlineData("blazor affinity", "login-keys-local")]
+    [InlineData("blazor keys affinity", "")]
+    [InlineData("blazor sticky", "login-keys-local")]
+    [InlineData("blazor Development", "")]
+    [InlineData("blazor alone", "")]
+    public async Task A_deployed_application_is_warned_only_of_what_it_needs_and_gets_no_hint(
+        string features,
+        string ids
+    )
+    {
+        using var folder = new Folder();
+        var has = features.Split(' ');
+        await using var seed = await TestHost.StartMemberAsync();
+        await using var host = new TestWebHost(
+            new WebApplicationOptions
+            {
+                EnvironmentName = has.Contains("Development") ? "Development" : "Production",
+            }
+        );
+        var swim = host.AddMember(has.Contains("alone") ? null : seed.Cluster);
+
+        // The keys of the test must not reach the folder of the user.
+        host.Builder.Services.AddDataProtection().DisableAutomaticKeyGeneration();
+        Array.ForEach(has, feature => Add(feature, swim, folder));
+        Array.ForEach(has, feature => Map(feature, host.App));
+
+        var warnings = await WarningsOfAsync(host);
+
+        Assert.Equal(ids, string.Join(' ', warnings.Select(text => text.Split(':')[0])));
+        Assert.All(
+            warnings,
+            text =>
+                Assert.Contains(text.StartsWith("login") ? "PersistKeysToSwim" : "AddInstanceAffinity", text)
+        );
+        Assert.DoesNotContain(
+            host.Cluster.Hints,
+            hint => warnings.Exists(text => text.StartsWith(hint.Text))
+        );
+    }
+
+    [Theory]
+    [InlineData(true, typeof(ISwimPresence))]
+    [InlineData(true, typeof(SwimCircuitPresence))]
+    [InlineData(false, typeof(ISwimPresence), typeof(SwimPresenceBuilderExtensions))]
+    [InlineData(false, typeof(SwimRateLimit))]
+    public async Task An_application_that_uses_presence_without_adding_it_is_told_the_call(
+        bool isWarned,
+        params Type[] used
+    )
+    {
+        await using var host = new TestHost();
+        host.Builder.Environment.EnvironmentName = Environments.Development;
+        host.Builder.Environment.ApplicationName = LoadAssemblyThatUses(used);
+        host.AddMember();
+
+        var warnings = await WarningsOfAsync(host);
+
+        Assert.Equal(isWarned ? [true] : [], warnings.Select(text => text.Contains("AddClusterPresence()")));
+        Assert.Null(host.Services.GetService<ISwimPresence>());
+    }
+
+    private static async Task<List<string>> WarningsOfAsync(TestHost host)
+    {
+        await host.StartedAsync();
+        await host.Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
+        return host.Log.Of("Swim.Host.SwimNode", Advice).ConvertAll(entry => entry.Message);
+    }
+
+    private static string LoadAssemblyThatUses(Type[] types)
+    {
+        var name = $"Shop{Guid.NewGuid():N}";
+        var assembly = new PersistedAssemblyBuilder(new(name), typeof(object).Assembly);
+        var program = assembly.DefineDynamicModule(name).DefineType("Program");
+        Array.ForEach(types, type => program.DefineField(type.Name, type, FieldAttributes.Public));
+        program.CreateType();
+        using var bytes = new MemoryStream();
+        assembly.Save(bytes);
+        return Assembly.Load(bytes.ToArray()).GetName().Name!;
+    }
+
+    private static void Add(string feature, ISwimBuilder swim, Folder folder)
+    {
+        var services = swim.Services;
+        _ = feature switch
+        {
+            "api" => services.AddAntiforgery().AddAuthentication().AddPolicyScheme("tokens", null, _ => { }),
+            "cookies" => (object)services.AddAuthentication().AddCookie(),
+            "bearer" => services.AddAuthentication().AddBearerToken(),
+            "form" => services.AddAntiforgery(),
+            "session" => services.AddDistributedMemoryCache().AddSession(),
+            "hub" or "unmapped" => services.AddSignalR(),
+            "blazor" => services.AddRazorComponents().AddInteractiveServerComponents(),
+            "ephemeral" => services.AddDataProtection().UseEphemeralDataProtectionProvider(),
+            "folder" => services.AddDataProtection().PersistKeysToFileSystem(new(folder["keys"])),
+            "keys" => services.AddDataProtection().PersistKeysToSwim(new DirectoryInfo(folder["keys"])),
+            "affinity" => swim.AddInstanceAffinity(),
+            "sticky" => swim.Configure(options => options.AcknowledgedChecks.Add("no-affinity")),
+            _ => null,
+        };
+    }
+
+    private static void Map(string feature, WebApplication app)
+    {
+        _ = feature switch
+        {
+            "form" => app.MapPost("/order", ([FromForm] string item) => item),
+            "hub" => (object)app.MapHub<EmptyHub>("/hub"),
+            "blazor" => app.MapBlazorHub(),
+            _ => app.MapGet($"/{feature}", () => "hello"),
+        };
+    }
+
+    private sealed class EmptyHub : Hub;
+}
