@@ -116,7 +116,8 @@ internal sealed class ArrivalFilter(
     {
         if (_affinity!.TryTurnAwayPoll(context))
         {
-            return Task.CompletedTask;
+            context.Features.Set(new OutsidePipeline(new(context), next, Endpoint: null));
+            return CorsPreflight.AddHeadersAsync(context);
         }
 
         if (options.Value.ForwardAfterMiddleware == true)
@@ -125,7 +126,8 @@ internal sealed class ArrivalFilter(
         }
 
         // A hub ignores a preflight, but another endpoint may take requests of any method.
-        var outside = new OutsidePipeline(new(context), next, home.IsOfHub ? null : Endpoints.Unrouted);
+        var endpoint = InstanceAffinity.IsForHub(context.Request) ? null : Endpoints.Unrouted;
+        var outside = new OutsidePipeline(new(context), next, endpoint);
         return ForwardAsync(context, outside, home);
     }
 

@@ -34,8 +34,19 @@ internal sealed class CorsPreflight : HttpResponseFeature
     /// <summary>Whether a context is such a preflight, which middleware may have routed anew.</summary>
     public static bool Is(HttpContext context) => context.Features.Get<CorsPreflight>() is not null;
 
-    public static async Task AddHeadersAsync(HttpContext context, OutsidePipeline outside)
+    /// <summary>Does nothing for a request without an origin, for one within the pipeline, and if no client can get the headers.</summary>
+    public static async Task AddHeadersAsync(HttpContext context)
     {
+        if (
+            context.Request.Headers.Origin.Count == 0
+            || context.Features.Get<OutsidePipeline>() is not { } outside
+            || context.Response.HasStarted
+            || context.RequestAborted.IsCancellationRequested
+        )
+        {
+            return;
+        }
+
         var preflight = new CorsPreflight();
         var scope = context.RequestServices.CreateAsyncScope();
 

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.Forwarder;
@@ -39,14 +40,14 @@ internal sealed class HopClient : IDisposable
     private readonly HttpMessageInvoker _invoker;
 
     public HopClient(
-        IHttpForwarder forwarder,
+        TimeProvider clock,
         IHostApplicationLifetime lifetime,
         IOptions<OwnerForwardingOptions> options,
         IOptions<KestrelServerOptions> server
     )
     {
         var handler = CreateHandler(options.Value, server.Value);
-        (_forwarder, _lifetime, _options) = (forwarder, lifetime, options.Value);
+        (_forwarder, _lifetime, _options) = (CreateForwarder(clock), lifetime, options.Value);
         _tls = handler.SslOptions;
         _invoker = new(new FlushingHandler(handler));
     }
@@ -137,6 +138,17 @@ internal sealed class HopClient : IDisposable
         var isPlain =
             arrived.Scheme == Uri.UriSchemeHttp && address.StartsWith("http:", StringComparison.Ordinal);
         return isPlain && HttpProtocol.IsHttp2(arrived.Protocol) ? PlainHttp2 : Negotiated;
+    }
+
+    /// <summary>
+    /// The application's forwarder would log each URL, with the tokens of connections and logins in its query. This one has no log provider.
+    /// YARP's class is internal, and a container is the public way to get it.
+    /// </summary>
+    private static IHttpForwarder CreateForwarder(TimeProvider clock)
+    {
+        var services = new ServiceCollection().AddLogging().AddSingleton(clock).AddHttpForwarder();
+        using var container = services.BuildServiceProvider();
+        return container.GetRequiredService<IHttpForwarder>();
     }
 
     private static SocketsHttpHandler CreateHandler(

@@ -39,21 +39,29 @@ internal sealed class InstanceAffinity(
     /// <summary>What this instance puts before the token of a connection.</summary>
     public string ConnectionPrefix => $"{ConnectionMark}{own.Text}.";
 
+    public bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
+
     private string SessionCookie => field ??= _session!.Name + SessionSuffix;
 
-    /// <summary>Returns null if the request is to run here, because it names no other instance that is active.</summary>
+    /// <summary>Returns null if the request is to run here, because it needs no other instance that is active.</summary>
     public async ValueTask<Destination?> FindHomeAsync(HttpContext context)
     {
         var request = context.Request;
         var ofConnection = ConnectionTokenIn(request, out _);
         var token = ofConnection ?? TokenIn(request, CircuitCookie) ?? SessionTokenIn(request);
 
-        if (token is null || token == own.Text)
+        var home =
+            token is null || token == own.Text
+                ? null
+                : await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false);
+
+        // A new connection would end with an instance that stops, before or soon after its client has used it.
+        if (IsNegotiation(request) && (home is null || directory.IsDraining(home.Value)))
         {
-            return null;
+            home = IsStopping ? directory.FindSuccessor() : null;
         }
 
-        return await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false) is { } instance
+        return home is { } instance
             ? new Destination.Home(instance)
             {
                 IsOfHub = ofConnection is not null && HttpMethods.IsGet(request.Method),
@@ -70,7 +78,7 @@ internal sealed class InstanceAffinity(
         var request = context.Request;
 
         if (
-            !lifetime.ApplicationStopping.IsCancellationRequested
+            !IsStopping
             || !HttpMethods.IsGet(request.Method)
             || ConnectionTokenIn(request, out _) is null
             || request.Headers.Upgrade.Count > 0
@@ -86,6 +94,10 @@ internal sealed class InstanceAffinity(
         context.Response.ContentLength = 0;
         return true;
     }
+
+    /// <summary>Whether a request negotiates a connection to a hub, or belongs to one.</summary>
+    public static bool IsForHub(HttpRequest request) =>
+        IsNegotiation(request) || ConnectionTokenIn(request, out _) is not null;
 
     /// <summary>Prepares a request that runs here.</summary>
     public void Accept(HttpContext context)
@@ -120,6 +132,12 @@ internal sealed class InstanceAffinity(
         };
         SetCookie(context, CircuitCookie, options);
     }
+
+    /// <summary>Routing has not run yet, so a negotiation is known by the URL that every client of ASP.NET Core 3 or later uses.</summary>
+    private static bool IsNegotiation(HttpRequest request) =>
+        HttpMethods.IsPost(request.Method)
+        && request.Path.Value?.EndsWith("/negotiate", StringComparison.OrdinalIgnoreCase) == true
+        && request.QueryString.Value?.Contains("negotiateVersion=", StringComparison.Ordinal) == true;
 
     private static string? TokenIn(HttpRequest request, string cookie) =>
         request.Headers.Cookie.Count > 0

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Swim.Host;
 
 namespace Swim.Yarp;
@@ -16,9 +17,23 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
     private readonly Dictionary<NodeIdentity, string> _tokens = [];
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public bool Knows(string token) => _members.ContainsKey(token);
+    public bool Knows(string token) => _members.TryGetValue(token, out var member) && !HasEnded(member);
 
-    /// <summary>Returns null if no member has the token, also after the time that news of it would take.</summary>
+    public bool IsDraining(NodeIdentity member) => Member.View.Snapshot!.GetMetadata(member).IsDraining;
+
+    /// <summary>Chooses another instance that is not stopping; null if there is none, or this member can no longer forward.</summary>
+    public NodeIdentity? FindSuccessor()
+    {
+        if (Member.View is not { Phase: MemberPhase.Joined, Snapshot.Identity: var self })
+        {
+            return null;
+        }
+
+        var others = _members.Values.Where(one => one != self && !HasEnded(one) && !IsDraining(one)).ToList();
+        return others.Count > 0 ? others[RandomNumberGenerator.GetInt32(others.Count)] : null;
+    }
+
+    /// <summary>Returns null if no running member has the token, also after the time that news of it would take.</summary>
     public async ValueTask<NodeIdentity?> FindAsync(string token, CancellationToken aborted)
     {
         var clock = Member.StopClock;
@@ -30,7 +45,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
 
             if (_members.TryGetValue(token, out var member))
             {
-                return member;
+                return HasEnded(member) ? null : member;
             }
 
             var remaining = (Member.View.IsJoining ? JoinTime : GossipTime) - clock.GetElapsedTime(startedAt);
@@ -69,6 +84,9 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Pool.Complete(ended);
     }
+
+    /// <summary>A crash is known seconds before the member is declared down. Presence counts LeaveDelay from then, so clients must not wait longer.</summary>
+    private bool HasEnded(NodeIdentity member) => Member.StateOf(member).HasEnded;
 
     private string? TokenOf(NodeIdentity member) =>
         View.Snapshot is { } snapshot && snapshot.StandingOf(member) == Standing.Active

@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Yarp;
 
-/// <summary>Replaces each endpoint at which a SignalR client negotiates by one that also tells the client this instance.</summary>
+/// <summary>Replaces each endpoint at which a SignalR client negotiates by one that also tells the client this instance, or refuses it while this instance stops.</summary>
 internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPolicy, IEndpointSelectorPolicy
 {
     // The class is not public.
@@ -49,6 +49,13 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
     private async Task NegotiateAsync(HttpContext context, Endpoint endpoint)
     {
+        // No other instance could take the negotiation.
+        if (Affinity.IsStopping)
+        {
+            await OwnAnswer.Unavailable.WriteAsync(context).ConfigureAwait(false);
+            return;
+        }
+
         var response = context.Response;
         var body = response.Body;
         using var written = new MemoryStream();

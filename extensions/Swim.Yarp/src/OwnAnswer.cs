@@ -22,14 +22,7 @@ internal sealed record OwnAnswer(int Status, string? Text, string? RetryAfter = 
 
     public async Task WriteAsync(HttpContext context)
     {
-        if (
-            context.Request.Headers.Origin.Count > 0
-            && context.Features.Get<OutsidePipeline>() is { } outside
-        )
-        {
-            await CorsPreflight.AddHeadersAsync(context, outside).ConfigureAwait(false);
-        }
-
+        await CorsPreflight.AddHeadersAsync(context).ConfigureAwait(false);
         context.Response.StatusCode = Status;
         context.Response.Headers.RetryAfter = RetryAfter;
 

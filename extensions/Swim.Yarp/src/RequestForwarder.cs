@@ -144,7 +144,8 @@ internal sealed class RequestForwarder(
         destination switch
         {
             Destination.Owner owner => map!.OwnerOf(owner.Key),
-            Destination.Home home when _member.View.Snapshot!.StandingOf(home.Instance) == Standing.Active =>
+            Destination.Home home
+                when _member.StateOf(home.Instance) is { Standing: Standing.Active, HasEnded: false } =>
                 home.Instance,
             _ => Self,
         };
@@ -356,7 +357,9 @@ internal sealed class RequestForwarder(
         if (error == ForwarderError.None || isByClient || isEndOfHub || IsEndedByStop(request))
         {
             telemetry.Ended(Outcome.Forwarded);
-            return Task.CompletedTask;
+
+            // After an error, YARP has set a status of its own.
+            return error == ForwarderError.None ? Task.CompletedTask : CorsPreflight.AddHeadersAsync(context);
         }
 
         return FailAsync(context, owner, $"{error}. {cause?.GetBaseException().Message}");

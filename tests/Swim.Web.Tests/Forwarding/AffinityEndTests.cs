@@ -1,0 +1,201 @@
+using System.Net;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Logging;
+using Swim.Web.Tests.Forwarding.Support;
+
+namespace Swim.Web.Tests.Forwarding;
+
+/// <summary>What a page of another origin gets from a hub while an instance stops, or after it has ended.</summary>
+public sealed class AffinityEndTests : IAsyncDisposable
+{
+    private const string Origin = "http://shop.example";
+    private const string Negotiation = "/hub/negotiate?negotiateVersion=1";
+
+    private readonly Shards _shards = new()
+    {
+        Configure = (builder, swim) =>
+        {
+            swim.AddInstanceAffinity();
+            builder.Logging.SetMinimumLevel(LogLevel.Trace).AddFilter("Microsoft", LogLevel.Warning);
+            builder.Services.AddCors().AddSignalR();
+        },
+        Map = (app, _) =>
+        {
+            app.UseCors();
+            app.MapHub<EmptyHub>("/hub").RequireCors(policy => policy.WithOrigins(Origin).AllowCredentials());
+        },
+    };
+
+    public ValueTask DisposeAsync() => _shards.DisposeAsync();
+
+    [Theory]
+    [InlineData("*/*", Origin, true)]
+    [InlineData("text/event-stream", Origin, true)]
+    [InlineData("*/*", "http://other.example", false)]
+    public async Task A_stopping_instance_answers_with_the_CORS_headers_of_the_hub(
+        string accept,
+        string origin,
+        bool isAllowed
+    )
+    {
+        var (home, entry) = await StartPairAsync();
+        var token = await NegotiateAsync(home);
+        entry.App.Lifetime.StopApplication();
+
+        using var response = await SendAsync(
+            HttpMethod.Get,
+            entry,
+            $"/hub?id={token}",
+            ("Accept", accept),
+            ("Origin", origin)
+        );
+
+        Assert.Equal(isAllowed, response.Headers.Contains("Access-Control-Allow-Origin"));
+        Assert.Equal(isAllowed, response.Headers.Contains("Access-Control-Allow-Credentials"));
+    }
+
+    [Fact]
+    public async Task A_message_that_cannot_be_forwarded_is_refused_with_the_CORS_headers_of_the_hub()
+    {
+        var (home, entry) = await StartPairAsync(swim =>
+            swim.AddInstanceAffinity(options =>
+            {
+                options.RetryTimeout = TimeSpan.Zero;
+                options.ConfigureHandler = handler =>
+                    handler.ConnectCallback = (_, _) => throw new IOException("No route.");
+            })
+        );
+
+        using var response = await SendAsync(
+            HttpMethod.Post,
+            entry,
+            $"/hub?id={await NegotiateAsync(home)}",
+            ("Origin", Origin)
+        );
+
+        AssertRefused(response);
+    }
+
+    [Fact]
+    public async Task A_stopping_instance_passes_a_negotiation_to_one_that_stays()
+    {
+        var (staying, stopping) = await StartPairAsync();
+        stopping.App.Lifetime.StopApplication();
+
+        Assert.Contains(TokenOf(staying), await NegotiateAsync(stopping));
+    }
+
+    [Fact]
+    public async Task A_stopping_instance_without_another_refuses_a_negotiation()
+    {
+        var only = await _shards.StartAsync(forwards: false);
+        only.App.Lifetime.StopApplication();
+
+        using var response = await SendAsync(HttpMethod.Post, only, Negotiation, ("Origin", Origin));
+
+        AssertRefused(response);
+    }
+
+    [Fact]
+    public async Task The_cookie_of_a_circuit_leads_no_negotiation_to_a_draining_instance()
+    {
+        var (home, entry) = await StartPairAsync();
+        var cookie = ("Cookie", $"swim-circuit={TokenOf(home)}");
+        Assert.Contains(TokenOf(home), await NegotiateAsync(entry, cookie));
+
+        var tags = home.Cluster.GetMetadata(home.Cluster.Identity).Tags.ToDictionary();
+        tags[MemberMetadata.DrainingTag] = "true";
+        await home.Cluster.UpdateTagsAsync(tags, Deadline.Token);
+        await Deadline.UntilAsync(
+            () => entry.Cluster.GetMetadata(home.Cluster.Identity).IsDraining,
+            () => "the tag arrives"
+        );
+
+        Assert.Contains(TokenOf(entry), await NegotiateAsync(entry, cookie));
+    }
+
+    [Fact]
+    public async Task A_browser_reconnects_before_its_ended_instance_is_declared_down()
+    {
+        var (home, entry) = await StartPairAsync(swim =>
+            swim.AddClusterPresence()
+                .Configure(options =>
+                    options.ConfigureNode = node =>
+                        node with
+                        {
+                            LeaveOnDispose = false,
+                            Config = Nodes.Patient with { SuspectToDownAfter = TimeSpan.FromHours(1) },
+                        }
+                )
+        );
+        var cookie = ("Cookie", $"swim-circuit={TokenOf(home)}");
+        Assert.Contains(TokenOf(home), await NegotiateAsync(entry, cookie));
+
+        // The messages of presence keep a connection open, whose end shows the crash.
+        using var user = home.Services.GetRequiredService<ISwimPresence>().Track("ann");
+        var presence = entry.Services.GetRequiredService<ISwimPresence>();
+        await Deadline.PollAsync(
+            async () => await presence.IsOnlineAsync("ann", Deadline.Token),
+            () => "the user is known"
+        );
+        await home.AbandonAsync();
+
+        Assert.Contains(TokenOf(entry), await NegotiateAsync(entry, cookie));
+        Assert.Single(entry.Cluster.Members);
+    }
+
+    [Fact]
+    public async Task Forwarding_logs_no_token_at_any_level()
+    {
+        var (home, entry) = await StartPairAsync();
+        var token = await NegotiateAsync(home);
+
+        using var response = await SendAsync(HttpMethod.Get, entry, $"/hub?id={token}&access_token=secret");
+        await entry.LoggedAsync(1);
+
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        Assert.DoesNotContain(token.Split('.')[2], $"{entry.Log}");
+        Assert.DoesNotContain("secret", $"{entry.Log}");
+    }
+
+    private static void AssertRefused(HttpResponseMessage response)
+    {
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        Assert.Equal([Origin], response.Headers.GetValues("Access-Control-Allow-Origin"));
+    }
+
+    private static string TokenOf(Shard shard) =>
+        shard.Services.GetRequiredService<Yarp.InstanceToken>().Text;
+
+    private async Task<(Shard First, Shard Second)> StartPairAsync(Action<ISwimBuilder>? add = null)
+    {
+        var first = await _shards.StartAsync(forwards: false, add);
+        var second = await _shards.StartAsync(forwards: false, add);
+        var directory = second.Services.GetRequiredService<Yarp.InstanceDirectory>();
+        await Deadline.UntilAsync(() => directory.FindSuccessor() is not null, () => "the instances meet");
+        return (first, second);
+    }
+
+    private async Task<string> NegotiateAsync(Shard entry, params (string, string)[] headers)
+    {
+        using var response = await SendAsync(HttpMethod.Post, entry, Negotiation, headers);
+        var answer = await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Deadline.Token);
+        return JsonElement.Parse(answer).GetProperty("connectionToken").GetString()!;
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method,
+        Shard entry,
+        string path,
+        params (string Name, string Value)[] headers
+    )
+    {
+        using var request = new HttpRequestMessage(method, entry.Url + path);
+        Array.ForEach(headers, header => request.Headers.Add(header.Name, header.Value));
+        return await _shards.Client.SendAsync(request, Deadline.Token).Within($"{path} is answered");
+    }
+
+    private sealed class EmptyHub : Hub;
+}
