@@ -174,7 +174,7 @@ items:
         href: tla/README.md
   - name: Specification
     items:
-      - name: Protocol
+      - name: Membership protocol
         href: spec/protocol.md
       - name: Design decisions
         href: spec/decisions.md
@@ -186,6 +186,16 @@ items:
         href: spec/wire-format.md
       - name: Security
         href: spec/security.md
+      - name: Messaging
+        href: spec/messaging.md
+      - name: Caching
+        href: spec/caching.md
+      - name: Leases
+        href: spec/leases.md
+      - name: Keyed workers
+        href: spec/workers.md
+      - name: Database witness
+        href: spec/witness.md
       - name: Ownership
         href: spec/ownership.md
       - name: SignalR backplane

@@ -32,7 +32,9 @@ let private rows =
     ]
 
 let private rulesOfTheProtocol =
-    read "spec/protocol.md"
+    [ "protocol"; "messaging"; "caching"; "leases"; "workers"; "witness" ]
+    |> List.map (fun page -> read $"spec/{page}.md")
+    |> String.concat "\n"
     |> matches @"^(?:#+ |\*\*|- \*\*)(R\d+\.\d+|R11)\b"
     |> List.distinct
 
