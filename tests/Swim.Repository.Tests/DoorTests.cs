@@ -36,10 +36,12 @@ public sealed class DoorTests
         "ProductionCheck",
         // They count and show.
         "AttributeValues",
+        "LogThrottle",
         "MemberMeter",
         "MemberPages",
         "MessageErrors",
         "MessageInstruments",
+        "ObservedSet`1",
         "PageDocument",
         "PageJson",
         "PageOrder",
@@ -48,7 +50,10 @@ public sealed class DoorTests
         "ProductionCheck",
         // They check arguments, and read or write bytes.
         "Bounds",
-        "ContentReader",
+        "FieldReader",
+        "FieldWriter",
+        "ItemReader`1",
+        "ItemWriter`1",
         "NetworkSet",
         "TextFile",
         // They start threads and queue work in a way that outlasts a shortage.

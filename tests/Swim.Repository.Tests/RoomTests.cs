@@ -56,7 +56,17 @@ public sealed class RoomTests
             "Scheduling",
             "Sharing",
         ],
-        ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
+        ["Extending"] =
+        [
+            "Member",
+            "Messaging",
+            "Options",
+            "Scheduling",
+            "Sharing",
+            "Sockets.Pool",
+            "Telemetry",
+            "Wire",
+        ],
         ["Witness"] = [.. BelowFeatures, "Extending"],
         ["Node"] =
         [

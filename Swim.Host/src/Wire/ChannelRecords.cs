@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 
 namespace Swim.Host;
 
@@ -54,16 +53,12 @@ internal static class ChannelRecords
     /// <summary>In a Started record: no message was published without the receiver.</summary>
     public const ulong NeverMissed = ulong.MaxValue;
 
-    public static byte[] Farewell { get; } = new Writer(RecordKind.Farewell, 0).Bytes;
+    public static byte[] Farewell { get; } = Begin(RecordKind.Farewell, 0).ToArray();
 
-    public static byte[] Nothing { get; } = new Writer(RecordKind.Nothing, 0).Bytes;
+    public static byte[] Nothing { get; } = Begin(RecordKind.Nothing, 0).ToArray();
 
     public static byte[] Resume(ulong epoch, ulong knownEpoch, long received) =>
-        new Writer(RecordKind.Resume, 3 * sizeof(ulong))
-            .Number(epoch)
-            .Number(knownEpoch)
-            .Number((ulong)received)
-            .Bytes;
+        Of(RecordKind.Resume, name: null, epoch, knownEpoch, (ulong)received);
 
     /// <param name="received">The count of the numbered records that have arrived.</param>
     /// <param name="ping">The time that the other end is to echo, or 0.</param>
@@ -71,14 +66,17 @@ internal static class ChannelRecords
     public static byte[] Status(long received, long ping, Dictionary<string, long> fullNames)
     {
         var size = 2 * sizeof(ulong) + fullNames.Keys.Sum(name => SizeOf(name) + sizeof(ulong));
-        var writer = new Writer(RecordKind.Status, size).Number((ulong)received).Number((ulong)ping);
+        var writer = Begin(RecordKind.Status, size);
+        writer.WriteNumber(received);
+        writer.WriteNumber(ping);
 
         foreach (var (name, credit) in fullNames)
         {
-            writer = writer.Text(name).Number((ulong)credit);
+            writer.WriteText(name);
+            writer.WriteNumber(credit);
         }
 
-        return writer.Bytes;
+        return writer.ToArray();
     }
 
     /// <summary>A Sent, Published or Call record. Only a call has an id.</summary>
@@ -92,24 +90,38 @@ internal static class ChannelRecords
     {
         var isCall = kind == RecordKind.Call;
         var texts = SizeOf(name) + SizeOf(trace.Parent) + SizeOf(trace.State);
-        var writer = new Writer(kind, (isCall ? sizeof(ulong) : 0) + texts + payload.Length);
-        writer = isCall ? writer.Number(callId) : writer;
-        return writer.Text(name).Text(trace.Parent).Text(trace.State).Raw(payload).Bytes;
+        var writer = Begin(kind, (isCall ? sizeof(ulong) : 0) + texts + payload.Length);
+
+        if (isCall)
+        {
+            writer.WriteNumber(callId);
+        }
+
+        writer.WriteText(name);
+        writer.WriteText(trace.Parent);
+        writer.WriteText(trace.State);
+        writer.WriteBytes(payload);
+        return writer.ToArray();
     }
 
     /// <summary>The record that precedes a message with baggage; empty for none. It is a Nothing record, whose body earlier releases ignore.</summary>
-    public static byte[] Baggage(TraceHeaders trace) =>
-        trace.Baggage is ""
-            ? []
-            : new Writer(RecordKind.Nothing, SizeOf(trace.Parent) + SizeOf(trace.Baggage))
-                .Text(trace.Parent)
-                .Text(trace.Baggage)
-                .Bytes;
+    public static byte[] Baggage(TraceHeaders trace)
+    {
+        if (trace.Baggage is "")
+        {
+            return [];
+        }
+
+        var writer = Begin(RecordKind.Nothing, SizeOf(trace.Parent) + SizeOf(trace.Baggage));
+        writer.WriteText(trace.Parent);
+        writer.WriteText(trace.Baggage);
+        return writer.ToArray();
+    }
 
     /// <summary>Reads the body of a Nothing record. Returns null if it has no baggage that is within bounds.</summary>
     public static TraceHeaders? ReadBaggage(ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var trace = new TraceHeaders(reader.ReadText(), "") { Baggage = reader.ReadText() };
         var fits =
             trace.Parent.Length <= TraceHeaders.MaxSize
@@ -117,33 +129,29 @@ internal static class ChannelRecords
         return fits && !reader.HasFailed ? trace : null;
     }
 
-    public static byte[] Reply(ulong callId, CallOutcome outcome, ReadOnlySpan<byte> payload) =>
-        new Writer(RecordKind.Reply, sizeof(ulong) + 1 + payload.Length)
-            .Number(callId)
-            .Raw([(byte)outcome])
-            .Raw(payload)
-            .Bytes;
+    public static byte[] Reply(ulong callId, CallOutcome outcome, ReadOnlySpan<byte> payload)
+    {
+        var writer = Begin(RecordKind.Reply, sizeof(ulong) + 1 + payload.Length);
+        writer.WriteNumber(callId);
+        writer.WriteNumber((byte)outcome);
+        writer.WriteBytes(payload);
+        return writer.ToArray();
+    }
 
-    public static byte[] Cancel(ulong callId) =>
-        new Writer(RecordKind.Cancel, sizeof(ulong)).Number(callId).Bytes;
+    public static byte[] Cancel(ulong callId) => Of(RecordKind.Cancel, name: null, callId);
 
     /// <summary>A count of null says that the number of missing messages is not known.</summary>
-    public static byte[] Gap(string name, long? count) =>
-        new Writer(RecordKind.Gap, SizeOf(name) + sizeof(ulong)).Text(name).Number((ulong)(count ?? 0)).Bytes;
+    public static byte[] Gap(string name, long? count) => Of(RecordKind.Gap, name, (ulong)(count ?? 0));
 
     public static byte[] Started(string name, uint serial, ulong ticksSinceMissed) =>
-        new Writer(RecordKind.Started, SizeOf(name) + 2 * sizeof(ulong))
-            .Text(name)
-            .Number(serial)
-            .Number(ticksSinceMissed)
-            .Bytes;
+        Of(RecordKind.Started, name, serial, ticksSinceMissed);
 
-    public static byte[] Ended(string name) => new Writer(RecordKind.Ended, SizeOf(name)).Text(name).Bytes;
+    public static byte[] Ended(string name) => Of(RecordKind.Ended, name);
 
-    public static byte[] Echo(ulong ping) => new Writer(RecordKind.Echo, sizeof(ulong)).Number(ping).Bytes;
+    public static byte[] Echo(ulong ping) => Of(RecordKind.Echo, name: null, ping);
 
     /// <summary>The name in a Sent, Published or Gap record that this class wrote.</summary>
-    public static string NameOf(byte[] record) => new ContentReader(record.AsSpan(HeadSize)).ReadText();
+    public static string NameOf(byte[] record) => new FieldReader(record.AsSpan(HeadSize)).ReadText();
 
     /// <summary>The id in a Reply record that this class wrote.</summary>
     public static ulong CallIdOf(byte[] record) =>
@@ -156,42 +164,38 @@ internal static class ChannelRecords
         out ReadOnlySpan<byte> body
     )
     {
-        var reader = new ContentReader(content);
+        var reader = new FieldReader(content);
         kind = (RecordKind)reader.ReadNumber<byte>();
         body = reader.ReadBytes((int)Math.Min(reader.ReadNumber<uint>(), int.MaxValue));
         content = reader.Rest;
         return !reader.HasFailed;
     }
 
-    private static int SizeOf(string text) => sizeof(ushort) + Encoding.UTF8.GetByteCount(text);
+    private static int SizeOf(string text) => FieldWriter.SizeOfText(text);
 
-    /// <summary>Fills a record of a known size. Each method returns the writer for the bytes that follow.</summary>
-    private readonly record struct Writer(byte[] Bytes, int At)
+    private static FieldWriter Begin(RecordKind kind, int bodySize)
     {
-        public Writer(RecordKind kind, int bodySize)
-            : this(GC.AllocateUninitializedArray<byte>(HeadSize + bodySize), HeadSize)
+        var writer = new FieldWriter(HeadSize + bodySize);
+        writer.WriteNumber((byte)kind);
+        writer.WriteNumber(bodySize);
+        return writer;
+    }
+
+    /// <summary>Writes a record that has an optional name, and then only numbers.</summary>
+    private static byte[] Of(RecordKind kind, string? name, params ReadOnlySpan<ulong> numbers)
+    {
+        var writer = Begin(kind, (name is null ? 0 : SizeOf(name)) + (numbers.Length * sizeof(ulong)));
+
+        if (name is not null)
         {
-            Bytes[0] = (byte)kind;
-            BinaryPrimitives.WriteInt32LittleEndian(Bytes.AsSpan(1), bodySize);
+            writer.WriteText(name);
         }
 
-        public Writer Number(ulong number)
+        foreach (var number in numbers)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(Bytes.AsSpan(At), number);
-            return this with { At = At + sizeof(ulong) };
+            writer.WriteNumber(number);
         }
 
-        public Writer Text(string text)
-        {
-            var length = Encoding.UTF8.GetBytes(text, Bytes.AsSpan(At + sizeof(ushort)));
-            BinaryPrimitives.WriteUInt16LittleEndian(Bytes.AsSpan(At), (ushort)length);
-            return this with { At = At + sizeof(ushort) + length };
-        }
-
-        public Writer Raw(ReadOnlySpan<byte> bytes)
-        {
-            bytes.CopyTo(Bytes.AsSpan(At));
-            return this with { At = At + bytes.Length };
-        }
+        return writer.ToArray();
     }
 }

@@ -38,7 +38,7 @@ internal sealed record KeyClaim(KeyRingId Ring, bool IsUsed, IReadOnlyList<uint>
     }
 
     /// <summary>Reads it. A member whose version of the library does not write it has none.</summary>
-    public static KeyClaim Read(ref ContentReader reader)
+    public static KeyClaim Read(ref FieldReader reader)
     {
         if (reader.Rest.Length < KeyRingId.Size + 2)
         {

@@ -49,7 +49,7 @@ internal static class MemberRemovals
     {
         List<MemberRemoval> removals = [];
         snapshot.TryGetState(key, out var value);
-        var reader = new ContentReader(value.Span);
+        var reader = new FieldReader(value.Span);
 
         while (!reader.Rest.IsEmpty && !reader.HasFailed && removals.Count < MaxPerKey)
         {

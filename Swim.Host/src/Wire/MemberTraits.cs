@@ -44,7 +44,7 @@ internal sealed record MemberTraits(
         writer.Write(RankedAs == 0 ? bytes[..1] : bytes);
     }
 
-    public static MemberTraits? Read(ref ContentReader reader)
+    public static MemberTraits? Read(ref FieldReader reader)
     {
         if (reader.Rest.IsEmpty)
         {

@@ -60,7 +60,7 @@ internal static class MetadataFormat
 
     private static MemberMetadata Read(ReadOnlySpan<byte> content)
     {
-        var reader = new ContentReader(content);
+        var reader = new FieldReader(content);
         var version = reader.ReadNumber<byte>();
         var id = reader.ReadBytes(IdLength);
         var (name, tags) = (reader.ReadText(), reader.ReadPairs());

@@ -65,9 +65,7 @@ internal sealed partial class ForwardingTelemetry
     private readonly Instruments _instruments;
     private readonly MemberTags[] _outcomes;
     private readonly MemberTags[] _reasons;
-    private bool _hasLoggedSkipping;
-    private bool _hasLoggedStatus;
-    private bool _hasLoggedCertificate;
+    private readonly LogThrottle _once = LogThrottle.Once();
 
     public ForwardingTelemetry(IMemberContext member, ILoggerFactory loggers)
     {
@@ -115,12 +113,12 @@ internal sealed partial class ForwardingTelemetry
     {
         var endpoint = EndpointOf(context);
 
-        if (!hasPassedMiddleware && IsFirstTime(ref _hasLoggedSkipping))
+        if (!hasPassedMiddleware && _once.Allows(nameof(LogMiddlewareSkipped)))
         {
             LogMiddlewareSkipped(endpoint);
         }
 
-        if (hasPassedMiddleware && IsFirstTime(ref _hasLoggedStatus))
+        if (hasPassedMiddleware && _once.Allows(nameof(LogStatusHidden)))
         {
             LogStatusHidden(endpoint);
         }
@@ -128,14 +126,11 @@ internal sealed partial class ForwardingTelemetry
 
     public void CertificateIgnored()
     {
-        if (IsFirstTime(ref _hasLoggedCertificate))
+        if (_once.Allows(nameof(LogCertificateIgnored)))
         {
             LogCertificateIgnored();
         }
     }
-
-    private static bool IsFirstTime(ref bool hasHappened) =>
-        !hasHappened && !Interlocked.Exchange(ref hasHappened, true);
 
     private static Endpoint EndpointOf(HttpContext context) => context.GetEndpoint() ?? Endpoints.Unrouted;
 

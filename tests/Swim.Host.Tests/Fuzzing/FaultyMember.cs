@@ -84,7 +84,7 @@ internal sealed class FaultyMember : ISocketObserver
     /// <summary>Returns null for a record that stays as it is. Half of them do, so that the member takes part in its features.</summary>
     private byte[]? Damaged(RecordKind kind, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var id = kind is RecordKind.Call or RecordKind.Reply ? reader.ReadNumber<ulong>() : 0;
         var isSpared = _cluster.Random.Next(2) == 0;
 

@@ -116,7 +116,7 @@ public sealed class LimitBytesTests
 
         foreach (var peer in new[] { Owner("10.0.0.2:7946#2"), Owner("[fd00::3]:7000#3") })
         {
-            roster.Peers[peer.Identity] = peer;
+            roster.Peers.FindOrAdd(peer.Identity)!.Role = peer.Role;
         }
 
         roster.Assign();

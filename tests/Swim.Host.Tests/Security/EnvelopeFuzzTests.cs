@@ -106,7 +106,7 @@ public sealed class EnvelopeFuzzTests : IDisposable
     {
         var writer = new ContentWriter();
         told.Claim.Write(writer);
-        var reader = new ContentReader(writer.Written.Span);
+        var reader = new FieldReader(writer.Written.Span);
         Assert.Equal(told.Claim, KeyClaim.Read(ref reader));
         Assert.Subset(told.Accepted.ToHashSet(), told.Ring.Keys.ToHashSet());
 

@@ -81,7 +81,7 @@ public sealed class KeyBytesFuzzTests
             Assert.Equal(time <= 3, rotation.TryTakeUp(new KeyRing(new KeyRingId(time, 0), keys)));
             var writer = new ContentWriter();
             rotation.State.Claim.Write(writer);
-            var reader = new ContentReader(writer.Written.Span);
+            var reader = new FieldReader(writer.Written.Span);
             Assert.Equal(rotation.State.Claim, KeyClaim.Read(ref reader));
             Assert.NotNull(KeyState.Read(rotation.State.ToBytes()));
         }

@@ -83,7 +83,7 @@ public sealed class ContentFormatTests
     [InlineData(0x80, false)]
     public void The_flags_of_a_later_release_do_not_change_the_known_one(byte flags, bool losesKeys)
     {
-        var reader = new ContentReader([flags]);
+        var reader = new FieldReader([flags]);
 
         Assert.Equal(losesKeys, MemberTraits.Read(ref reader)?.LosesKeys);
     }

@@ -99,7 +99,7 @@ internal sealed record CheckupReport(
     /// <summary>Reads what another member sent; null if it is of another version, or damaged.</summary>
     public static CheckupReport? Decode(ReadOnlySpan<byte> content)
     {
-        var reader = new ContentReader(content);
+        var reader = new FieldReader(content);
         var version = reader.ReadNumber<byte>();
         var tried = reader.ReadNumber<byte>();
         List<(NodeIdentity, FailedCarriers)> failures = [];

@@ -174,7 +174,7 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
 
     public bool TryTakeReply(PeerChannel channel, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var id = reader.ReadNumber<ulong>();
         var outcome = (CallOutcome)reader.ReadNumber<byte>();
         var payload = reader.Rest;

@@ -84,7 +84,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
     public bool TryResume(ChannelConnection connection, ReadOnlySpan<byte> frame)
     {
         var isWhole = ChannelRecords.TryTake(ref frame, out var kind, out var body);
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var epoch = reader.ReadNumber<ulong>();
         var knownEpoch = reader.ReadNumber<ulong>();
         var received = reader.ReadNumber<ulong>();

@@ -48,7 +48,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
     public bool TryTakeNumbered(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
 
         switch (kind)
         {
@@ -137,7 +137,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
     private bool TryTakeStatus(PeerChannel channel, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var received = reader.ReadNumber<ulong>();
         var ping = reader.ReadNumber<ulong>();
         var granted = new Dictionary<string, long>(StringComparer.Ordinal);
@@ -171,7 +171,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
     private bool TryTakeGap(PeerChannel channel, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var inbox = messenger.Subscriptions.FindInbox(ref reader);
         var count = reader.ReadNumber<ulong>();
 
@@ -189,7 +189,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
     private bool TryTakeStarted(PeerChannel channel, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var inbox = messenger.Subscriptions.FindInbox(ref reader);
         var serial = reader.ReadNumber<ulong>();
         var ticksSinceMissed = reader.ReadNumber<ulong>();
@@ -204,7 +204,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
     private bool TryTakeMessage(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
     {
-        var reader = new ContentReader(body);
+        var reader = new FieldReader(body);
         var callId = kind == RecordKind.Call ? reader.ReadNumber<ulong>() : 0;
         var named = reader;
         var inbox = messenger.Subscriptions.FindInbox(ref reader);

@@ -11,7 +11,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     public IReadOnlyDictionary<string, Inbox> Inboxes => _inboxes;
 
     /// <summary>Reads a name, and finds its inbox without making a string of it.</summary>
-    public Inbox? FindInbox(ref ContentReader reader)
+    public Inbox? FindInbox(ref FieldReader reader)
     {
         var bytes = reader.ReadBytes(reader.ReadNumber<ushort>());
         Span<char> name = stackalloc char[SharedItem.MaxKeyLength];

@@ -49,7 +49,7 @@ internal sealed record QueryFormat(
     /// <summary>Reads what another member sent; null if it is of another kind or version, or out of bounds.</summary>
     public static QueryFormat? Decode(ReadOnlyMemory<byte> content)
     {
-        var reader = new ContentReader(content.Span);
+        var reader = new FieldReader(content.Span);
         var version = reader.ReadNumber<byte>();
         var timeout = TimeSpan.FromMilliseconds(reader.ReadNumber<uint>());
         var name = reader.ReadText();

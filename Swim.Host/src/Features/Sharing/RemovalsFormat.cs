@@ -33,7 +33,7 @@ internal static class RemovalsFormat
     /// <summary>The removals that a query of this version can name: of keys of users, and before it.</summary>
     public static List<(string Key, ulong Version)> Decode(ReadOnlySpan<byte> payload, ulong asked)
     {
-        var reader = new ContentReader(payload);
+        var reader = new FieldReader(payload);
         var removals = new List<(string, ulong)>();
 
         while (reader.ReadText() is var key && reader.ReadNumber<ulong>() is var version && !reader.HasFailed)

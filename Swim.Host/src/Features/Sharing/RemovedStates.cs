@@ -21,7 +21,7 @@ internal sealed class RemovedStates(HostedMember member, StateLifetimes lifetime
     /// <summary>Another member may miss one that this one never knew: it answers how many seconds it still waits.</summary>
     public void TakeWait(QueryAnswer answer)
     {
-        var seconds = new ContentReader(answer.Payload.Span).ReadNumber<ushort>();
+        var seconds = new FieldReader(answer.Payload.Span).ReadNumber<ushort>();
         var wait = TimeSpan.FromSeconds(Math.Min(seconds, Absence.TotalSeconds));
         WaitsUntil = Math.Max(WaitsUntil, member.Clock.After(wait));
     }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Swim.Host;
@@ -65,18 +64,17 @@ internal static class CacheMessages
             count++;
         }
 
-        var message = new byte[size];
-        message[0] = (byte)CacheMessageKind.Removals;
-        BinaryPrimitives.WriteInt64LittleEndian(message.AsSpan(1), now.UtcTicks);
-        var room = message.AsSpan(HeaderSize);
+        var writer = new FieldWriter(size);
+        writer.WriteNumber((byte)CacheMessageKind.Removals);
+        writer.WriteNumber(now.UtcTicks);
 
         foreach (var removal in removals[..count])
         {
-            room = Write(room, Bounded(removal));
+            Write(ref writer, Bounded(removal));
         }
 
         removals = removals[count..];
-        return message;
+        return writer.ToArray();
     }
 
     /// <summary>The message that passes a batch on to another instance.</summary>
@@ -86,7 +84,7 @@ internal static class CacheMessages
     /// <summary>Returns null if the message is no batch, or is malformed.</summary>
     public static List<Removal>? ReadBatch(ReadOnlySpan<byte> message, out long sentAtTicks)
     {
-        var reader = new ContentReader(message);
+        var reader = new FieldReader(message);
         var kind = (CacheMessageKind)reader.ReadNumber<byte>();
         sentAtTicks = (long)reader.ReadNumber<ulong>();
         var isBatch = kind is CacheMessageKind.Removals or CacheMessageKind.Forwarded;
@@ -109,39 +107,32 @@ internal static class CacheMessages
     /// <summary>Returns null if the bytes are malformed.</summary>
     public static List<Removal>? ReadRemovals(ReadOnlySpan<byte> bytes)
     {
-        var reader = new ContentReader(bytes);
+        var reader = new FieldReader(bytes);
         var removals = new List<Removal>(1);
 
-        while (!reader.Rest.IsEmpty)
+        while (!reader.Rest.IsEmpty && !reader.HasFailed)
         {
-            var kind = (RemovalKind)reader.ReadNumber<byte>();
-            var length = Math.Min(reader.ReadNumber<uint>(), MaxNameLength + 1);
-            var name = reader.ReadBytes((int)length * sizeof(char));
-            var detail = reader.ReadBytes(reader.ReadNumber<ushort>());
-
-            if (reader.HasFailed || kind > RemovalKind.All || length > MaxNameLength)
-            {
-                return null;
-            }
-
-            removals.Add(new Removal(kind, string.Create((int)length, name, ReadChars), detail.ToArray()));
+            var kind = (RemovalKind)reader.ReadNumber(most: (byte)RemovalKind.All);
+            var name = reader.ReadUtf16(MaxNameLength);
+            removals.Add(new Removal(kind, name, reader.ReadBytes(reader.ReadNumber<ushort>()).ToArray()));
         }
 
-        return removals;
+        return reader.HasFailed ? null : removals;
     }
 
     public static byte[] Write(CatchUpRequest request)
     {
-        var age = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(age, request.Age.Ticks);
-        var heard = Encoding.UTF8.GetBytes(string.Join(' ', request.Heard));
-        return [(byte)CacheMessageKind.CatchUp, .. age, .. heard];
+        var writer = new FieldWriter(HeaderSize);
+        writer.WriteNumber((byte)CacheMessageKind.CatchUp);
+        writer.WriteNumber(request.Age.Ticks);
+        writer.WriteBytes(Encoding.UTF8.GetBytes(string.Join(' ', request.Heard)));
+        return writer.ToArray();
     }
 
     /// <summary>Returns null if the message is no such request.</summary>
     public static CatchUpRequest? ReadCatchUp(ReadOnlySpan<byte> message)
     {
-        var reader = new ContentReader(message);
+        var reader = new FieldReader(message);
         var kind = (CacheMessageKind)reader.ReadNumber<byte>();
         var age = TimeSpan.FromTicks((long)Math.Min(reader.ReadNumber<ulong>(), long.MaxValue / 2));
         return kind == CacheMessageKind.CatchUp && !reader.HasFailed
@@ -182,31 +173,13 @@ internal static class CacheMessages
         removal.Name.Length <= MaxNameLength ? removal : Removal.All;
 
     private static int SizeOf(in Removal removal) =>
-        1 + sizeof(uint) + (removal.Name.Length * sizeof(char)) + sizeof(ushort) + removal.Detail.Length;
+        1 + FieldWriter.SizeOfUtf16(removal.Name) + sizeof(ushort) + removal.Detail.Length;
 
-    /// <summary>Names are written as UTF-16, because any string can be a key, and UTF-8 cannot hold half of a surrogate pair.</summary>
-    private static Span<byte> Write(Span<byte> room, Removal removal)
+    private static void Write(ref FieldWriter writer, Removal removal)
     {
-        room[0] = (byte)removal.Kind;
-        BinaryPrimitives.WriteInt32LittleEndian(room[1..], removal.Name.Length);
-        room = room[(1 + sizeof(uint))..];
-
-        foreach (var character in removal.Name)
-        {
-            BinaryPrimitives.WriteUInt16LittleEndian(room, character);
-            room = room[sizeof(char)..];
-        }
-
-        BinaryPrimitives.WriteUInt16LittleEndian(room, checked((ushort)removal.Detail.Length));
-        removal.Detail.Span.CopyTo(room[sizeof(ushort)..]);
-        return room[(sizeof(ushort) + removal.Detail.Length)..];
-    }
-
-    private static void ReadChars(Span<char> name, ReadOnlySpan<byte> bytes)
-    {
-        for (var index = 0; index < name.Length; index++)
-        {
-            name[index] = (char)BinaryPrimitives.ReadUInt16LittleEndian(bytes[(index * sizeof(char))..]);
-        }
+        writer.WriteNumber((byte)removal.Kind);
+        writer.WriteUtf16(removal.Name);
+        writer.WriteNumber(checked((ushort)removal.Detail.Length));
+        writer.WriteBytes(removal.Detail.Span);
     }
 }

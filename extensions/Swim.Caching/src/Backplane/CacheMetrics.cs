@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Swim.Host;
@@ -14,9 +13,9 @@ internal sealed class CacheMetrics(MemberMeter member, string cache)
     /// <summary>What the gauge reports, between <see cref="Start"/> and <see cref="Stop"/>.</summary>
     public bool IsTrusted { get; set; }
 
-    public void Start() => ImmutableInterlocked.Update(ref _instruments.Caches, all => all.Add(this));
+    public void Start() => _instruments.Caches.Add(_tags, this);
 
-    public void Stop() => ImmutableInterlocked.Update(ref _instruments.Caches, all => all.Remove(this));
+    public void Stop() => _instruments.Caches.Remove(_tags);
 
     public void Sent(int count) => _instruments.Sent.Add(count, _tags.All);
 
@@ -40,8 +39,6 @@ internal sealed class CacheMetrics(MemberMeter member, string cache)
 
     private sealed class Instruments
     {
-        public ImmutableList<CacheMetrics> Caches = [];
-
         public Instruments(Meter meter)
         {
             Sent = meter.CreateCounter<long>(
@@ -67,11 +64,13 @@ internal sealed class CacheMetrics(MemberMeter member, string cache)
             );
             meter.CreateObservableGauge(
                 "swim.cache.trusted",
-                () => Caches.Select(cache => new Measurement<int>(cache.IsTrusted ? 1 : 0, cache._tags.All)),
+                Caches.Measure(cache => cache.IsTrusted ? 1 : 0),
                 "1",
                 "1 while all removals are known to arrive, and 0 while entries expire after MaxStaleTime."
             );
         }
+
+        public ObservedSet<CacheMetrics> Caches { get; } = new();
 
         public Counter<long> Sent { get; }
         public Counter<long> Applied { get; }

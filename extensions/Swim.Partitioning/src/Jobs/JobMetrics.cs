@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Swim.Host;
@@ -15,7 +14,7 @@ internal sealed class JobMetrics
     {
         _instruments = member.GetOrAdd(meter => new Instruments(meter));
         _tags = member.Tags([new("swim.job.name", job)]);
-        ImmutableInterlocked.Update(ref _instruments.Jobs, all => all.Add(this));
+        _instruments.Jobs.Add(_tags, this);
     }
 
     /// <summary>Whether it is the turn of this member.</summary>
@@ -28,12 +27,10 @@ internal sealed class JobMetrics
         _instruments.Duration.Record(run.Duration!.Value.TotalSeconds, tags);
     }
 
-    public void Stop() => ImmutableInterlocked.Update(ref _instruments.Jobs, all => all.Remove(this));
+    public void Stop() => _instruments.Jobs.Remove(_tags);
 
     private sealed class Instruments
     {
-        public ImmutableList<JobMetrics> Jobs = [];
-
         public Instruments(Meter meter)
         {
             Runs = meter.CreateCounter<long>(
@@ -49,11 +46,13 @@ internal sealed class JobMetrics
             );
             meter.CreateObservableUpDownCounter(
                 "swim.job.holders",
-                () => Jobs.Select(job => new Measurement<int>(job.HasTurn ? 1 : 0, job._tags.All)),
+                Jobs.Measure(job => job.HasTurn ? 1 : 0),
                 "{member}",
                 "1 at the member whose turn the job is, and 0 at the others."
             );
         }
+
+        public ObservedSet<JobMetrics> Jobs { get; } = new();
 
         public Counter<long> Runs { get; }
         public Histogram<double> Duration { get; }

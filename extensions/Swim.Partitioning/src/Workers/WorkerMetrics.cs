@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Swim.Host;
 
@@ -14,19 +13,17 @@ internal sealed class WorkerMetrics
     {
         _instruments = member.GetOrAdd(meter => new Instruments(meter));
         _tags = member.Tags([new("swim.worker.name", name)]);
-        ImmutableInterlocked.Update(ref _instruments.Kinds, all => all.Add(this));
+        _instruments.Kinds.Add(_tags, this);
     }
 
     public int Running { get; set; }
 
     public void Failed() => _instruments.Failures.Add(1, _tags.All);
 
-    public void Stop() => ImmutableInterlocked.Update(ref _instruments.Kinds, all => all.Remove(this));
+    public void Stop() => _instruments.Kinds.Remove(_tags);
 
     private sealed class Instruments
     {
-        public ImmutableList<WorkerMetrics> Kinds = [];
-
         public Instruments(Meter meter)
         {
             Failures = meter.CreateCounter<long>(
@@ -36,11 +33,13 @@ internal sealed class WorkerMetrics
             );
             meter.CreateObservableUpDownCounter(
                 "swim.worker.running",
-                () => Kinds.Select(kind => new Measurement<int>(kind.Running, kind._tags.All)),
+                Kinds.Measure(kind => kind.Running),
                 "{worker}",
                 "Keyed workers that run here."
             );
         }
+
+        public ObservedSet<WorkerMetrics> Kinds { get; } = new();
 
         public Counter<long> Failures { get; }
     }

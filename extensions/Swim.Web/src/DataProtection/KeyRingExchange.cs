@@ -30,23 +30,25 @@ internal sealed class KeyRingExchange(
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<NodeIdentity, Peer> _peers = [];
+    private readonly PeerTable<Peer> _peers = new(
+        identity => new(identity),
+        gone => problems.Clear($"{gone.Identity}")
+    );
 
     public bool HasPeers => _peers.Count > 0;
 
     /// <summary>Whether another instance has confirmed the current ring.</summary>
-    public bool IsConfirmed => _peers.Values.Any(peer => peer.ConfirmedVersion == store.Replica.Version);
+    public bool IsConfirmed => _peers.All.Any(peer => peer.ConfirmedVersion == store.Replica.Version);
 
     /// <summary>Whether this instance has a key, and also all that some other instance had.</summary>
     public bool HasKeysOfOthers =>
-        store.Replica.KeyCount > 0 && _peers.Values.Any(peer => peer.ConfirmedVersion is not null);
+        store.Replica.KeyCount > 0 && _peers.All.Any(peer => peer.ConfirmedVersion is not null);
 
     /// <summary>Whether each other instance has answered, or has been reported as a problem.</summary>
-    public bool HasHeardAll =>
-        _peers.Values.All(peer => peer.ConfirmedVersion is not null || peer.IsReported);
+    public bool HasHeardAll => _peers.All.All(peer => peer.ConfirmedVersion is not null || peer.IsReported);
 
     /// <summary>When the next failed exchange is to be repeated.</summary>
-    public long RetryAt => _peers.Values.Min(peer => (long?)peer.RetryAt) ?? MemberClock.Never;
+    public long RetryAt => _peers.All.Min(peer => (long?)peer.RetryAt) ?? MemberClock.Never;
 
     /// <summary>Begins the exchanges that a new instance, a change of the ring or an earlier failure makes due.</summary>
     public void BeginDue() => Begin(peer => effects.Now.Ticks >= peer.RetryAt);
@@ -58,7 +60,7 @@ internal sealed class KeyRingExchange(
     {
         var version = store.Replica.Version;
         Begin(peer => evenIfConfirmed || peer.RetryAt != MemberClock.Never);
-        var awaited = _peers.Values.Select(peer => (Peer: peer, peer.Ends)).ToList();
+        var awaited = _peers.All.Select(peer => (Peer: peer, peer.Ends)).ToList();
         return () => awaited.TrueForAll(one => HasEnded(one.Peer, one.Ends));
 
         bool HasEnded(Peer peer, int ends) =>
@@ -87,21 +89,7 @@ internal sealed class KeyRingExchange(
     }
 
     /// <summary>Forgets the instances that are gone, and notes the new ones.</summary>
-    public void FollowReceivers()
-    {
-        var receivers = effects.Topic.Receivers;
-
-        foreach (var gone in _peers.Keys.Except(receivers).ToList())
-        {
-            _peers.Remove(gone);
-            problems.Clear($"{gone}");
-        }
-
-        foreach (var receiver in receivers.Where(one => !_peers.ContainsKey(one)))
-        {
-            _peers.Add(receiver, new Peer(receiver));
-        }
-    }
+    public void FollowReceivers() => _peers.Update(effects.Topic.Receivers);
 
     /// <summary>A running exchange needs no second one beside it, because it ends only when it has carried the current ring.</summary>
     private void Begin(Func<Peer, bool> isDue)
@@ -110,7 +98,7 @@ internal sealed class KeyRingExchange(
         var version = store.Replica.Version;
 
         foreach (
-            var peer in _peers.Values.Where(one => !one.IsRunning && (one.Version != version || isDue(one)))
+            var peer in _peers.All.Where(one => !one.IsRunning && (one.Version != version || isDue(one)))
         )
         {
             peer.Version = version;
@@ -206,7 +194,7 @@ internal sealed class KeyRingExchange(
         peer.IsRunning = false;
         peer.Ends++;
 
-        if (obstacle is not null && _peers.ContainsValue(peer))
+        if (obstacle is not null && _peers.Find(peer.Identity) == peer)
         {
             Report(peer, obstacle);
         }

@@ -21,9 +21,7 @@ internal sealed class KeyRingExtension(
     private static readonly TimeSpan DirectoryPeriod = TimeSpan.FromMinutes(1);
 
     private readonly List<(Func<bool> IsOver, long Until, Action Then)> _waits = [];
-    private readonly TaskCompletionSource _firstExchange = new(
-        TaskCreationOptions.RunContinuationsAsynchronously
-    );
+    private readonly StartupWait _firstExchange = new(effects, MaxStartWait);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // It is null before the rule of transport has been met and after the stop, so nothing is sent or answered then.
@@ -34,7 +32,7 @@ internal sealed class KeyRingExtension(
     private bool _isStopped;
 
     /// <summary>Completes when a starting instance has asked the others for their keys, or has given up on that. Any thread may read it.</summary>
-    public Task FirstExchange => _firstExchange.Task;
+    public Task FirstExchange => _firstExchange.Ended;
 
     /// <summary>Completes when the start of the host may continue, and fails if the transport is forbidden. Any thread may read it.</summary>
     public Task Started => _started.Task;
@@ -134,7 +132,7 @@ internal sealed class KeyRingExtension(
 
         _exchange = null;
         _isStopped = true;
-        Pool.Complete(_firstExchange);
+        _firstExchange.End();
         Pool.Complete(_started);
         Proceed();
     }
@@ -167,7 +165,7 @@ internal sealed class KeyRingExtension(
         if (rule.Refusal is { } refusal)
         {
             _started.SetException(new SwimStartException(refusal));
-            _firstExchange.SetResult();
+            _firstExchange.End();
             return;
         }
 
@@ -186,7 +184,7 @@ internal sealed class KeyRingExtension(
     {
         var isOver = false;
         When(() => Topic.IsReady, Ask);
-        When(() => isOver, EndStart, MaxStartWait);
+        When(() => _firstExchange.Advance(isSynchronized: isOver), EndStart);
 
         void Ask()
         {
@@ -202,7 +200,6 @@ internal sealed class KeyRingExtension(
 
         void EndStart()
         {
-            Pool.Complete(_firstExchange);
             When(KnowsRing, MakeKey);
 
             if (!KnowsRing())
@@ -320,6 +317,8 @@ internal sealed class KeyRingExtension(
             then();
         }
 
-        DueAt = _waits.Select(wait => wait.Until).Append(exchange?.RetryAt ?? MemberClock.Never).Min();
+        Effects.WakeAt(
+            _waits.Select(wait => wait.Until).Append(exchange?.RetryAt ?? MemberClock.Never).Min()
+        );
     }
 }

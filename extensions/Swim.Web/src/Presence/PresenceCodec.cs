@@ -8,6 +8,8 @@ internal static class PresenceCodec
 {
     public const byte Version = 1;
 
+    private const int UsualSize = 128;
+
     private enum Kind : byte
     {
         SlotBatch = 1,
@@ -19,51 +21,48 @@ internal static class PresenceCodec
         CloseReply,
     }
 
-    private delegate T ItemReader<T>(ref FieldReader reader);
-
     public static byte[] Write(PresenceFrame frame)
     {
-        using var stream = new MemoryStream();
-        using var writer = new BinaryWriter(stream);
-        writer.Write(Version);
+        var writer = new FieldWriter(UsualSize);
+        writer.WriteNumber(Version);
 
         switch (frame)
         {
             case SlotBatch batch:
-                writer.Write((byte)Kind.SlotBatch);
-                writer.Write(batch.Version);
-                WriteList(writer, batch.Slots, WriteSlot);
+                writer.WriteNumber((byte)Kind.SlotBatch);
+                writer.WriteNumber(batch.Version);
+                writer.WriteList<uint, SlotContent>(batch.Slots, WriteSlot);
                 break;
             case SlotRequest request:
-                writer.Write((byte)Kind.SlotRequest);
-                writer.Write(request.From);
+                writer.WriteNumber((byte)Kind.SlotRequest);
+                writer.WriteNumber(request.From);
                 break;
             case SlotPage page:
-                writer.Write((byte)Kind.SlotPage);
-                writer.Write(page.Version);
-                writer.Write(page.From);
-                WriteList(writer, page.Slots, WriteSlot);
+                writer.WriteNumber((byte)Kind.SlotPage);
+                writer.WriteNumber(page.Version);
+                writer.WriteNumber(page.From);
+                writer.WriteList<uint, SlotContent>(page.Slots, WriteSlot);
                 break;
             case LeaverRequest request:
-                writer.Write((byte)Kind.LeaverRequest);
-                WritePlace(writer, request.After);
+                writer.WriteNumber((byte)Kind.LeaverRequest);
+                WritePlace(ref writer, request.After);
                 break;
             case LeaverPage page:
-                writer.Write((byte)Kind.LeaverPage);
-                WritePlace(writer, page.Last);
-                WriteList(writer, page.Leavers, WriteLeaver);
+                writer.WriteNumber((byte)Kind.LeaverPage);
+                WritePlace(ref writer, page.Last);
+                writer.WriteList<uint, LeaverContent>(page.Leavers, WriteLeaver);
                 break;
             case CloseRequest request:
-                writer.Write((byte)Kind.CloseRequest);
-                WriteText(writer, request.User);
+                writer.WriteNumber((byte)Kind.CloseRequest);
+                writer.WriteText(request.User);
                 break;
             case CloseReply reply:
-                writer.Write((byte)Kind.CloseReply);
-                writer.Write(reply.Connections);
+                writer.WriteNumber((byte)Kind.CloseReply);
+                writer.WriteNumber(reply.Connections);
                 break;
         }
 
-        return stream.ToArray();
+        return writer.ToArray();
     }
 
     /// <summary>Returns null if the frame is malformed, or has another version or kind.</summary>
@@ -77,133 +76,105 @@ internal static class PresenceCodec
         var reader = new FieldReader(fields);
         PresenceFrame? frame = (Kind)kind switch
         {
-            Kind.SlotBatch => new SlotBatch(reader.Long(), ReadList(ref reader, ReadSlot)),
-            Kind.SlotRequest => new SlotRequest(reader.Number(PresenceLimits.MaxSlots)),
+            Kind.SlotBatch => new SlotBatch(reader.ReadNumber<ulong>(), ReadList(ref reader, ReadSlot)),
+            Kind.SlotRequest => new SlotRequest(ReadInt(ref reader, PresenceLimits.MaxSlots)),
             Kind.SlotPage => new SlotPage(
-                reader.Long(),
-                reader.Number(PresenceLimits.MaxSlots),
+                reader.ReadNumber<ulong>(),
+                ReadInt(ref reader, PresenceLimits.MaxSlots),
                 ReadList(ref reader, ReadSlot)
             ),
-            Kind.LeaverRequest => new LeaverRequest(reader.Place()),
-            Kind.LeaverPage => new LeaverPage(reader.Place(), ReadList(ref reader, ReadLeaver)),
-            Kind.CloseRequest => new CloseRequest(reader.User()),
-            Kind.CloseReply => new CloseReply(reader.Number(int.MaxValue)),
+            Kind.LeaverRequest => new LeaverRequest(ReadPlace(ref reader)),
+            Kind.LeaverPage => new LeaverPage(ReadPlace(ref reader), ReadList(ref reader, ReadLeaver)),
+            Kind.CloseRequest => new CloseRequest(ReadUser(ref reader)),
+            Kind.CloseReply => new CloseReply(ReadInt(ref reader)),
             _ => null,
         };
         return reader.HasFailed ? null : frame;
     }
 
-    private static void WriteList<T>(BinaryWriter writer, T[] items, Action<BinaryWriter, T> write)
+    private static void WriteSlot(ref FieldWriter writer, SlotContent content)
     {
-        writer.Write(items.Length);
-        Array.ForEach(items, item => write(writer, item));
-    }
-
-    private static void WriteSlot(BinaryWriter writer, SlotContent content)
-    {
-        writer.Write(content.Slot);
-        writer.Write(content.Connections);
+        writer.WriteNumber(content.Slot);
+        writer.WriteNumber(content.Connections);
 
         if (content.Connections > 0)
         {
-            WriteText(writer, content.Group);
-            WriteText(writer, content.User);
-            WriteData(writer, content.Data);
-            writer.Write(content.Timestamp);
+            writer.WriteText(content.Group);
+            writer.WriteText(content.User);
+            WriteData(ref writer, content.Data);
+            writer.WriteNumber(content.Timestamp);
         }
     }
 
-    private static void WriteLeaver(BinaryWriter writer, LeaverContent leaver)
+    private static void WriteLeaver(ref FieldWriter writer, LeaverContent leaver)
     {
-        WriteText(writer, leaver.Group);
-        WriteText(writer, leaver.User);
-        WriteData(writer, leaver.Data);
-        writer.Write((int)leaver.Remaining.TotalMilliseconds);
+        writer.WriteText(leaver.Group);
+        writer.WriteText(leaver.User);
+        WriteData(ref writer, leaver.Data);
+        writer.WriteNumber((int)leaver.Remaining.TotalMilliseconds);
     }
 
-    private static void WritePlace(BinaryWriter writer, LeaverPlace place)
+    private static void WritePlace(ref FieldWriter writer, LeaverPlace place)
     {
-        writer.Write(place.EndsAt);
-        writer.Write(place.Number);
+        writer.WriteNumber(place.EndsAt);
+        writer.WriteNumber(place.Number);
     }
 
-    private static void WriteData(BinaryWriter writer, string? data)
+    private static void WriteData(ref FieldWriter writer, string? data)
     {
-        writer.Write(data is not null);
+        writer.WriteFlag(data is not null);
 
         if (data is not null)
         {
-            WriteText(writer, data);
+            writer.WriteText(data);
         }
     }
 
-    private static void WriteText(BinaryWriter writer, string text)
-    {
-        var bytes = Encoding.UTF8.GetBytes(text);
-        writer.Write((ushort)bytes.Length);
-        writer.Write(bytes);
-    }
-
-    private static T[] ReadList<T>(ref FieldReader reader, ItemReader<T> read)
-    {
-        // The list does not get that capacity, because the count may be a lie.
-        List<T> items = [];
-
-        for (var count = reader.Number(PresenceLimits.FrameItems); count > 0 && !reader.HasFailed; count--)
-        {
-            items.Add(read(ref reader));
-        }
-
-        return [.. items];
-    }
+    private static T[] ReadList<T>(ref FieldReader reader, ItemReader<T> read) =>
+        reader.ReadItems(reader.ReadCount<uint>(itemSize: 1, PresenceLimits.FrameItems), read);
 
     private static SlotContent ReadSlot(ref FieldReader reader)
     {
-        var slot = reader.Number(PresenceLimits.MaxSlots - 1);
-        return reader.Number(int.MaxValue) is > 0 and var connections
-            ? new(slot, (uint)connections, reader.Group(), reader.User(), reader.Data(), reader.Long())
+        var slot = ReadInt(ref reader, PresenceLimits.MaxSlots - 1);
+        return ReadInt(ref reader) is > 0 and var connections
+            ? new(
+                slot,
+                (uint)connections,
+                ReadGroup(ref reader),
+                ReadUser(ref reader),
+                ReadData(ref reader),
+                reader.ReadNumber<ulong>()
+            )
             : SlotContent.Free(slot);
     }
 
     private static LeaverContent ReadLeaver(ref FieldReader reader) =>
         new(
-            reader.Group(),
-            reader.User(),
-            reader.Data(),
-            TimeSpan.FromMilliseconds(reader.Number(int.MaxValue))
+            ReadGroup(ref reader),
+            ReadUser(ref reader),
+            ReadData(ref reader),
+            TimeSpan.FromMilliseconds(ReadInt(ref reader))
         );
 
-    /// <summary>Also fails for a field that is out of its bounds.</summary>
-    private ref struct FieldReader(ReadOnlySpan<byte> fields)
+    private static int ReadInt(ref FieldReader reader, int most = int.MaxValue) =>
+        (int)reader.ReadNumber((uint)most);
+
+    private static LeaverPlace ReadPlace(ref FieldReader reader) =>
+        new(reader.ReadNumber<long>(), reader.ReadNumber<long>());
+
+    private static string ReadGroup(ref FieldReader reader) =>
+        ReadText(ref reader, 0, PresenceLimits.MaxNameBytes);
+
+    private static string ReadUser(ref FieldReader reader) =>
+        ReadText(ref reader, 1, PresenceLimits.MaxNameBytes);
+
+    private static string? ReadData(ref FieldReader reader) =>
+        reader.ReadFlag() ? ReadText(ref reader, 0, PresenceLimits.MaxDataBytes) : null;
+
+    private static string ReadText(ref FieldReader reader, int leastBytes, int mostBytes)
     {
-        private ContentReader _reader = new(fields);
-        private bool _isOutOfBounds;
-
-        public bool HasFailed => _isOutOfBounds || _reader.HasFailed;
-
-        public ulong Long() => _reader.ReadNumber<ulong>();
-
-        public int Number(int most)
-        {
-            var number = _reader.ReadNumber<uint>();
-            _isOutOfBounds |= number > most;
-            return (int)number;
-        }
-
-        public LeaverPlace Place() => new((long)Long(), (long)Long());
-
-        public string Group() => Text(0, PresenceLimits.MaxNameBytes);
-
-        public string User() => Text(1, PresenceLimits.MaxNameBytes);
-
-        public string? Data() =>
-            _reader.ReadNumber<byte>() == 0 ? null : Text(0, PresenceLimits.MaxDataBytes);
-
-        private string Text(int least, int most)
-        {
-            var text = _reader.ReadText();
-            _isOutOfBounds |= text.Length < least || Encoding.UTF8.GetByteCount(text) > most;
-            return text;
-        }
+        var text = reader.ReadText();
+        reader.Require(text.Length >= leastBytes && Encoding.UTF8.GetByteCount(text) <= mostBytes);
+        return text;
     }
 }

@@ -3,27 +3,37 @@ using Swim.Host;
 namespace Swim.Web.Presence;
 
 /// <summary>Keeps a copy for each other instance: it asks for their pages, and ends the copies of those that are gone.</summary>
-/// <param name="effects">The effects of the extension.</param>
-/// <param name="table">Has the entries of all instances.</param>
-/// <param name="clock">The time in ticks, without pauses.</param>
-/// <param name="telemetry">Counts the repairs.</param>
-internal sealed class PresencePeers(
-    IExtensionEffects effects,
-    PresenceTable table,
-    Func<long> clock,
-    PresenceTelemetry telemetry
-)
+internal sealed class PresencePeers
 {
     private const long RetryTime = 2 * TimeSpan.TicksPerSecond;
     private const long MaxSilence = 10 * TimeSpan.TicksPerSecond;
 
-    private readonly Dictionary<NodeIdentity, PresenceCopy> _copies = [];
+    private readonly IExtensionEffects _effects;
+    private readonly PresenceTable _table;
+    private readonly Func<long> _clock;
+    private readonly PresenceTelemetry _telemetry;
+    private readonly PeerTable<PresenceCopy> _copies;
     private readonly Queue<PresenceCopy> _ending = [];
 
-    public IReadOnlyCollection<NodeIdentity> Identities => _copies.Keys;
+    /// <param name="effects">The effects of the extension.</param>
+    /// <param name="table">Has the entries of all instances.</param>
+    /// <param name="clock">The time in ticks, without pauses.</param>
+    /// <param name="telemetry">Counts the repairs.</param>
+    public PresencePeers(
+        IExtensionEffects effects,
+        PresenceTable table,
+        Func<long> clock,
+        PresenceTelemetry telemetry
+    )
+    {
+        (_effects, _table, _clock, _telemetry) = (effects, table, clock, telemetry);
+        _copies = new(BeginCopy, _ending.Enqueue);
+    }
+
+    public IReadOnlyCollection<NodeIdentity> Identities => _copies.Identities;
 
     /// <summary>The number of instances whose entries may be missing or outdated here.</summary>
-    public int Incomplete => _copies.Values.Count(copy => copy.Needs is not null);
+    public int Incomplete => _copies.All.Count(copy => copy.Needs is not null);
 
     /// <summary>The number of pages that the copies have taken.</summary>
     public long Pages { get; private set; }
@@ -33,43 +43,42 @@ internal sealed class PresencePeers(
     /// <summary>R28.7: ends the copies of instances that have ended or are silent, and begins those of new ones.</summary>
     public void Review()
     {
-        foreach (var (peer, copy) in _copies.ToArray())
+        foreach (var peer in _copies.Identities.ToArray())
         {
-            if (effects.Member.StateOf(peer).HasEnded || clock() - copy.HeardAt >= MaxSilence)
+            var copy = _copies.Find(peer)!;
+
+            if (_effects.Member.StateOf(peer).HasEnded || _clock() - copy.HeardAt >= MaxSilence)
             {
                 End(peer);
             }
-            else if (clock() - copy.AskedAt >= RetryTime)
+            else if (_clock() - copy.AskedAt >= RetryTime)
             {
                 Ask(peer, copy);
             }
         }
 
-        foreach (var peer in effects.Topic.Receivers)
-        {
-            Meet(peer);
-        }
+        _copies.AddAll(_effects.Topic.Receivers);
     }
 
     /// <summary>Takes a frame as a sign of life. It may come before gossip has told of its sender.</summary>
     public void Receive(NodeIdentity sender, PresenceFrame frame)
     {
-        if (Meet(sender) is not { } copy)
+        if (_copies.FindOrAdd(sender) is not { } copy)
         {
             return;
         }
 
-        copy.HeardAt = clock();
+        copy.HeardAt = _clock();
 
         if (frame is SlotBatch batch && copy.Apply(batch))
         {
-            telemetry.Repairs();
+            _telemetry.Repairs();
             Ask(sender, copy);
         }
         else if (frame is SlotPage page && copy.Apply(page))
         {
             Pages++;
-            copy.AskedAt = clock();
+            copy.AskedAt = _clock();
 
             if (copy.Needs >= copy.AskedUntil)
             {
@@ -78,13 +87,7 @@ internal sealed class PresencePeers(
         }
     }
 
-    public void End(NodeIdentity peer)
-    {
-        if (_copies.Remove(peer, out var copy))
-        {
-            _ending.Enqueue(copy);
-        }
-    }
+    public void End(NodeIdentity peer) => _copies.Remove(peer);
 
     public void EndSomeEntries()
     {
@@ -94,15 +97,15 @@ internal sealed class PresencePeers(
         }
     }
 
-    private PresenceCopy? Meet(NodeIdentity peer)
+    private PresenceCopy? BeginCopy(NodeIdentity peer)
     {
-        if (!_copies.TryGetValue(peer, out var copy) && !effects.Member.StateOf(peer).HasEnded)
+        if (_effects.Member.StateOf(peer).HasEnded)
         {
-            copy = new PresenceCopy(table) { HeardAt = clock() };
-            _copies.Add(peer, copy);
-            Ask(peer, copy);
+            return null;
         }
 
+        var copy = new PresenceCopy(_table) { HeardAt = _clock() };
+        Ask(peer, copy);
         return copy;
     }
 
@@ -111,9 +114,9 @@ internal sealed class PresencePeers(
     {
         if (copy.Needs is { } from)
         {
-            copy.AskedAt = clock();
+            copy.AskedAt = _clock();
             copy.AskedUntil = from + PresenceLimits.TickItems;
-            effects.Send(peer, PresenceCodec.Write(new SlotRequest(from)));
+            _effects.Send(peer, PresenceCodec.Write(new SlotRequest(from)));
         }
     }
 }

@@ -17,14 +17,13 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     // An instance that has just crashed never sends its entries, and the leavers must still have time.
     private static readonly TimeSpan MaxStallOfCopies = TimeSpan.FromSeconds(3);
 
-    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private long? _beganAt;
+    private readonly StartupWait _wait = new(effects, MaxWait);
     private (long Pages, long At)? _progress;
     private int _leaverPages;
     private int? _unanswered;
 
     /// <summary>Any thread may await it.</summary>
-    public Task Ready => _ready.Task;
+    public Task Ready => _wait.Ended;
 
     public void Advance()
     {
@@ -34,7 +33,6 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
         }
 
         var now = effects.Now.Ticks;
-        _beganAt ??= now;
 
         if (_progress?.Pages != peers.Pages + _leaverPages)
         {
@@ -42,8 +40,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
         }
 
         var stalled = TimeSpan.FromTicks(now - _progress!.Value.At);
-        var hasCopies =
-            effects.View.Phase == MemberPhase.Joined && effects.Topic.IsReady && peers.Incomplete == 0;
+        var hasCopies = _wait.KnowsPeers && peers.Incomplete == 0;
 
         if (_unanswered is null && (hasCopies || (stalled >= MaxStallOfCopies && !effects.View.IsJoining)))
         {
@@ -55,13 +52,10 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
             }
         }
 
-        if ((_unanswered == 0 && hasCopies) || stalled >= MaxStall || now - _beganAt >= MaxWait.Ticks)
-        {
-            End();
-        }
+        _wait.Advance(isSynchronized: (_unanswered == 0 && hasCopies) || stalled >= MaxStall);
     }
 
-    public void End() => Pool.Complete(_ready);
+    public void End() => _wait.End();
 
     private void AskForLeavers(NodeIdentity peer, LeaverPlace after) =>
         effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxStall, end => Take(peer, end));

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
@@ -12,7 +11,7 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
     /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
     public const string LogCategory = "Swim.Web.Presence.ClusterPresence";
 
-    private readonly LogThrottle _throttle = new(member.Clock);
+    private readonly LogThrottle _throttle = new(member.Clock, TimeSpan.FromSeconds(10));
     private readonly ILogger _logger = member.CreateLogger(logger);
     private readonly MemberTags _tags = member.Meter.Tags();
     private readonly Instruments _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
@@ -21,9 +20,10 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
     /// <summary>The connections that have exceeded a limit.</summary>
     public long Untracked => Interlocked.Read(ref _untracked);
 
-    public void Observe(PresenceTable table, OwnEntries own) => _instruments.Observed[_tags] = (table, own);
+    public void Observe(PresenceTable table, OwnEntries own) =>
+        _instruments.Observed.Add(_tags, (table, own));
 
-    public void Stop() => _instruments.Observed.TryRemove(_tags, out _);
+    public void Stop() => _instruments.Observed.Remove(_tags);
 
     public void Repairs() => _instruments.Repairs.Add(1, _tags.All);
 
@@ -77,13 +77,13 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
         {
             meter.CreateObservableGauge(
                 "swim.presence.users",
-                () => Observed.Select(one => new Measurement<int>(one.Value.Table.OnlineUsers, one.Key.All)),
+                Observed.Measure(one => one.Table.OnlineUsers),
                 "{user}",
                 "Users who are online at any instance."
             );
             meter.CreateObservableUpDownCounter(
                 "swim.presence.entries",
-                () => Observed.Select(one => new Measurement<int>(one.Value.Own.Count, one.Key.All)),
+                Observed.Measure(one => one.Own.Count),
                 "{entry}",
                 "Entries of presence that this instance writes."
             );
@@ -99,7 +99,7 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
             );
         }
 
-        public ConcurrentDictionary<MemberTags, (PresenceTable Table, OwnEntries Own)> Observed { get; } = [];
+        public ObservedSet<(PresenceTable Table, OwnEntries Own)> Observed { get; } = new();
 
         public Counter<long> Repairs { get; }
 

@@ -34,12 +34,11 @@ internal sealed class CountHandover(
 
     /// <summary>Whether another instance may still ask this one, although it is no owner.</summary>
     public bool IsStillAsked =>
-        Self.Role == LimitRole.Guest && roster.Peers.Values.Any(peer => peer.Seen == LimitRole.Owner);
+        Self.Role == LimitRole.Guest && roster.Peers.All.Any(peer => peer.Seen == LimitRole.Owner);
 
     /// <summary>Whether <see cref="Advance"/> has nothing to wait for.</summary>
     public bool IsSettled =>
-        !_hasForeignCounts
-        && roster.Peers.Values.All(peer => peer.Seen == Self.Role && peer.AwaitedUntil == 0);
+        !_hasForeignCounts && roster.Peers.All.All(peer => peer.Seen == Self.Role && peer.AwaitedUntil == 0);
 
     private LimitPeer Self => roster.Self;
 
@@ -58,22 +57,12 @@ internal sealed class CountHandover(
         {
             counts.Release(Self.Id);
             roster.Self = new(snapshot.Identity) { Role = LimitRole.Guest };
-            roster.Peers.Clear();
+            roster.Peers.Update([]);
             _joinedAt = null;
             _areRolesNew = true;
         }
 
-        var present = effects.Topic.Receivers.Where(IsActive).ToHashSet();
-
-        foreach (var gone in roster.Peers.Keys.Except(present).ToList())
-        {
-            _areRolesNew |= roster.Peers.Remove(gone);
-        }
-
-        foreach (var added in present.Except(roster.Peers.Keys).ToList())
-        {
-            _areRolesNew |= roster.Peers.TryAdd(added, new(added));
-        }
+        _areRolesNew |= roster.Peers.Update([.. effects.Topic.Receivers.Where(IsActive)]);
 
         bool IsActive(NodeIdentity member) =>
             effects.Member.StateOf(member) is { Standing: Standing.Active, HasEnded: false };
@@ -97,13 +86,13 @@ internal sealed class CountHandover(
             PassOnIfForeign(usage.Key);
         }
 
-        if (!roster.Peers.ContainsKey(sender))
+        if (roster.Peers.Find(sender) is null)
         {
             ReadMembers();
         }
 
         // A sender that gossip has not brought yet repeats its role.
-        if (roster.Peers.TryGetValue(sender, out var peer))
+        if (roster.Peers.Find(sender) is { } peer)
         {
             if (handover is { IsLast: true, IsUnconfirmed: true })
             {
@@ -150,7 +139,7 @@ internal sealed class CountHandover(
             _hasForeignCounts = false;
         }
 
-        foreach (var peer in roster.Peers.Values)
+        foreach (var peer in roster.Peers.All)
         {
             var isUnconfirmed = peer.Seen != Self.Role && !(Now < peer.ToldAt + RepeatTime);
 
@@ -167,7 +156,7 @@ internal sealed class CountHandover(
 
         _untold.Clear();
         roster.IsCounting =
-            Self.Role == LimitRole.Owner && roster.Peers.Values.All(peer => peer.AwaitedUntil == 0);
+            Self.Role == LimitRole.Owner && roster.Peers.All.All(peer => peer.AwaitedUntil == 0);
 
         if (hasMoved)
         {
@@ -194,7 +183,7 @@ internal sealed class CountHandover(
 
         // An instance that does not know a new owner yet could not ask it, so all must have confirmed the guest first.
         var isKnown =
-            Self.Role == LimitRole.Owner || roster.Peers.Values.All(peer => peer.Seen == LimitRole.Guest);
+            Self.Role == LimitRole.Owner || roster.Peers.All.All(peer => peer.Seen == LimitRole.Guest);
         var role =
             _joinedAt is { } since && (isKnown || Now >= since + Patience)
                 ? LimitRole.Owner
@@ -208,7 +197,7 @@ internal sealed class CountHandover(
         Self.Role = role;
         _areRolesNew = true;
 
-        foreach (var peer in roster.Peers.Values)
+        foreach (var peer in roster.Peers.All)
         {
             _untold.Add(peer);
             peer.AwaitedUntil = role == LimitRole.Owner && peer.Seen == LimitRole.Guest ? Now + Patience : 0;

@@ -1,4 +1,3 @@
-using System.Numerics;
 using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
@@ -21,211 +20,161 @@ internal static class LimitCodec
     private const int TakeSize = KeyAndRuleSize + 4 + 4 + 1;
     private const int AnswerSize = 1 + 4 + 4 + 8;
 
-    private delegate T? ItemReader<T>(ref ContentReader fields)
-        where T : struct;
-
     public static byte[] Write(PermitBatch batch)
     {
-        var bytes = new byte[1 + 2 + (batch.Reports.Count * UsageSize) + 2 + (batch.Takes.Count * TakeSize)];
-        var fields = new Output(bytes);
-        fields.Put(BatchKind);
-        Put(ref fields, batch.Reports);
-        fields.Put((ushort)batch.Takes.Count);
-
-        foreach (var take in batch.Takes)
-        {
-            Put(ref fields, take.Key, take.Rule);
-            fields.Put(take.Permits);
-            fields.Put(take.Lot);
-            fields.Put(
-                (byte)((take.WillRepeat ? WillRepeat : 0) | (take.Rule.RefillsEvenly ? RefillsEvenly : 0))
-            );
-        }
-
-        return bytes;
+        var writer = new FieldWriter(
+            1 + 2 + (batch.Reports.Count * UsageSize) + 2 + (batch.Takes.Count * TakeSize)
+        );
+        writer.WriteNumber(BatchKind);
+        writer.WriteList<ushort, PermitUse>(batch.Reports, WriteUsage);
+        writer.WriteList<ushort, Take>(batch.Takes, WriteTake);
+        return writer.ToArray();
     }
 
     public static byte[] Write(Handover handover)
     {
-        var bytes = new byte[5 + 2 + (handover.Counts.Count * UsageSize)];
-        var fields = new Output(bytes);
-        fields.Put(HandoverKind);
-        fields.Put((byte)handover.Own);
-        fields.Put((byte)handover.Seen);
-        fields.Put(Convert.ToByte(handover.IsLast));
-        fields.Put(Convert.ToByte(handover.IsUnconfirmed));
-        Put(ref fields, handover.Counts);
-        return bytes;
+        var writer = new FieldWriter(5 + 2 + (handover.Counts.Count * UsageSize));
+        writer.WriteNumber(HandoverKind);
+        writer.WriteNumber((byte)handover.Own);
+        writer.WriteNumber((byte)handover.Seen);
+        writer.WriteFlag(handover.IsLast);
+        writer.WriteFlag(handover.IsUnconfirmed);
+        writer.WriteList<ushort, PermitUse>(handover.Counts, WriteUsage);
+        return writer.ToArray();
     }
 
     public static byte[] Write(Answer[] answers)
     {
-        var bytes = new byte[2 + (answers.Length * AnswerSize)];
-        var fields = new Output(bytes);
-        fields.Put((ushort)answers.Length);
-
-        foreach (var answer in answers)
-        {
-            fields.Put((byte)answer.Verdict);
-            fields.Put(answer.Lot);
-            fields.Put(answer.Remaining);
-            fields.Put(answer.Wait);
-        }
-
-        return bytes;
+        var writer = new FieldWriter(2 + (answers.Length * AnswerSize));
+        writer.WriteList<ushort, Answer>(answers, WriteAnswer);
+        return writer.ToArray();
     }
 
     public static LimitMessage? Read(ReadOnlySpan<byte> bytes)
     {
-        var fields = new ContentReader(bytes);
-        LimitMessage? message = fields.ReadNumber<byte>() switch
+        var reader = new FieldReader(bytes);
+        LimitMessage? message = reader.ReadNumber<byte>() switch
         {
-            BatchKind => ReadBatch(ref fields),
-            HandoverKind => ReadHandover(ref fields),
+            BatchKind => new PermitBatch(
+                ReadList(ref reader, UsageSize, ReadUsage),
+                ReadList(ref reader, TakeSize, ReadTake)
+            ),
+            HandoverKind => ReadHandover(ref reader),
             _ => null,
         };
-        return IsWhole(fields) ? message : null;
+        return IsWhole(reader) ? message : null;
     }
 
     public static Answer[]? ReadAnswers(ReadOnlySpan<byte> bytes)
     {
-        var fields = new ContentReader(bytes);
-        var answers = ReadItems<Answer>(ref fields, AnswerSize, ReadAnswer);
-        return IsWhole(fields) ? answers : null;
+        var reader = new FieldReader(bytes);
+        var answers = ReadList(ref reader, AnswerSize, ReadAnswer);
+        return IsWhole(reader) ? answers : null;
     }
 
-    private static bool IsWhole(ContentReader fields) => !fields.HasFailed && fields.Rest.IsEmpty;
+    private static bool IsWhole(FieldReader fields) => !fields.HasFailed && fields.Rest.IsEmpty;
 
-    private static void Put(ref Output fields, IReadOnlyList<PermitUse> usages)
+    private static void WriteUsage(ref FieldWriter writer, PermitUse usage)
     {
-        fields.Put((ushort)usages.Count);
-
-        foreach (var usage in usages)
-        {
-            Put(ref fields, usage.Key, usage.Rule);
-            fields.Put(usage.Permits);
-            fields.Put(usage.Age);
-            fields.Put(usage.Holder);
-        }
+        WriteKeyAndRule(ref writer, usage.Key, usage.Rule);
+        writer.WriteNumber(usage.Permits);
+        writer.WriteNumber(usage.Age);
+        writer.WriteNumber(usage.Holder);
     }
 
-    private static void Put(ref Output fields, LimitKey key, LimitRule rule)
+    private static void WriteTake(ref FieldWriter writer, Take take)
     {
-        fields.Put(key.Table);
-        fields.Put(key.Digest);
-        fields.Put((byte)rule.Kind);
-        fields.Put(rule.Limit);
-        fields.Put(rule.Period);
-        fields.Put(rule.Segments);
-        fields.Put(rule.Refill);
-    }
-
-    private static PermitBatch? ReadBatch(ref ContentReader fields) =>
-        ReadItems<PermitUse>(ref fields, UsageSize, ReadUsage) is { } reports
-        && ReadItems<Take>(ref fields, TakeSize, ReadTake) is { } takes
-            ? new PermitBatch(reports, takes)
-            : null;
-
-    private static Handover? ReadHandover(ref ContentReader fields)
-    {
-        var own = (LimitRole)fields.ReadNumber<byte>();
-        var seen = (LimitRole)fields.ReadNumber<byte>();
-        var isLast = fields.ReadNumber<byte>() != 0;
-        var isUnconfirmed = fields.ReadNumber<byte>() != 0;
-
-        return
-            own is LimitRole.Guest or LimitRole.Owner
-            && seen <= LimitRole.Owner
-            && ReadItems<PermitUse>(ref fields, UsageSize, ReadUsage) is { } counts
-            ? new Handover(own, seen, counts) { IsLast = isLast, IsUnconfirmed = isUnconfirmed }
-            : null;
-    }
-
-    private static T[]? ReadItems<T>(ref ContentReader fields, int size, ItemReader<T> read)
-        where T : struct
-    {
-        var count = fields.ReadNumber<ushort>();
-
-        if (count > MaxItems || count * size > fields.Rest.Length)
-        {
-            return null;
-        }
-
-        var items = new T[count];
-
-        for (var i = 0; i < count; i++)
-        {
-            if (read(ref fields) is not { } item)
-            {
-                return null;
-            }
-
-            items[i] = item;
-        }
-
-        return items;
-    }
-
-    private static PermitUse? ReadUsage(ref ContentReader fields)
-    {
-        var usage = new PermitUse(
-            ReadKey(ref fields),
-            ReadRule(ref fields),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<long>(),
-            fields.ReadNumber<ulong>()
+        WriteKeyAndRule(ref writer, take.Key, take.Rule);
+        writer.WriteNumber(take.Permits);
+        writer.WriteNumber(take.Lot);
+        writer.WriteNumber(
+            (byte)((take.WillRepeat ? WillRepeat : 0) | (take.Rule.RefillsEvenly ? RefillsEvenly : 0))
         );
-        return usage is { Rule.IsValid: true, Permits: >= 0, Age: >= 0 and <= LimitRule.MaxWindow }
-            ? usage
-            : null;
     }
 
-    private static Take? ReadTake(ref ContentReader fields)
+    private static void WriteAnswer(ref FieldWriter writer, Answer answer)
     {
-        var key = ReadKey(ref fields);
-        var rule = ReadRule(ref fields);
-        var permits = fields.ReadNumber<int>();
-        var lot = fields.ReadNumber<int>();
-        var flags = fields.ReadNumber<byte>();
-        rule = rule with { RefillsEvenly = (flags & RefillsEvenly) != 0 };
-        var take = new Take(key, rule, permits, lot, (flags & WillRepeat) != 0);
-        return take is { Rule.IsValid: true, Permits: >= 0, Lot: >= 0 } && take.Permits <= take.Rule.Limit
-            ? take
-            : null;
+        writer.WriteNumber((byte)answer.Verdict);
+        writer.WriteNumber(answer.Lot);
+        writer.WriteNumber(answer.Remaining);
+        writer.WriteNumber(answer.Wait);
     }
 
-    private static Answer? ReadAnswer(ref ContentReader fields)
+    private static void WriteKeyAndRule(ref FieldWriter writer, LimitKey key, LimitRule rule)
     {
-        var answer = new Answer(
-            (Verdict)fields.ReadNumber<byte>(),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<long>()
-        );
-        return
-            answer is { Lot: >= 0, Remaining: >= 0, Wait: >= 0 and <= LimitRule.MaxWindow }
-            && answer.Verdict is >= Verdict.Granted and <= Verdict.NotOwner
-            ? answer
-            : null;
+        writer.WriteNumber(key.Table);
+        writer.WriteNumber(key.Digest);
+        writer.WriteNumber((byte)rule.Kind);
+        writer.WriteNumber(rule.Limit);
+        writer.WriteNumber(rule.Period);
+        writer.WriteNumber(rule.Segments);
+        writer.WriteNumber(rule.Refill);
     }
 
-    private static LimitKey ReadKey(ref ContentReader fields) =>
-        new(fields.ReadNumber<ulong>(), fields.ReadNumber<UInt128>());
+    private static T[] ReadList<T>(ref FieldReader reader, int itemSize, ItemReader<T> read) =>
+        reader.ReadItems(reader.ReadCount<ushort>(itemSize, MaxItems), read);
 
-    private static LimitRule ReadRule(ref ContentReader fields) =>
+    private static Handover ReadHandover(ref FieldReader reader)
+    {
+        var own = (LimitRole)reader.ReadNumber(most: (byte)LimitRole.Owner);
+        var seen = (LimitRole)reader.ReadNumber(most: (byte)LimitRole.Owner);
+        var isLast = reader.ReadFlag();
+        var isUnconfirmed = reader.ReadFlag();
+        reader.Require(own != LimitRole.Unknown);
+        return new(own, seen, ReadList(ref reader, UsageSize, ReadUsage))
+        {
+            IsLast = isLast,
+            IsUnconfirmed = isUnconfirmed,
+        };
+    }
+
+    private static PermitUse ReadUsage(ref FieldReader reader) =>
         new(
-            (LimitKind)fields.ReadNumber<byte>(),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<long>(),
-            fields.ReadNumber<int>(),
-            fields.ReadNumber<int>()
+            ReadKey(ref reader),
+            ReadRule(ref reader),
+            ReadPermits(ref reader),
+            ReadTicks(ref reader),
+            reader.ReadNumber<ulong>()
         );
 
-    private ref struct Output(Span<byte> bytes)
+    private static Take ReadTake(ref FieldReader reader)
     {
-        private Span<byte> _rest = bytes;
+        var key = ReadKey(ref reader);
+        var rule = ReadRule(ref reader);
+        var permits = ReadPermits(ref reader);
+        var lot = ReadPermits(ref reader);
+        var flags = reader.ReadNumber<byte>();
+        reader.Require(permits <= rule.Limit);
+        rule = rule with { RefillsEvenly = (flags & RefillsEvenly) != 0 };
+        return new Take(key, rule, permits, lot, (flags & WillRepeat) != 0);
+    }
 
-        public void Put<T>(T value)
-            where T : IBinaryInteger<T> => _rest = _rest[value.WriteLittleEndian(_rest)..];
+    private static Answer ReadAnswer(ref FieldReader reader)
+    {
+        var verdict = (Verdict)reader.ReadNumber<byte>();
+        reader.Require(verdict is >= Verdict.Granted and <= Verdict.NotOwner);
+        return new(verdict, ReadPermits(ref reader), ReadPermits(ref reader), ReadTicks(ref reader));
+    }
+
+    private static int ReadPermits(ref FieldReader reader) =>
+        (int)reader.ReadNumber(most: (uint)int.MaxValue);
+
+    private static long ReadTicks(ref FieldReader reader) =>
+        (long)reader.ReadNumber(most: (ulong)LimitRule.MaxWindow);
+
+    private static LimitKey ReadKey(ref FieldReader reader) =>
+        new(reader.ReadNumber<ulong>(), reader.ReadNumber<UInt128>());
+
+    private static LimitRule ReadRule(ref FieldReader reader)
+    {
+        var rule = new LimitRule(
+            (LimitKind)reader.ReadNumber<byte>(),
+            reader.ReadNumber<int>(),
+            reader.ReadNumber<long>(),
+            reader.ReadNumber<int>(),
+            reader.ReadNumber<int>()
+        );
+        reader.Require(rule.IsValid);
+        return rule;
     }
 }

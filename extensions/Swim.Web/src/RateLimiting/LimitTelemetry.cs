@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
@@ -8,40 +7,45 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The metrics and the log of the rate limiters. Neither names keys, which are often addresses or users.</summary>
 internal sealed partial class LimitTelemetry
 {
-    private const long LogPeriod = TimeSpan.TicksPerMinute;
+    // The other kind of entry has the name of its limit, which is never empty.
+    private const string SilentOwner = "";
 
     private readonly IExtensionEffects _effects;
     private readonly ILogger _logger;
     private readonly Instruments _instruments;
     private readonly Dictionary<ulong, Tally> _tallies = [];
-    private long? _aloneLoggedAt;
+    private readonly LogThrottle _eachMinute;
+    private readonly LogThrottle _once = LogThrottle.Once();
 
     public LimitTelemetry(IExtensionEffects effects, ILogger logger)
     {
         _effects = effects;
+        _eachMinute = new(effects.Member.Clock, TimeSpan.FromMinutes(1));
         _logger = effects.Member.CreateLogger(logger);
         _instruments = effects.Member.Meter.GetOrAdd(meter => new Instruments(meter));
     }
-
-    private long Now => _effects.Now.Ticks;
 
     public void Add(LocalLimit limit)
     {
         var tally = new Tally(limit, _effects.Member.Meter.Tags([new("swim.ratelimit.name", limit.Name)]));
         _tallies[limit.Table] = tally;
-        ImmutableInterlocked.Update(ref _instruments.Tallies, all => all.Add(tally));
+        _instruments.Tallies.Add(tally.Tags, tally);
     }
 
-    public void Stop() =>
-        ImmutableInterlocked.Update(ref _instruments.Tallies, all => all.RemoveRange(_tallies.Values));
+    public void Stop()
+    {
+        foreach (var tally in _tallies.Values)
+        {
+            _instruments.Tallies.Remove(tally.Tags);
+        }
+    }
 
     public void DecidedAlone(LocalLimit limit, LimitPeer? owner)
     {
         _tallies[limit.Table].Alone++;
 
-        if (owner?.Link is not null && !(Now < _aloneLoggedAt + LogPeriod))
+        if (owner?.Link is not null && _eachMinute.Allows(SilentOwner))
         {
-            _aloneLoggedAt = Now;
             OwnerIsSilent(_logger, owner.Identity);
         }
     }
@@ -49,11 +53,8 @@ internal sealed partial class LimitTelemetry
     /// <summary>The owner has granted the permits of an attempt that could not wait for them, and no request has taken its place.</summary>
     public void AttemptFailedEarly(LocalLimit limit)
     {
-        var tally = _tallies[limit.Table];
-
-        if (!tally.HasLoggedAttempt)
+        if (_once.Allows(limit.Name))
         {
-            tally.HasLoggedAttempt = true;
             AttemptCouldNotWait(_logger, limit.Name);
         }
     }
@@ -68,9 +69,8 @@ internal sealed partial class LimitTelemetry
 
         tally.Forgotten++;
 
-        if (!(Now < tally.FullLoggedAt + LogPeriod))
+        if (_eachMinute.Allows(tally.Limit.Name))
         {
-            tally.FullLoggedAt = Now;
             TableIsFull(_logger, tally.Limit.Name, maxKeys);
         }
     }
@@ -88,7 +88,7 @@ internal sealed partial class LimitTelemetry
             tally.Forgotten
         )
         {
-            IsFull = Now < tally.FullLoggedAt + LogPeriod,
+            IsFull = _eachMinute.HasAllowed(limit.Name),
         };
     }
 
@@ -122,16 +122,11 @@ internal sealed partial class LimitTelemetry
         public long Alone { get; set; }
 
         public long Forgotten { get; set; }
-
-        public long? FullLoggedAt { get; set; }
-
-        public bool HasLoggedAttempt { get; set; }
     }
 
-    /// <summary>They are read at collection, so a request pays for no listener.</summary>
     private sealed class Instruments
     {
-        public ImmutableList<Tally> Tallies = [];
+        public ObservedSet<Tally> Tallies { get; } = new();
 
         public Instruments(Meter meter)
         {
@@ -163,7 +158,7 @@ internal sealed partial class LimitTelemetry
             void Observe(string name, string unit, string description, Func<Tally, long> read) =>
                 meter.CreateObservableCounter(
                     $"swim.ratelimit.{name}",
-                    () => Tallies.Select(one => new Measurement<long>(read(one), one.Tags.All)),
+                    Tallies.Measure(read),
                     unit,
                     description
                 );

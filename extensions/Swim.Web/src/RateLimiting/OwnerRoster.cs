@@ -43,7 +43,7 @@ internal sealed class OwnerRoster
     /// <summary>This instance. It has no address until its member has started.</summary>
     public LimitPeer Self { get; set; } = new(default) { Role = LimitRole.Guest };
 
-    public Dictionary<NodeIdentity, LimitPeer> Peers { get; } = [];
+    public PeerTable<LimitPeer> Peers { get; } = new(identity => new(identity));
 
     public int Instances => Peers.Count + 1;
 
@@ -61,7 +61,7 @@ internal sealed class OwnerRoster
         // A new instance knows the members before they have told it their roles. Most of them are owners, so it asks them at once.
         var unknown = Self.Role == LimitRole.Guest ? LimitRole.Owner : LimitRole.Guest;
         var owners = Peers
-            .Values.Append(Self)
+            .All.Append(Self)
             .Where(peer => (peer.Role == LimitRole.Unknown ? unknown : peer.Role) == LimitRole.Owner)
             .ToList();
         var hasMoved = false;

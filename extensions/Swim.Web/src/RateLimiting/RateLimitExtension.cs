@@ -126,7 +126,7 @@ internal sealed class RateLimitExtension : Extension
     public LimitsReport Report() =>
         new(
             [.. _limits.Values.Select(limit => _telemetry.ReportOf(limit, _counts.KeysIn(limit.Table)))],
-            _roster.Peers.Values.Count(peer => peer.Link?.IsSilent == true)
+            _roster.Peers.All.Count(peer => peer.Link?.IsSilent == true)
         )
         {
             Since = _startedAt,
@@ -212,7 +212,7 @@ internal sealed class RateLimitExtension : Extension
         && IsSettled
         && Desk.Reports.IsIdle
         && _limits.Values.All(limit => limit.Keys.Count == 0)
-        && _roster.Peers.Values.All(peer => peer.Link?.HasFailed != true);
+        && _roster.Peers.All.All(peer => peer.Link?.HasFailed != true);
 
     /// <summary>
     /// Has the runtime compile the path of a request now. A new owner would otherwise do that while the first requests wait, and on a busy machine
@@ -275,7 +275,7 @@ internal sealed class RateLimitExtension : Extension
     /// <summary>The first call of a process is slow at both ends, so no request should be the one that waits for it.</summary>
     private void WarmUp(NodeIdentity instance)
     {
-        if (_roster.Peers.GetValueOrDefault(instance) is { Link: null } peer)
+        if (_roster.Peers.Find(instance) is { Link: null } peer)
         {
             Desk.Questions.LinkTo(peer).Probe();
         }
@@ -296,7 +296,7 @@ internal sealed class RateLimitExtension : Extension
             limit.Keys.Sweep(SweptEntries, Now.Ticks);
         }
 
-        foreach (var peer in _roster.Peers.Values.Where(peer => peer.Link?.HasFailed == true))
+        foreach (var peer in _roster.Peers.All.Where(peer => peer.Link?.HasFailed == true))
         {
             peer.Link!.Probe();
         }

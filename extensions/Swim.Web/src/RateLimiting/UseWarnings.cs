@@ -1,5 +1,6 @@
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
+using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
@@ -14,8 +15,8 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<RateLimiter, (LimitKey Count, bool IsPartition)> _keyless = [];
+    private readonly LogThrottle _once = LogThrottle.Once();
     private bool _hasWarnedOfKeys;
-    private bool _hasWarnedOfRepetition;
 
     public void NoteKeyless(RateLimiter limiter, LimitKey count, bool isPartition)
     {
@@ -35,7 +36,7 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
 
     public void NoteRepetition()
     {
-        if (!Interlocked.Exchange(ref _hasWarnedOfRepetition, true))
+        if (_once.Allows(nameof(RequestWasRepeated)))
         {
             RequestWasRepeated(logger, name);
         }

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
@@ -27,12 +28,10 @@ internal readonly record struct Audience(AudienceKind Kind, string Name)
     /// </summary>
     public ulong RouteIn(string hub)
     {
-        var size = 1 + FrameWriter.SizeOf(hub) + FrameWriter.SizeOf(Name);
-        var bytes = size <= MaxStackBytes ? stackalloc byte[size] : new byte[size];
-        var writer = new FrameWriter(bytes);
-        writer.Byte((byte)Kind);
-        writer.Text(hub);
-        writer.Text(Name);
-        return XxHash3.HashToUInt64(bytes);
+        var writer = new FieldWriter(stackalloc byte[MaxStackBytes]);
+        writer.WriteNumber((byte)Kind);
+        writer.WriteUtf16(hub);
+        writer.WriteUtf16(Name);
+        return XxHash3.HashToUInt64(writer.Written);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class HubBackplaneTelemetry
     public HubBackplaneTelemetry(IMemberContext member, ILogger logger)
     {
         _logger = member.CreateLogger(logger);
-        _throttle = new LogThrottle(member.Clock);
+        _throttle = new LogThrottle(member.Clock, TimeSpan.FromSeconds(10));
         _tags = member.Meter.Tags();
         _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
     }

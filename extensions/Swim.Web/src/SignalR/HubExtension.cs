@@ -25,7 +25,7 @@ internal sealed class HubExtension : Extension
         Sender.HeldBack.Begin();
         Confirmations = new RouteConfirmations(effects, Peers, WakeAt);
         _finder = new PeerFinder(effects, Peers, Sender, WakeAt, introduced: AdvanceStart);
-        Start = new HubStart(effects, _finder, Sender, WakeAt);
+        Start = new HubStart(effects, _finder, Sender);
         _receiver = new HubReceiver(effects, Hubs, routes, _finder, Confirmations, telemetry);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
@@ -6,6 +7,8 @@ namespace Swim.Web.SignalR;
 internal static class HubFrameCodec
 {
     public const byte Version = 1;
+
+    private const int UsualSize = 128;
 
     private enum Kind : byte
     {
@@ -22,146 +25,205 @@ internal static class HubFrameCodec
 
     public static byte[] Write(Frame frame)
     {
-        var measurer = new FrameWriter([]);
-        Write(ref measurer, frame);
-        var bytes = new byte[measurer.Size];
-        var writer = new FrameWriter(bytes);
+        var writer = new FieldWriter(frame is Delivery delivery ? SizeOf(delivery) : UsualSize);
         Write(ref writer, frame);
-        return bytes;
+        return writer.ToArray();
     }
 
     /// <summary>Returns null if the bytes are malformed, or have a version or a kind that this release does not know.</summary>
     public static Frame? Read(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new FrameReader(bytes);
+        var reader = new FieldReader(bytes.Span);
 
-        if (reader.Byte() != Version)
+        if (reader.ReadNumber<byte>() != Version)
         {
             return null;
         }
 
-        Frame? frame = (Kind)reader.Byte() switch
+        Frame? frame = (Kind)reader.ReadNumber<byte>() switch
         {
             Kind.Introduction => new Introduction(),
-            Kind.KnownInstances => new KnownInstances(reader.Texts()),
+            Kind.KnownInstances => new KnownInstances(ReadTexts(ref reader)),
             Kind.TablePart => new TablePart(
-                reader.Number(),
-                reader.Number(),
-                reader.Number(),
-                reader.Numbers()
+                reader.ReadNumber<ulong>(),
+                reader.ReadNumber<ulong>(),
+                reader.ReadNumber<ulong>(),
+                ReadNumbers(ref reader)
             ),
-            Kind.RouteChange => new RouteChange(reader.Number(), reader.Numbers(), reader.Numbers()),
-            Kind.Confirmation => new Confirmation(reader.Number()),
+            Kind.RouteChange => new RouteChange(
+                reader.ReadNumber<ulong>(),
+                ReadNumbers(ref reader),
+                ReadNumbers(ref reader)
+            ),
+            Kind.Confirmation => new Confirmation(reader.ReadNumber<ulong>()),
             Kind.Delivery => new Delivery(
-                reader.Text(),
-                (AudienceKind)reader.ByteUpTo((byte)AudienceKind.Connection),
-                reader.Texts(),
-                reader.Texts(),
-                ReadForms(ref reader)
+                reader.ReadUtf16(),
+                (AudienceKind)reader.ReadNumber(most: (byte)AudienceKind.Connection),
+                ReadTexts(ref reader),
+                ReadTexts(ref reader),
+                ReadForms(ref reader, bytes)
             ),
             Kind.GroupChange => new GroupChange(
-                reader.Text(),
-                reader.Text(),
-                reader.Text(),
-                reader.ByteUpTo(1) == 1
+                reader.ReadUtf16(),
+                reader.ReadUtf16(),
+                reader.ReadUtf16(),
+                reader.ReadNumber<byte>(most: 1) == 1
             ),
             Kind.ResultRequest => new ResultRequest(
-                reader.Text(),
-                reader.Text(),
-                reader.Text(),
-                ReadForms(ref reader)
+                reader.ReadUtf16(),
+                reader.ReadUtf16(),
+                reader.ReadUtf16(),
+                ReadForms(ref reader, bytes)
             ),
             Kind.ConnectionReply => new ConnectionReply(
-                (ConnectionOutcome)reader.ByteUpTo((byte)ConnectionOutcome.ResultTooLong),
-                reader.Text(),
-                reader.Bytes()
+                (ConnectionOutcome)reader.ReadNumber(most: (byte)ConnectionOutcome.ResultTooLong),
+                reader.ReadUtf16(),
+                ReadBytes(ref reader, bytes)
             ),
             _ => null,
         };
         return reader.HasFailed ? null : frame;
     }
 
-    private static void Write(ref FrameWriter writer, Frame frame)
+    private static void Write(ref FieldWriter writer, Frame frame)
     {
-        writer.Byte(Version);
+        writer.WriteNumber(Version);
 
         switch (frame)
         {
             case Delivery delivery:
-                writer.Byte((byte)Kind.Delivery);
-                writer.Text(delivery.Hub);
-                writer.Byte((byte)delivery.Kind);
-                writer.Texts(delivery.Names);
-                writer.Texts(delivery.Excluded);
+                writer.WriteNumber((byte)Kind.Delivery);
+                writer.WriteUtf16(delivery.Hub);
+                writer.WriteNumber((byte)delivery.Kind);
+                WriteTexts(ref writer, delivery.Names);
+                WriteTexts(ref writer, delivery.Excluded);
                 WriteForms(ref writer, delivery.Forms);
                 break;
             case RouteChange change:
-                writer.Byte((byte)Kind.RouteChange);
-                writer.Number(change.Version);
-                writer.Numbers(change.Added);
-                writer.Numbers(change.Removed);
+                writer.WriteNumber((byte)Kind.RouteChange);
+                writer.WriteNumber(change.Version);
+                WriteNumbers(ref writer, change.Added);
+                WriteNumbers(ref writer, change.Removed);
                 break;
             case Confirmation confirmation:
-                writer.Byte((byte)Kind.Confirmation);
-                writer.Number(confirmation.Version);
+                writer.WriteNumber((byte)Kind.Confirmation);
+                writer.WriteNumber(confirmation.Version);
                 break;
             case GroupChange change:
-                writer.Byte((byte)Kind.GroupChange);
-                writer.Text(change.Hub);
-                writer.Text(change.ConnectionId);
-                writer.Text(change.Group);
-                writer.Byte(change.IsAdded ? (byte)1 : (byte)0);
+                writer.WriteNumber((byte)Kind.GroupChange);
+                writer.WriteUtf16(change.Hub);
+                writer.WriteUtf16(change.ConnectionId);
+                writer.WriteUtf16(change.Group);
+                writer.WriteFlag(change.IsAdded);
                 break;
             case ResultRequest request:
-                writer.Byte((byte)Kind.ResultRequest);
-                writer.Text(request.Hub);
-                writer.Text(request.ConnectionId);
-                writer.Text(request.InvocationId);
+                writer.WriteNumber((byte)Kind.ResultRequest);
+                writer.WriteUtf16(request.Hub);
+                writer.WriteUtf16(request.ConnectionId);
+                writer.WriteUtf16(request.InvocationId);
                 WriteForms(ref writer, request.Forms);
                 break;
             case ConnectionReply reply:
-                writer.Byte((byte)Kind.ConnectionReply);
-                writer.Byte((byte)reply.Outcome);
-                writer.Text(reply.Protocol);
-                writer.Bytes(reply.Completion.Span);
+                writer.WriteNumber((byte)Kind.ConnectionReply);
+                writer.WriteNumber((byte)reply.Outcome);
+                writer.WriteUtf16(reply.Protocol);
+                WriteBytes(ref writer, reply.Completion.Span);
                 break;
             case TablePart part:
-                writer.Byte((byte)Kind.TablePart);
-                writer.Number(part.Version);
-                writer.Number(part.Offset);
-                writer.Number(part.Total);
-                writer.Numbers(part.Routes.Span);
+                writer.WriteNumber((byte)Kind.TablePart);
+                writer.WriteNumber(part.Version);
+                writer.WriteNumber(part.Offset);
+                writer.WriteNumber(part.Total);
+                WriteNumbers(ref writer, part.Routes.Span);
                 break;
             case KnownInstances known:
-                writer.Byte((byte)Kind.KnownInstances);
-                writer.Texts(known.Identities);
+                writer.WriteNumber((byte)Kind.KnownInstances);
+                WriteTexts(ref writer, known.Identities);
                 break;
             case Introduction:
-                writer.Byte((byte)Kind.Introduction);
+                writer.WriteNumber((byte)Kind.Introduction);
                 break;
             default:
                 throw new ArgumentOutOfRangeException(nameof(frame));
         }
     }
 
-    private static void WriteForms(ref FrameWriter writer, SerializedMessage[] forms)
+    /// <summary>A delivery can be long and is the most frequent frame, so it gets a buffer of its exact size.</summary>
+    private static int SizeOf(Delivery delivery)
     {
-        writer.Count(forms.Length);
+        var size =
+            3
+            + FieldWriter.SizeOfUtf16(delivery.Hub)
+            + SizeOf(delivery.Names)
+            + SizeOf(delivery.Excluded)
+            + sizeof(int);
 
-        foreach (var form in forms)
+        foreach (var form in delivery.Forms)
         {
-            writer.Text(form.ProtocolName);
-            writer.Bytes(form.Serialized.Span);
+            size = checked(
+                size + FieldWriter.SizeOfUtf16(form.ProtocolName) + sizeof(int) + form.Serialized.Length
+            );
+        }
+
+        return size;
+    }
+
+    private static int SizeOf(IReadOnlyList<string> texts) =>
+        sizeof(int) + (texts.Count == 0 ? 0 : texts.Sum(FieldWriter.SizeOfUtf16));
+
+    private static void WriteTexts(ref FieldWriter writer, IReadOnlyList<string> texts) =>
+        writer.WriteList<uint, string>(texts, static (ref writer, text) => writer.WriteUtf16(text));
+
+    private static void WriteNumbers(ref FieldWriter writer, ReadOnlySpan<ulong> numbers)
+    {
+        writer.WriteNumber(numbers.Length);
+
+        foreach (var number in numbers)
+        {
+            writer.WriteNumber(number);
         }
     }
 
-    private static SerializedMessage[] ReadForms(ref FrameReader reader)
+    private static void WriteBytes(ref FieldWriter writer, ReadOnlySpan<byte> bytes)
     {
-        var forms = new SerializedMessage[reader.Count(2 * sizeof(int))];
+        writer.WriteNumber(bytes.Length);
+        writer.WriteBytes(bytes);
+    }
+
+    private static void WriteForms(ref FieldWriter writer, SerializedMessage[] forms) =>
+        writer.WriteList<uint, SerializedMessage>(
+            forms,
+            static (ref writer, form) =>
+            {
+                writer.WriteUtf16(form.ProtocolName);
+                WriteBytes(ref writer, form.Serialized.Span);
+            }
+        );
+
+    private static string[] ReadTexts(ref FieldReader reader) =>
+        reader.ReadItems(reader.ReadCount<uint>(sizeof(int)), static (ref reader) => reader.ReadUtf16());
+
+    private static ulong[] ReadNumbers(ref FieldReader reader) =>
+        reader.ReadItems(
+            reader.ReadCount<uint>(sizeof(ulong)),
+            static (ref reader) => reader.ReadNumber<ulong>()
+        );
+
+    /// <summary>Returns a part of the frame, because a copy of each message would be wasted.</summary>
+    private static ReadOnlyMemory<byte> ReadBytes(ref FieldReader reader, ReadOnlyMemory<byte> frame)
+    {
+        var length = reader.ReadCount<uint>(itemSize: 1);
+        var start = frame.Length - reader.Rest.Length;
+        return frame.Slice(start, reader.ReadBytes(length).Length);
+    }
+
+    private static SerializedMessage[] ReadForms(ref FieldReader reader, ReadOnlyMemory<byte> frame)
+    {
+        var forms = new SerializedMessage[reader.ReadCount<uint>(2 * sizeof(int))];
 
         for (var i = 0; i < forms.Length; i++)
         {
-            forms[i] = new SerializedMessage(reader.Text(), reader.Bytes());
+            forms[i] = new SerializedMessage(reader.ReadUtf16(), ReadBytes(ref reader, frame));
         }
 
         return forms;

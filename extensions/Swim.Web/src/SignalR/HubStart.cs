@@ -6,12 +6,7 @@ namespace Swim.Web.SignalR;
 /// The start of an instance. The web server accepts clients before the member has joined, so messages for other instances are held back
 /// until the peers are known, and the first connections wait until the peers know this instance.
 /// </summary>
-internal sealed class HubStart(
-    IExtensionEffects effects,
-    PeerFinder finder,
-    HubSender sender,
-    Action<long> wakeAt
-)
+internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, HubSender sender)
 {
     /// <summary>An instance whose seeds do not answer serves its own clients after this time.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
@@ -19,12 +14,10 @@ internal sealed class HubStart(
     // A peer that has crashed and is not yet declared down would hold up a step for longer.
     private static readonly TimeSpan MaxStepWait = TimeSpan.FromSeconds(2);
 
-    // A turn may complete it, because its continuations only post to the extension.
-    private readonly TaskCompletionSource _ready = new();
+    private readonly StartupWait _wait = new(effects, MaxWait);
     private Step _step;
     private HubPeer[] _asked = [];
     private HubPeer[] _unmet = [];
-    private long? _readyBy;
     private volatile bool _mayBeUnknown;
     private long _stepBy = MemberClock.Never;
 
@@ -38,7 +31,7 @@ internal sealed class HubStart(
     }
 
     /// <summary>Whether the other instances know this one, or it has waited long enough for that. Any thread may read it.</summary>
-    public bool IsReady => _ready.Task.IsCompleted;
+    public bool IsReady => _wait.IsOver;
 
     /// <summary>Whether it has stopped waiting, although other instances may not know this one yet. Any thread may read it.</summary>
     public bool MayBeUnknown => _mayBeUnknown;
@@ -56,17 +49,7 @@ internal sealed class HubStart(
         };
 
     /// <summary>Completes when it <see cref="IsReady"/>. Any thread may call it, and no caller's code holds up that of another.</summary>
-    public Task WaitAsync()
-    {
-        if (IsReady)
-        {
-            return Task.CompletedTask;
-        }
-
-        var own = new TaskCompletionSource();
-        effects.When(_ready.Task, _ => effects.Defer(own.SetResult));
-        return own.Task;
-    }
+    public Task WaitAsync() => _wait.Ended;
 
     /// <summary>Takes the steps that are done or have run out of time. The first call must come when the member has started.</summary>
     public void Advance()
@@ -81,8 +64,6 @@ internal sealed class HubStart(
             BeginNextStep();
         }
 
-        _readyBy ??= Now + MaxWait.Ticks;
-
         _unmet = Array.FindAll(
             _unmet,
             peer => !peer.Routes.IsKnown && !peer.Outage.IsActive && finder.Find(peer.Identity) == peer
@@ -91,20 +72,15 @@ internal sealed class HubStart(
             effects.View is { HasChannels: true, Phase: < MemberPhase.Left }
             && (!IsOver || !effects.Topic.IsReady || _unmet.Length > 0);
 
-        if (IsOver || Now >= _readyBy)
-        {
-            _ready.TrySetResult();
-        }
-
-        wakeAt(IsOver ? MemberClock.Never : _stepBy);
-        wakeAt(IsReady ? MemberClock.Never : _readyBy.Value);
+        _wait.Advance(isSynchronized: IsOver);
+        effects.WakeAt(IsOver ? MemberClock.Never : _stepBy);
     }
 
     /// <summary>Ends the start without a join, and reports the messages that are lost.</summary>
     public void Abandon()
     {
         _step = Step.Over;
-        _ready.TrySetResult();
+        _wait.End();
         sender.DropHeldBack();
     }
 

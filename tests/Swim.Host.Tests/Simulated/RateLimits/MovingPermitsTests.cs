@@ -117,14 +117,15 @@ public sealed class MovingPermitsTests : LimitedCluster
 
         VirtualLimits OwnerAmong(List<VirtualLimits> instances, string key)
         {
-            var peers = instances.ConvertAll(one => new LimitPeer(one.Machine.Identity)
+            var roster = new OwnerRoster
             {
-                Role = LimitRole.Owner,
-            });
-            var roster = new OwnerRoster { Self = peers[0] };
-            peers[1..].ForEach(peer => roster.Peers.Add(peer.Identity, peer));
+                Self = new(instances[0].Machine.Identity) { Role = LimitRole.Owner },
+            };
+            instances[1..]
+                .ForEach(one => roster.Peers.FindOrAdd(one.Machine.Identity)!.Role = LimitRole.Owner);
             roster.Assign();
-            return instances[peers.IndexOf(roster.OwnerOf(VirtualLimits.KeyOf(rule, key))!)];
+            var owner = roster.OwnerOf(VirtualLimits.KeyOf(rule, key))!;
+            return instances.Single(one => one.Machine.Identity == owner.Identity);
         }
     }
 

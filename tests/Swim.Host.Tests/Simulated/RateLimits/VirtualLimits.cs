@@ -57,7 +57,7 @@ internal sealed class VirtualLimits
 
         foreach (var other in all.Where(one => one != this))
         {
-            roster.Peers[other.Machine.Identity] = new(other.Machine.Identity) { Role = LimitRole.Owner };
+            roster.Peers.FindOrAdd(other.Machine.Identity)!.Role = LimitRole.Owner;
         }
 
         roster.Assign();

@@ -21,16 +21,14 @@ internal sealed class ChannelWords(VirtualCluster cluster)
 
     public static int NumberOf(byte[] record)
     {
-        var reader = new ContentReader(record.AsSpan(ChannelRecords.HeadSize));
+        var reader = new FieldReader(record.AsSpan(ChannelRecords.HeadSize));
         _ = (reader.ReadText(), reader.ReadText(), reader.ReadText());
         return reader.ReadNumber<ushort>();
     }
 
     /// <summary>One of the numbers with which a Resume, a Status or an Echo begins.</summary>
     public static ulong Field(byte[] record, int index) =>
-        new ContentReader(
-            record.AsSpan(ChannelRecords.HeadSize + (index * sizeof(ulong)))
-        ).ReadNumber<ulong>();
+        new FieldReader(record.AsSpan(ChannelRecords.HeadSize + (index * sizeof(ulong)))).ReadNumber<ulong>();
 
     public static List<byte[]> RecordsIn(byte[] frame)
     {
