@@ -29,6 +29,9 @@ internal sealed class InstanceAffinity(
     private const string CircuitCookie = "swim-circuit";
     private const string SessionSuffix = ".swim-instance";
 
+    // From .NET 11 on, a client names its connection here when it refreshes its login.
+    private const string RefreshHeader = "X-SignalR-Connection-Token";
+
     // It is null unless sessions are in memory, because every instance can read those of a shared store.
     private readonly CookieBuilder? _session =
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(ISessionStore)) == true
@@ -47,7 +50,7 @@ internal sealed class InstanceAffinity(
     public async ValueTask<Destination?> FindHomeAsync(HttpContext context)
     {
         var request = context.Request;
-        var ofConnection = ConnectionTokenIn(request, out _);
+        var ofConnection = ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request);
         var token = ofConnection ?? TokenIn(request, CircuitCookie) ?? SessionTokenIn(request);
 
         var home =
@@ -97,7 +100,7 @@ internal sealed class InstanceAffinity(
 
     /// <summary>Whether a request negotiates a connection to a hub, or belongs to one.</summary>
     public static bool IsForHub(HttpRequest request) =>
-        IsNegotiation(request) || ConnectionTokenIn(request, out _) is not null;
+        IsNegotiation(request) || (ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request)) is not null;
 
     /// <summary>Prepares a request that runs here.</summary>
     public void Accept(HttpContext context)
@@ -107,6 +110,11 @@ internal sealed class InstanceAffinity(
         if (ConnectionTokenIn(request, out var prefixAt) is not null)
         {
             request.QueryString = new(request.QueryString.Value!.Remove(prefixAt, ConnectionPrefix.Length));
+        }
+
+        if (RefreshTokenIn(request) is not null)
+        {
+            request.Headers[RefreshHeader] = request.Headers[RefreshHeader][0]![ConnectionPrefix.Length..];
         }
 
         // The callback that is registered first runs last, and so sees the cookie that the session sets.
@@ -161,6 +169,19 @@ internal sealed class InstanceAffinity(
             && query[end] == '.'
             && InstanceToken.IsValid(query.AsSpan(start..end))
             ? query[start..end]
+            : null;
+    }
+
+    private static string? RefreshTokenIn(HttpRequest request)
+    {
+        var end = ConnectionMark.Length + InstanceToken.Length;
+        return
+            request.Headers[RefreshHeader] is [{ } value]
+            && value.StartsWith(ConnectionMark, StringComparison.Ordinal)
+            && end < value.Length
+            && value[end] == '.'
+            && InstanceToken.IsValid(value.AsSpan(ConnectionMark.Length..end))
+            ? value[ConnectionMark.Length..end]
             : null;
     }
 

@@ -32,6 +32,7 @@ public static class SwimAffinityBuilderExtensions
         services.AddSingleton<AffinityMark>();
         services.AddSingleton<InstanceToken>();
         services.AddSingleton<InstanceAffinity>();
+        services.AddSingleton<MatcherPolicy, EarlySendPolicy>();
         services.AddSingleton<MatcherPolicy, NegotiationPolicy>();
         services.AddSingleton<MatcherPolicy, HomePolicy>();
         services.AddSingleton(provider =>

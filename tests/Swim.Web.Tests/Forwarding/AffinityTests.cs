@@ -14,6 +14,9 @@ namespace Swim.Web.Tests.Forwarding;
 /// <summary>Clients whose requests go to three instances in turn.</summary>
 public sealed class AffinityTests : IAsyncLifetime
 {
+    private static readonly System.Reflection.PropertyInfo? EnableRefresh =
+        typeof(HttpConnectionDispatcherOptions).GetProperty("EnableAuthenticationRefresh");
+
     private readonly EphemeralDataProtectionProvider _protection = new();
     private readonly List<Shard> _instances = [];
     private readonly CookieContainer _cookies = new();
@@ -95,6 +98,32 @@ public sealed class AffinityTests : IAsyncLifetime
         for (var call = 0; call < 6; call++)
         {
             Assert.StartsWith("a ", await client.InvokeAsync<string>("Where", Deadline.Token));
+        }
+    }
+
+    /// <summary>.NET 10 has no refresh, so there an endpoint of the test shows what would reach it.</summary>
+    [Fact]
+    public async Task The_refresh_of_a_login_reaches_the_instance_of_its_connection()
+    {
+        using var negotiation = await _shards.Client.PostAsync(
+            $"{_instances[0].Url}/hub/negotiate?negotiateVersion=1",
+            null,
+            Deadline.Token
+        );
+        var answer = JsonElement.Parse(await negotiation.Content.ReadAsStringAsync(Deadline.Token));
+        var token = answer.GetProperty("connectionToken").GetString()!;
+
+        foreach (var instance in _instances)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, $"{instance.Url}/hub/refresh");
+            request.Headers.Add("X-SignalR-Connection-Token", token);
+            using var response = await _shards.Client.SendAsync(request, Deadline.Token);
+
+            Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+            Assert.Equal(
+                EnableRefresh is null ? $"a {token.Split('.')[2]}" : "{}",
+                await response.Content.ReadAsStringAsync(Deadline.Token)
+            );
         }
     }
 
@@ -204,7 +233,23 @@ public sealed class AffinityTests : IAsyncLifetime
     private static void Map(WebApplication app, Shard shard)
     {
         app.UseSession();
-        app.MapHub<WhereHub>("/hub", options => options.AllowStatefulReconnects = true);
+        app.MapHub<WhereHub>(
+            "/hub",
+            options =>
+            {
+                options.AllowStatefulReconnects = true;
+                EnableRefresh?.SetValue(options, true);
+            }
+        );
+
+        if (EnableRefresh is null)
+        {
+            app.MapPost(
+                "/hub/refresh",
+                (HttpRequest request) => $"{shard.Name} {request.Headers["X-SignalR-Connection-Token"]}"
+            );
+        }
+
         app.MapBlazorHub();
         app.MapGet("/name", () => shard.Name);
         app.MapGet(

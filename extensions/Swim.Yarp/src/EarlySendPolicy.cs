@@ -1,0 +1,67 @@
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Matching;
+using Microsoft.AspNetCore.SignalR;
+
+namespace Swim.Yarp;
+
+/// <summary>
+/// Lets a client's first message wait for its first poll. A stopping instance answers a poll itself, so the client may send before any poll
+/// has reached its connection. .NET 11 refuses such a message with status 400, which ends the connection.
+/// </summary>
+internal sealed class EarlySendPolicy : MatcherPolicy, IEndpointSelectorPolicy
+{
+    // ASP.NET Core has no event for the first poll, so the message is offered again, for five seconds.
+    private const int MaxAttempts = 250;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
+
+    // The message may be forwarded first, so HomePolicy comes after this one.
+    public override int Order => int.MaxValue - 3;
+
+    public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) => endpoints.Any(IsOfHub);
+
+    public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
+    {
+        if (!HttpMethods.IsPost(httpContext.Request.Method))
+        {
+            return Task.CompletedTask;
+        }
+
+        for (var i = 0; i < candidates.Count; i++)
+        {
+            if (candidates.IsValidCandidate(i) && IsOfHub(candidates[i].Endpoint))
+            {
+                var replacement = _replacements.GetValue(candidates[i].Endpoint, Replace);
+                candidates.ReplaceEndpoint(i, replacement, candidates[i].Values);
+            }
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private static bool IsOfHub(Endpoint endpoint) =>
+        endpoint.RequestDelegate is not null && endpoint.Metadata.GetMetadata<HubMetadata>() is not null;
+
+    private static Endpoint Replace(Endpoint endpoint) =>
+        endpoint.With(context => SendAsync(context, endpoint.RequestDelegate!), endpoint.Metadata);
+
+    private static async Task SendAsync(HttpContext context, RequestDelegate hub)
+    {
+        await hub(context).ConfigureAwait(false);
+
+        for (var attempt = 1; attempt < MaxAttempts && IsTooEarly(context.Response); attempt++)
+        {
+            await Task.Delay(Pause, context.RequestAborted).ConfigureAwait(false);
+            context.Response.StatusCode = StatusCodes.Status200OK;
+            await hub(context).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>That refusal comes before the body is read, and is the only one without a content type.</summary>
+    private static bool IsTooEarly(HttpResponse response) =>
+        response is { StatusCode: StatusCodes.Status400BadRequest, HasStarted: false, ContentType: null };
+}
