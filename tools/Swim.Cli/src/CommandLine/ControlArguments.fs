@@ -38,7 +38,7 @@ type JoinArgument =
 type DoctorArgument =
     | [<Unique>] Agent of URL: string
     | [<Unique>] Members of N: int
-    | [<Unique>] Fail_On_Warnings
+    | [<Unique; CustomCommandLine "--fail-on-warnings">] FailOnWarnings
     | [<Unique>] Json
 
     interface IArgParserTemplate with
@@ -46,7 +46,7 @@ type DoctorArgument =
             match this with
             | Agent _ -> SharedUsage.Agent
             | Members _ -> "how many members the cluster should have at least"
-            | Fail_On_Warnings -> "exit with 1 also if there are only warnings"
+            | FailOnWarnings -> "exit with 1 also if there are only warnings"
             | Json -> "print one JSON object instead of text"
 
 /// `swim remove`.

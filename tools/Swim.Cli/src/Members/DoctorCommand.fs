@@ -116,7 +116,7 @@ module DoctorCommand =
 
             use client = AgentClient.Parse(arguments.TryGetResult DoctorArgument.Agent)
             let! answer = client.GetAsync("doctor", stop)
-            let failsOnWarnings = arguments.Contains DoctorArgument.Fail_On_Warnings
+            let failsOnWarnings = arguments.Contains DoctorArgument.FailOnWarnings
             let view = client.Read<DoctorView> answer |> judge expected failsOnWarnings
 
             if arguments.Contains DoctorArgument.Json then
