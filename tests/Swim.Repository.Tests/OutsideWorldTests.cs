@@ -34,6 +34,7 @@ public sealed class OutsideWorldTests
             "Swim.Host/Sockets",
             "Swim.Partitioning/Jobs",
             "Swim.Simulation/Experiments",
+            "Swim.Web/Checks",
             "Swim.Web/DataProtection",
         ],
         ["System.IO.FileSystemWatcher"] = ["Swim.Host/Sockets"],

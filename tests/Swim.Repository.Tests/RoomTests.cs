@@ -56,17 +56,7 @@ public sealed class RoomTests
             "Scheduling",
             "Sharing",
         ],
-        ["Extending"] =
-        [
-            "Member",
-            "Messaging",
-            "Options",
-            "Scheduling",
-            "Sharing",
-            "Sockets.Pool",
-            "Telemetry",
-            "Wire",
-        ],
+        ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
         ["Witness"] = [.. BelowFeatures, "Extending"],
         ["Node"] =
         [

@@ -96,14 +96,16 @@ public sealed class ForgottenCallTests
 
     private static string LoadAssemblyThatUses(Type[] types)
     {
-        var name = $"Shop{Guid.NewGuid():N}";
+        var name = $"ShopWith{string.Concat(types.Select(type => type.Name))}";
         var assembly = new PersistedAssemblyBuilder(new(name), typeof(object).Assembly);
         var program = assembly.DefineDynamicModule(name).DefineType("Program");
         Array.ForEach(types, type => program.DefineField(type.Name, type, FieldAttributes.Public));
         program.CreateType();
-        using var bytes = new MemoryStream();
-        assembly.Save(bytes);
-        return Assembly.Load(bytes.ToArray()).GetName().Name!;
+
+        // Windows cannot delete a loaded file, so it stays beside the binaries until the next run replaces it.
+        var file = Path.Combine(AppContext.BaseDirectory, $"{name}.generated");
+        assembly.Save(file);
+        return Assembly.LoadFile(file).GetName().Name!;
     }
 
     private static void Add(string feature, ISwimBuilder swim, Folder folder)

@@ -5,17 +5,31 @@ namespace Swim.Host;
 /// <param name="longest">The time from the first <see cref="Advance"/> until the deadline.</param>
 internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
 {
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    // A turn may complete it, because its continuations only post to the extension.
+    private readonly TaskCompletionSource _ended = new();
     private long? _deadline;
 
-    /// <summary>Completes on the thread pool when the wait is over. Any thread may await it.</summary>
-    public Task Ended => _ended.Task;
-
     /// <summary>Any thread may read it.</summary>
-    public bool IsOver => Ended.IsCompleted;
+    public bool IsOver => _ended.Task.IsCompleted;
+
+    /// <summary>The end, for a thread that blocks on it and so needs no thread of the pool. No code may await it, because that would run in a turn.</summary>
+    public Task EndToBlockOn => _ended.Task;
 
     /// <summary>Whether the member has joined and its topic lists the other instances, so that the feature knows whom to ask.</summary>
     public bool KnowsPeers => effects.View.Phase == MemberPhase.Joined && effects.Topic.IsReady;
+
+    /// <summary>Completes on the thread pool when the wait is over. Any thread may call it, and no caller's code holds up that of another.</summary>
+    public Task WaitAsync()
+    {
+        if (IsOver)
+        {
+            return Task.CompletedTask;
+        }
+
+        var own = new TaskCompletionSource();
+        effects.When(_ended.Task, _ => effects.Defer(own.SetResult));
+        return own.Task;
+    }
 
     /// <summary>Ends the wait if the feature has what it needs or the deadline has passed, and otherwise asks for a tick at the deadline.</summary>
     /// <returns>Whether the wait is over.</returns>
@@ -37,5 +51,5 @@ internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
     }
 
     /// <summary>Ends the wait at once, as a feature must when it stops.</summary>
-    public void End() => Pool.Complete(_ended);
+    public void End() => _ended.TrySetResult();
 }

@@ -14,7 +14,7 @@ internal sealed record OptionsInCode(string Call, string Sections, string Names)
         new(
             "AddClusterRateLimits(options => ...)",
             "RateLimit RateLimits RateLimiting ClusterRateLimits Limits",
-            "MaxKeys OwnerTimeout"
+            "BlockForOwner MaxKeys OwnerTimeout"
         ),
         new(
             "AddSignalR().AddSwim(options => ...)",

@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -29,30 +31,32 @@ internal static class ForgottenPresence
 
         var name = services.GetService<IHostEnvironment>()?.ApplicationName;
         var assembly = Array.Find(AppDomain.CurrentDomain.GetAssemblies(), one => one.GetName().Name == name);
+        var used = TypesUsedBy(assembly);
 
         // An application that has the call, and has not made it, has turned presence off on purpose.
         return
-            assembly is not null
-            && Array.Exists(Uses, type => RefersTo(assembly, type))
-            && !RefersTo(assembly, typeof(SwimPresenceBuilderExtensions))
+            Array.Exists(Uses, type => used.Contains(type.FullName!))
+            && !used.Contains(typeof(SwimPresenceBuilderExtensions).FullName!)
             ? "This application uses presence, but has not added it, so requests that need ISwimPresence or SwimCircuitPresence fail, and no connection is tracked. Call AddSwim().AddClusterPresence()."
             : null;
     }
 
-    /// <summary>Native code has no such metadata, and so refers to nothing.</summary>
-    private static unsafe bool RefersTo(Assembly assembly, Type type)
+    /// <summary>An application in a single file or in native code has no such file, and so refers to nothing.</summary>
+    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "An empty location is handled.")]
+    private static HashSet<string> TypesUsedBy(Assembly? assembly)
     {
-        if (!assembly.TryGetRawMetadata(out var metadata, out var length))
+        if (assembly is not { IsDynamic: false, Location: { Length: > 0 } path })
         {
-            return false;
+            return [];
         }
 
-        var reader = new MetadataReader(metadata, length);
-        return reader
-            .TypeReferences.Select(reader.GetTypeReference)
-            .Any(reference =>
-                reader.StringComparer.Equals(reference.Name, type.Name)
-                && reader.StringComparer.Equals(reference.Namespace, type.Namespace!)
-            );
+        using var file = new PEReader(File.OpenRead(path));
+        var reader = file.GetMetadataReader();
+        return
+        [
+            .. reader
+                .TypeReferences.Select(reader.GetTypeReference)
+                .Select(type => $"{reader.GetString(type.Namespace)}.{reader.GetString(type.Name)}"),
+        ];
     }
 }

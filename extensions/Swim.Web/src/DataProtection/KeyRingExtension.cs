@@ -21,7 +21,6 @@ internal sealed class KeyRingExtension(
     private static readonly TimeSpan DirectoryPeriod = TimeSpan.FromMinutes(1);
 
     private readonly List<(Func<bool> IsOver, long Until, Action Then)> _waits = [];
-    private readonly StartupWait _firstExchange = new(effects, MaxStartWait);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // It is null before the rule of transport has been met and after the stop, so nothing is sent or answered then.
@@ -31,8 +30,8 @@ internal sealed class KeyRingExtension(
     private bool _isFinishing;
     private bool _isStopped;
 
-    /// <summary>Completes when a starting instance has asked the others for their keys, or has given up on that. Any thread may read it.</summary>
-    public Task FirstExchange => _firstExchange.Ended;
+    /// <summary>Is over when a starting instance has asked the others for their keys, or has given up on that. Any thread may read it.</summary>
+    public StartupWait FirstExchange { get; } = new(effects, MaxStartWait);
 
     /// <summary>Completes when the start of the host may continue, and fails if the transport is forbidden. Any thread may read it.</summary>
     public Task Started => _started.Task;
@@ -132,7 +131,7 @@ internal sealed class KeyRingExtension(
 
         _exchange = null;
         _isStopped = true;
-        _firstExchange.End();
+        FirstExchange.End();
         Pool.Complete(_started);
         Proceed();
     }
@@ -165,7 +164,7 @@ internal sealed class KeyRingExtension(
         if (rule.Refusal is { } refusal)
         {
             _started.SetException(new SwimStartException(refusal));
-            _firstExchange.End();
+            FirstExchange.End();
             return;
         }
 
@@ -184,7 +183,7 @@ internal sealed class KeyRingExtension(
     {
         var isOver = false;
         When(() => Topic.IsReady, Ask);
-        When(() => _firstExchange.Advance(isSynchronized: isOver), EndStart);
+        When(() => FirstExchange.Advance(isSynchronized: isOver), EndStart);
 
         void Ask()
         {

@@ -13,10 +13,10 @@ internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension exte
     private readonly LookupBudget _budget = new(member.StopClock);
 
     /// <inheritdoc cref="KeyRingExtension.FirstExchange"/>
-    public Task FirstExchange => extension.FirstExchange;
+    public StartupWait FirstExchange => extension.FirstExchange;
 
     /// <summary>It does not wait if the caller is part of the host's start, which the member itself waits for.</summary>
-    public void ForFirstExchange() => member.HostStart.WaitFor(FirstExchange);
+    public void ForFirstExchange() => member.HostStart.WaitFor(FirstExchange.EndToBlockOn);
 
     /// <summary>Waits until the other instances have the current ring, so that they know a new key before anything is protected with it.</summary>
     public void ForConfirmations() => extension.ShareAsync().Wait(MaxWait);

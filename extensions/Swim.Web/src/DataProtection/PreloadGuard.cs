@@ -11,7 +11,7 @@ namespace Swim.Web.DataProtection;
 internal sealed class PreloadGuard(SharedKeyRing ring, KeyRingWaits waits) : IKeyRingProvider
 {
     public IKeyRing GetCurrentKeyRing() =>
-        waits.FirstExchange.IsCompleted ? ring.GetCurrentKeyRing() : new EmptyRing();
+        waits.FirstExchange.IsOver ? ring.GetCurrentKeyRing() : new EmptyRing();
 
     private sealed class EmptyRing : IKeyRing
     {

@@ -21,13 +21,14 @@ internal sealed class StartupGate(KeyRingWaits waits) : IStartupFilter
         };
 
     private bool MustWait(HttpRequest request) =>
-        !waits.FirstExchange.IsCompleted
+        !waits.FirstExchange.IsOver
         && (request.Headers.Cookie.Count > 0 || request.Headers.Authorization.Count > 0);
 
     private async Task WaitAsync(HttpContext context, RequestDelegate rest)
     {
         await waits
-            .FirstExchange.WaitAsync(MaxWait, context.RequestAborted)
+            .FirstExchange.WaitAsync()
+            .WaitAsync(MaxWait, context.RequestAborted)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await rest(context).ConfigureAwait(false);
     }

@@ -109,7 +109,8 @@ internal sealed class ClusterPresence : ISwimPresence
     {
         var limit = Driver.Member.Started.IsCompleted ? PresenceStart.MaxWait : PresenceStart.MaxStall;
         await Driver
-            .Shared.Start.Ready.WaitAsync(limit, Driver.Member.Clock, token)
+            .Shared.Start.WaitAsync()
+            .WaitAsync(limit, Driver.Member.Clock, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         token.ThrowIfCancellationRequested();
         return Read(read);

@@ -22,12 +22,15 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     private int _leaverPages;
     private int? _unanswered;
 
-    /// <summary>Any thread may await it.</summary>
-    public Task Ready => _wait.Ended;
+    /// <summary>Any thread may read it.</summary>
+    public bool IsReady => _wait.IsOver;
+
+    /// <summary>Completes when it <see cref="IsReady"/>. Any thread may call it.</summary>
+    public Task WaitAsync() => _wait.WaitAsync();
 
     public void Advance()
     {
-        if (Ready.IsCompleted)
+        if (IsReady)
         {
             return;
         }
@@ -63,7 +66,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     /// <summary>A late page is ignored, because it could bring back a user whose leave the application has seen.</summary>
     private void Take(NodeIdentity peer, CallEnd end)
     {
-        if (!Ready.IsCompleted && PresenceCodec.Read(end.Reply ?? default) is LeaverPage page)
+        if (!IsReady && PresenceCodec.Read(end.Reply ?? default) is LeaverPage page)
         {
             Array.ForEach(page.Leavers, table.Inherit);
 

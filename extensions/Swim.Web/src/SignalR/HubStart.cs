@@ -48,8 +48,8 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
             _ => !Array.Exists(_asked, peer => peer.IsIntroducing),
         };
 
-    /// <summary>Completes when it <see cref="IsReady"/>. Any thread may call it, and no caller's code holds up that of another.</summary>
-    public Task WaitAsync() => _wait.Ended;
+    /// <summary>Completes when it <see cref="IsReady"/>.  Any thread may call it.</summary>
+    public Task WaitAsync() => _wait.WaitAsync();
 
     /// <summary>Takes the steps that are done or have run out of time. The first call must come when the member has started.</summary>
     public void Advance()

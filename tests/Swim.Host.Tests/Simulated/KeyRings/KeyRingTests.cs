@@ -186,7 +186,7 @@ public sealed class KeyRingTests
 
         _cluster.Run(5.1);
         Assert.True(one.Extension.Started.IsCompletedSuccessfully);
-        Assert.True(one.Extension.FirstExchange.IsCompleted);
+        Assert.True(one.Extension.FirstExchange.IsOver);
         _cluster.Run(6);
         Assert.Equal(0, one.KeyRequests);
 

@@ -20,7 +20,7 @@ internal sealed class VirtualPresence
     public ClusterPresence Api { get; private set; } = null!;
     public bool HasChanges => _watcher.Changes.TryPeek(out _);
     public PresenceExtension Parts => Api.Driver.Shared;
-    public bool IsReady => Parts.Start.Ready.IsCompleted;
+    public bool IsReady => Parts.Start.IsReady;
     public bool IsServing => Process.IsServing;
 
     /// <summary>Starts instances that join through the first machine, and waits until each has the copies of all.</summary>
