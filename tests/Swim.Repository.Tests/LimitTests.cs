@@ -20,7 +20,7 @@ public sealed class LimitTests
     [InlineData("addresses that have sent a wrong token", "WrongTokens", "MaxAddresses")]
     [InlineData("names of missing services", "MissedServices", "MaxLogged")]
     [InlineData("baggage", "TraceHeaders", "MaxBaggageSize")]
-    [InlineData("connections that have not proved", "Messenger", "MaxHandshakes")]
+    [InlineData("connections that have not proved", "ConnectionTable", "MaxHandshakes")]
     [InlineData("names that the dashboard counts", "TopicCounts", "MaxNames")]
     [InlineData("log entries", "QueuedLog", "Capacity")]
     [InlineData("bytes that wait for the file", "RecordingFiles", "MaxWaitingBytes")]
