@@ -56,7 +56,7 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
     private static readonly Dictionary<string, string> Explanations = new()
     {
         ["shared"] =
-            "Requests that a member decided by its share of the limit, because the member that counts the key did not answer in time.",
+            "Requests that a member decided by its share of the limit, because the member that counts the key did not answer in time, or before it had joined.",
         ["keys"] = "Users, addresses or other keys that have permits in use now.",
         ["forgotten"] = "Keys whose count was lost, because the limit had more keys than MaxKeys.",
         ["since"] = "The start of the member that has run longest. A member's numbers end when it stops.",

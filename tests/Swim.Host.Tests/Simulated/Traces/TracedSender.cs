@@ -114,7 +114,7 @@ internal sealed class TracedSender : TracedEnd
 
     protected override void AddSequels()
     {
-        if (!_isStopping && Private.Read<bool>(Logic, "_isStopping"))
+        if (!_isStopping && State.IsStopping)
         {
             _isStopping = true;
             Add("Stop");
