@@ -3,6 +3,18 @@ namespace Swim.Repository.Tests.Support;
 /// <summary>The rooms of a project: the folders of its sources, and the types that each declares.</summary>
 internal sealed partial class Rooms
 {
+    // A feature of the host with code in several layers has a subfolder for each, which counts as that layer.
+    private static readonly string[] HostLayers =
+    [
+        "Options",
+        "Telemetry",
+        "Wire",
+        "Sockets",
+        "Node",
+        "Pages",
+        "Hosting",
+    ];
+
     // By the full names of types, without what compilers add.
     private readonly ILookup<string, string> _ofTypes;
 
@@ -49,6 +61,7 @@ internal sealed partial class Rooms
         file.Split(Path.DirectorySeparatorChar) switch
         {
             ["Features", var feature, _] => feature,
+            ["Messaging" or "Witness", var layer, _] when HostLayers.Contains(layer) => layer,
             [var folder, _, ..] => folder,
             _ => ".",
         };
