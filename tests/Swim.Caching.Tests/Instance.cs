@@ -108,8 +108,8 @@ internal sealed class Instance : TestHost
     /// <summary>Clears the memory of the HybridCache, as another instance can ask for.</summary>
     public void Clear()
     {
-        using var turn = Backplane.Driver.Enter();
-        turn.Extension.Memory.Clear(ClearReason.Requested, "the test asked for that");
+        using var scope = Backplane.Driver.Enter();
+        scope.Extension.Memory.Clear(ClearReason.Requested, "the test asked for that");
     }
 
     private static void AddSecondLevel(IServiceCollection services, Setup setup)

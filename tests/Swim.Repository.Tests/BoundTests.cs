@@ -65,8 +65,8 @@ public sealed class BoundTests
         // It has completed.
         "Extension.cs: ended.GetAwaiter().GetResult()",
         "ReadinessCheck.cs: run",
-        // An errand holds up neither its extension nor the member.
-        "Extension.cs: errand()",
+        // A background operation holds up neither its extension nor the member.
+        "Extension.cs: operation()",
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.
         "JobLock.cs: Handle.DisposeAsync()",
         "JobWork.cs: work",

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Swim.Host;
 
-/// <summary>The drivers of one member, in the order in which they were attached. Any thread may use it, and none waits for a turn to tell them.</summary>
+/// <summary>The drivers of one member, in the order in which they were attached. Any thread may use it, and none waits for their locks to tell them.</summary>
 internal sealed class AttachedExtensions
 {
     private ImmutableList<IExtensionDriver> _drivers = [];

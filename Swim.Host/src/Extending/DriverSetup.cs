@@ -5,7 +5,7 @@ namespace Swim.Host;
 /// <summary>What a driver gets from its member.</summary>
 /// <param name="Member">The context.</param>
 /// <param name="Scheduler">Runs the code of the application.</param>
-/// <param name="Thread">Runs the turns that no caller takes itself. An extension with a topic has its own, so that no other can delay it.</param>
+/// <param name="Thread">Runs the callbacks of the extension. An extension with a topic has its own, so that no other can delay it.</param>
 /// <param name="FileThread">Waits for the disk.</param>
 /// <param name="Clock">The time of the extension.</param>
 /// <param name="Logger">The log of the member.</param>

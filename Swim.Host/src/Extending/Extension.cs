@@ -10,38 +10,38 @@ internal enum Ending
     Exit,
 }
 
-/// <summary>What a driver gives its extension. The properties hold for the turn in progress, and the methods work on any thread.</summary>
+/// <summary>What a driver gives its extension. The properties hold while the driver's lock is held, and the methods work on any thread.</summary>
 internal interface IExtensionEffects
 {
     IMemberContext Member { get; }
 
-    /// <summary>The time of this turn. Its ticks count from the first turn, and stand still while the machine sleeps.</summary>
+    /// <summary>The time at which the lock was taken. Its ticks count from the start of the driver, and stand still while the machine sleeps.</summary>
     Moment Now { get; }
 
     /// <summary>The ticks for which the machine may have slept: the sum of the forward jumps of the time of day, of a second or more each.</summary>
     long Slept { get; }
 
-    /// <summary>The ticks of the turn that has noticed the last such jump. No earlier time can be compared with the time of day.</summary>
+    /// <summary>The ticks at which the last such jump was noticed. No earlier time can be compared with the time of day.</summary>
     long WokeAt { get; }
 
-    /// <summary>The view of this turn. It is at least as new as any change that the extension has been told of.</summary>
+    /// <summary>The view of the member, which stays the same while the lock is held. It is at least as new as any change that the extension has been told of.</summary>
     MemberView View { get; }
 
     /// <summary>The topic that the extension was attached with.</summary>
     ITopic Topic { get; }
 
-    /// <summary>Asks for a tick at these ticks of <see cref="Now"/>, unless an earlier one is due. It needs a turn.</summary>
+    /// <summary>Asks for a tick at these ticks of <see cref="Now"/>, unless an earlier one is due. The caller must hold the lock.</summary>
     void WakeAt(long ticks);
 
-    /// <summary>Runs a callback in a later turn, in the order of the calls.</summary>
+    /// <summary>Runs a callback later, under the lock and in the order of the calls.</summary>
     void Post(Action callback);
 
-    /// <summary>Runs work on the thread pool, outside of any turn. Code of the application, such as what awaits a task, must only run in this way.</summary>
+    /// <summary>Runs work on the thread pool, without the lock. Code of the application, such as what awaits a task, must only run in this way.</summary>
     void Defer(Action work);
 
     /// <summary>
-    /// Uses files outside of any turn and without the thread pool, for work that other members wait for. The work must not throw, nor run code
-    /// of the application. Its end comes in a later turn.
+    /// Uses files without the lock and without the thread pool, for work that other members wait for. The work must not throw, nor run code
+    /// of the application. Its end comes in a callback.
     /// </summary>
     void UseFiles(Action work, Action ended);
 
@@ -50,8 +50,8 @@ internal interface IExtensionEffects
 }
 
 /// <summary>
-/// The logic of a feature, without I/O, locks or clocks. Its <see cref="ExtensionDriver{T}"/> calls it in turns, one at a time. Slow work
-/// runs outside, and its end comes back in a later turn. Turns run on a thread of the member (R20.13), so they must neither run code of the
+/// The logic of a feature, without I/O, locks or clocks. Its <see cref="ExtensionDriver{T}"/> calls it under one lock, so its calls never overlap. Slow work
+/// runs outside, and its end comes back in a callback. Callbacks run on a thread of the member (R20.13), so they must neither run code of the
 /// application nor complete a task whose continuations run at once.
 /// </summary>
 internal abstract class Extension(IExtensionEffects effects)
@@ -59,7 +59,7 @@ internal abstract class Extension(IExtensionEffects effects)
     /// <summary>When it wants <see cref="Tick"/> to be called, in the ticks of <see cref="Now"/>. The driver clears it before that call.</summary>
     public long DueAt { get; set; } = MemberClock.Never;
 
-    /// <summary>Whether the member should wait for it. The driver reads this after each turn that follows <see cref="Finish"/>.</summary>
+    /// <summary>Whether the member should wait for it. The driver reads this whenever it releases the lock after <see cref="Finish"/>.</summary>
     public virtual bool HasUnfinishedWork => false;
 
     /// <summary>How long the member waits for that work; null for its <c>LeaveTimeout</c>. After one such wait in vain, it waits no more.</summary>
@@ -107,11 +107,11 @@ internal abstract class Extension(IExtensionEffects effects)
 
     /// <summary>
     /// The member stops, or will never start, so the extension reports what is lost. No tick and no change follow, but messages that are under
-    /// way and the ends of its calls and errands still arrive.
+    /// way and the ends of its calls and background operations still arrive.
     /// </summary>
     public virtual void Stop() { }
 
-    /// <summary>A turn has thrown, so the state may be half changed. The driver has ended the subscription, and <see cref="Stop"/> follows.</summary>
+    /// <summary>A callback has thrown, so the state may be half changed. The driver has ended the subscription, and <see cref="Stop"/> follows.</summary>
     /// <returns>Whether the extension has reported this. Otherwise the driver logs it.</returns>
     public virtual bool Failed(Exception exception) => false;
 
@@ -119,7 +119,7 @@ internal abstract class Extension(IExtensionEffects effects)
     protected void WakeAfter(TimeSpan wait) => DueAt = Math.Min(DueAt, Now.Ticks + wait.Ticks);
 }
 
-/// <summary>Turns operations that take time into callbacks, which run in a later turn of the extension. Any thread may call these.</summary>
+/// <summary>Converts operations that take time into callbacks, which run later under the extension's lock. Any thread may call these.</summary>
 internal static class ExtensionEffects
 {
     /// <summary>Calls back when a task has ended, with its exception or with null. Most tasks end on the thread pool, and are late if that is.</summary>
@@ -131,12 +131,12 @@ internal static class ExtensionEffects
             TaskScheduler.Default
         );
 
-    /// <summary>Begins an errand outside of any turn, such as the use of a file or code of the application. It may block.</summary>
-    public static void Begin(this IExtensionEffects effects, Func<Task> errand, Action<Exception?> ended)
+    /// <summary>Begins a background operation without the lock, such as the use of a file or code of the application. It may block.</summary>
+    public static void Begin(this IExtensionEffects effects, Func<Task> operation, Action<Exception?> ended)
     {
         effects.Defer(() => effects.When(RunAsync(), ended));
 
-        async Task RunAsync() => await errand().ConfigureAwait(false);
+        async Task RunAsync() => await operation().ConfigureAwait(false);
     }
 
     /// <summary>Calls the same extension at another member. A timeout of null stands for that of the options.</summary>

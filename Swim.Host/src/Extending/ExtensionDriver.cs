@@ -3,10 +3,10 @@ namespace Swim.Host;
 /// <summary>What a member asks of the drivers of its extensions. Any thread may call it.</summary>
 internal interface IExtensionDriver
 {
-    /// <summary>Has the extension told of a change. It never waits for a turn.</summary>
+    /// <summary>Has the extension told of a change. It never waits for the lock.</summary>
     void Tell(IEnumerable<NodeIdentity> changed);
 
-    /// <summary>Has the extension told of an event, if that concerns it. It never waits for a turn.</summary>
+    /// <summary>Has the extension told of an event, if that concerns it. It never waits for the lock.</summary>
     void Tell(ClusterEvent published);
 
     /// <summary>Asks the extension to finish, and waits for it until its time is up or the token is cancelled. It does not throw.</summary>
@@ -16,21 +16,21 @@ internal interface IExtensionDriver
 }
 
 /// <summary>
-/// Drives an <see cref="Extension"/>, in production and in the virtual cluster alike. Callers, the timer and one worker take turns under one
+/// Drives an <see cref="Extension"/>, in production and in the virtual cluster alike. Callers, the timer and one worker share one
 /// lock. The worker runs on a thread of the member while callbacks, changes or messages wait, and gives up the lock after each of them.
 /// </summary>
 internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, IDisposable
     where T : Extension
 {
-    // After so many turns the worker lets the timers and the other work of its thread run.
-    private const int MaxTurnsInRow = 16;
+    // After so many callbacks the worker lets the timers and the other work of its thread run.
+    private const int MaxCallbacksInRow = 16;
 
     private const long MinSleep = TimeSpan.TicksPerSecond;
 
-    private readonly TurnLock _lock = new();
+    private readonly PriorityLock _lock = new();
     private readonly ExtensionInbox _inbox = new();
     private readonly DriverSetup _setup;
-    private readonly TurnTimer _timer;
+    private readonly DriverTimer _timer;
     private readonly Action _work;
     private readonly Action<IReadOnlyCollection<NodeIdentity>> _tell;
     private readonly ITopicReader? _topic;
@@ -51,9 +51,9 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _setup = setup;
         _work = Work;
         _tell = TellChange;
-        _timer = new TurnTimer(setup.Clock, setup.Thread, Ring);
+        _timer = new DriverTimer(setup.Clock, setup.Thread, Ring);
         Now = _timer.Now;
-        using var turn = Enter();
+        using var scope = Enter();
         _topic = setup.Topic is { } topic ? setup.Subscribe(topic, Wake) : null;
 
         try
@@ -69,7 +69,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         setup.Failures.Remove(PartName);
     }
 
-    /// <summary>The extension, for the few members of it that say that any thread may use them without a turn.</summary>
+    /// <summary>The extension, for the few members of it that say that any thread may use them without the lock.</summary>
     public T Shared => _extension;
 
     public IMemberContext Member => _setup.Member;
@@ -91,17 +91,17 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     // Several ends of a host can wait at once, and none waits any longer when the time of one is up.
     private bool IsWaitOver => _isStopped || _isOverdue || !_extension.HasUnfinishedWork;
 
-    /// <summary>Reads the clock of <see cref="Now"/> without a turn.</summary>
+    /// <summary>Reads the clock of <see cref="Now"/> without the lock.</summary>
     public long ReadTicks() => _timer.Now.Ticks;
 
-    /// <summary>Takes the lock and reads the clock. Disposing the result sets the timer and releases the lock. A turn may contain another.</summary>
-    public Turn Enter()
+    /// <summary>Takes the lock and reads the clock. Disposing the result sets the timer and releases the lock. The lock is reentrant.</summary>
+    public LockScope Enter()
     {
         _lock.Enter();
-        return BeginTurn();
+        return BeginScope();
     }
 
-    private Turn BeginTurn()
+    private LockScope BeginScope()
     {
         if (++_depth == 1)
         {
@@ -116,7 +116,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
             }
         }
 
-        return new Turn(this);
+        return new LockScope(this);
     }
 
     public void WakeAt(long ticks) => _extension.DueAt = Math.Min(_extension.DueAt, ticks);
@@ -196,7 +196,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     public void Stop()
     {
-        using var turn = Enter();
+        using var scope = Enter();
 
         if (!_isStopped)
         {
@@ -225,11 +225,11 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     /// <summary>It ends only if it has not been woken since it last found nothing to do, so no wake-up is lost and no second worker begins.</summary>
     private void Work()
     {
-        for (var turns = 0; turns < MaxTurnsInRow; turns++)
+        for (var turns = 0; turns < MaxCallbacksInRow; turns++)
         {
             var wakes = Volatile.Read(ref _wakes);
 
-            if (!TakeTurn() && Interlocked.CompareExchange(ref _wakes, 0, wakes) == wakes)
+            if (!RunNextCallback() && Interlocked.CompareExchange(ref _wakes, 0, wakes) == wakes)
             {
                 return;
             }
@@ -239,10 +239,10 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     }
 
     /// <summary>Returns false if nothing was waiting.</summary>
-    private bool TakeTurn()
+    private bool RunNextCallback()
     {
         _lock.EnterAsWorker();
-        using var turn = BeginTurn();
+        using var scope = BeginScope();
 
         // The constructor has failed.
         if (_extension is null)
@@ -290,7 +290,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     {
         if (!_isStopped)
         {
-            // The change may have arrived during this turn.
+            // The change may have arrived while the lock was held.
             _view = null;
             _hasStarted = true;
             _extension.Changed(changed);
@@ -299,7 +299,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     private void Ring()
     {
-        using var turn = Enter();
+        using var scope = Enter();
         _timer.Rang();
 
         if (!_isStopped && Now.Ticks >= _extension.DueAt)
@@ -350,7 +350,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         {
             if (--_depth == 0 && _extension is not null)
             {
-                EndTurn();
+                EndScope();
             }
         }
         finally
@@ -359,7 +359,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         }
     }
 
-    private void EndTurn()
+    private void EndScope()
     {
         if (_finished is { } finished && IsWaitOver)
         {
@@ -376,7 +376,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     }
 
     /// <summary>The time in which one thread may call the extension.</summary>
-    public readonly ref struct Turn(ExtensionDriver<T> driver)
+    public readonly ref struct LockScope(ExtensionDriver<T> driver)
     {
         public T Extension => driver._extension;
 

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>What waits for the next turn of an extension. Any thread may add to it, and never waits for a turn.</summary>
+/// <summary>The changes and callbacks that wait for an extension. Any thread may add to it, and never waits for the extension's lock.</summary>
 internal sealed class ExtensionInbox
 {
     private const int MaxEvents = 1024;

@@ -6,7 +6,7 @@ namespace Swim.Host;
 internal delegate void TagEditor(Dictionary<string, string> tags);
 
 /// <summary>
-/// The door through which an extension reaches its member. It exists before the member starts and after it has stopped, and any thread may
+/// The extension API: all that an extension may use of its member. It exists before the member starts and after it has stopped, and any thread may
 /// use it. A request that needs the member fails while that does not run.
 /// </summary>
 internal interface IMemberContext
@@ -56,7 +56,7 @@ internal interface IMemberContext
         where T : class;
 
     /// <summary>Makes an extension, and drives it until the member stops or the driver is disposed.</summary>
-    /// <param name="create">Makes the extension. It runs in the first turn.</param>
+    /// <param name="create">Makes the extension. It runs under the driver's lock.</param>
     /// <param name="topic">The name that it subscribes to; null if it exchanges no messages.</param>
     /// <param name="clock">Its clock; null for that of the member.</param>
     /// <exception cref="SwimMessageException">The member's offer has no room for the name.</exception>

@@ -15,7 +15,7 @@ internal sealed record TopicUse(string Name)
 }
 
 /// <summary>
-/// The messages of one extension. Any thread may use it, and it never takes the driver's lock, so a hot path can send without a turn. The
+/// The messages of one extension. Any thread may use it, and it never takes the driver's lock, so a hot path can send. The
 /// tasks complete on the thread pool, so the application may await them. They fail with <see cref="SwimMessageException"/>, or with
 /// <see cref="ObjectDisposedException"/> once the member has stopped.
 /// </summary>
@@ -40,7 +40,7 @@ internal interface ITopic
     /// all other names and the tags leave, the first ones first. Calls to them arrive as calls of this topic.
     /// </summary>
     /// <exception cref="SwimMessageException">It is the first call, and the offer has no room for the capability.</exception>
-    void Show(string capability, string[] aliases);
+    void AdvertiseAliases(string capability, string[] aliases);
 
     /// <inheritdoc cref="NodeMessenger.Transmit"/>
     void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended);

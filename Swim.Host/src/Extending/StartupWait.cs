@@ -5,14 +5,14 @@ namespace Swim.Host;
 /// <param name="longest">The time from the first <see cref="Advance"/> until the deadline.</param>
 internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
 {
-    // A turn may complete it, because its continuations only post to the extension.
+    // It may be completed under the lock, because its continuations only post to the extension.
     private readonly TaskCompletionSource _ended = new();
     private long? _deadline;
 
     /// <summary>Any thread may read it.</summary>
     public bool IsOver => _ended.Task.IsCompleted;
 
-    /// <summary>The end, for a thread that blocks on it and so needs no thread of the pool. No code may await it, because that would run in a turn.</summary>
+    /// <summary>The end, for a thread that blocks on it and so needs no thread of the pool. No code may await it, because that would run under the lock.</summary>
     public Task EndToBlockOn => _ended.Task;
 
     /// <summary>Whether the member has joined and its topic lists the other instances, so that the feature knows whom to ask.</summary>

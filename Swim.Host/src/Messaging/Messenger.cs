@@ -86,7 +86,7 @@ internal sealed class Messenger
         // After a jump of the clock this may be a copy of the process, resumed from a snapshot, which would use nonces again (R18.2).
         if (_state.Clock.Set(now))
         {
-            Connections.CloseConnections(connection => connection.Key is not null);
+            Connections.CloseWhere(connection => connection.Key is not null);
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class Messenger
 
         var previous = _state.Own;
         _state.Own = facts;
-        Connections.CloseConnections(connection => connection.Key is { } key && !_state.Keys.Contains(key));
+        Connections.CloseWhere(connection => connection.Key is { } key && !_state.Keys.Contains(key));
 
         if (previous?.Identity != facts.Identity)
         {
@@ -148,9 +148,9 @@ internal sealed class Messenger
     public void Tick()
     {
         _state.DueAt = MemberClock.Never;
-        Transmissions.ExpireTransmissions();
+        Transmissions.Expire();
         Stopping.HurryIfLate();
-        Connections.CheckConnections();
+        Connections.Tick();
         Dialer.TickDatagramSockets();
         Channels.ReviewWatched();
         Stopping.CheckStopped();
@@ -159,7 +159,7 @@ internal sealed class Messenger
     /// <summary>To the others a new identity is a new process, so all channels begin anew.</summary>
     private void BeginAs(OwnFacts facts)
     {
-        Connections.CloseConnections(_ => true);
+        Connections.CloseWhere(_ => true);
 
         foreach (var peer in _state.Peers.All.Where(peer => peer.Channel is not null).ToList())
         {

@@ -26,8 +26,8 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
         Declare();
     }
 
-    /// <inheritdoc cref="ITopic.Show"/>
-    public void Show(string topic, string capability, string[] aliases)
+    /// <inheritdoc cref="ITopic.AdvertiseAliases"/>
+    public void AdvertiseAliases(string topic, string capability, string[] aliases)
     {
         if (state.IsClosed)
         {

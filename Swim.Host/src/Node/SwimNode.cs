@@ -206,8 +206,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         {
             _loop.Packets.IsCutOff = value;
             _loop.Streams?.CutOff(value);
-            using var turn = Context.Messenger.Driver.Enter();
-            turn.Messenger.Connections.CloseConnections(_ => value);
+            using var scope = Context.Messenger.Driver.Enter();
+            scope.Messenger.Connections.CloseWhere(_ => value);
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class MemberWitness
     private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow>? _lastRead;
     private long _removals;
 
-    /// <summary>Is raised when the seats or the rows change. That happens in a turn of the witness, so a handler must only post.</summary>
+    /// <summary>Is raised when the seats or the rows change. That happens under the lock of the witness, so a handler must only post.</summary>
     public event Action? Changed;
 
     public bool IsPresent => _keeper is not null;

@@ -86,7 +86,7 @@ internal sealed partial class FusionBackplane
         var delivered = LatestTimestamp(key, timestamp <= now + MaxSkew ? timestamp : now);
         Store(delivered);
 
-        // Another thread may have stored a later time just before. A lock could deadlock, because a store may take a turn of the backplane.
+        // Another thread may have stored a later time just before. A lock could deadlock, because a store may take the lock of the backplane.
         if (LatestTimestamp(key, delivered) is var latest && latest != delivered)
         {
             Store(latest);

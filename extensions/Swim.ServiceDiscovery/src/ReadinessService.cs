@@ -52,8 +52,8 @@ internal sealed partial class ReadinessService(
             .WaitAsync(MaxStartDelay, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ReportUnchosenChecks();
-        using var turn = driver.Enter();
-        return turn.Extension.EditFirstTags();
+        using var scope = driver.Enter();
+        return scope.Extension.EditFirstTags();
     }
 
     private static bool IsTaggedForReadiness(HealthCheckRegistration check) =>

@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Knows the active member behind each <see cref="InstanceToken"/>. Requests use it without a turn.</summary>
+/// <summary>Knows the active member behind each <see cref="InstanceToken"/>. Requests use it without the lock.</summary>
 internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(effects)
 {
     // A new instance can answer a client before gossip has brought its token here.

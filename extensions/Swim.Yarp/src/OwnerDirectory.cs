@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Keeps a <see cref="RemoteOwner"/> for each active member to which requests have been forwarded. Requests use it without a turn.</summary>
+/// <summary>Keeps a <see cref="RemoteOwner"/> for each active member to which requests have been forwarded. Requests use it without the lock.</summary>
 internal sealed class OwnerDirectory(IExtensionEffects effects, IHostEnvironment host) : Extension(effects)
 {
     private readonly ConcurrentDictionary<NodeIdentity, RemoteOwner> _owners = [];

@@ -3,7 +3,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 /// <summary>Takes permits of the shop's rate limit, whose window outlasts a test, and counts those that any instance has granted.</summary>
 internal sealed class OrderLimit
 {
-    /// <summary>The permits of each key. An instance takes no lots of so few, so none is lost when it stops.</summary>
+    /// <summary>The permits of each key. An instance prefetches none of so few, so none is lost when it stops.</summary>
     public const int Permits = 24;
 
     // With so many keys, each instance owns some.

@@ -49,11 +49,11 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     public VirtualMachine[] Runners =>
         [.. cluster.Running.Where(machine => machine.Process.Job?.Active is not null)];
 
-    /// <summary>The machines whose turn it is.</summary>
+    /// <summary>The machines that hold the job.</summary>
     public VirtualMachine[] Holders =>
         [
             .. cluster.Running.Where(machine =>
-                machine.Process.Job is { Runner.Turns.HasTurn: true } worker && worker.Job == this
+                machine.Process.Job is { Runner.Turns.IsHolder: true } worker && worker.Job == this
             ),
         ];
 
@@ -111,8 +111,8 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
         /// <summary>Ends the job as its token does, while the member continues.</summary>
         public void End()
         {
-            using var turn = _driver.Enter();
-            turn.Extension.End();
+            using var scope = _driver.Enter();
+            scope.Extension.End();
         }
 
         /// <summary>Asks whether the job could run here now, or has it run, and waits for the answer.</summary>

@@ -24,8 +24,8 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
     {
         get
         {
-            using var turn = Driver.Enter();
-            return turn.Messenger;
+            using var scope = Driver.Enter();
+            return scope.Messenger;
         }
     }
 
@@ -36,16 +36,16 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
     {
         if (process is { IsRunning: true, IsPaused: false })
         {
-            using var turn = Driver.Enter();
-            call(turn.Messenger);
+            using var scope = Driver.Enter();
+            call(scope.Messenger);
         }
     }
 
     public T Call<T>(Func<Messenger, T> call)
     {
         Assert.True(process is { IsRunning: true, IsPaused: false }, "The process cannot be asked now.");
-        using var turn = Driver.Enter();
-        return call(turn.Messenger);
+        using var scope = Driver.Enter();
+        return call(scope.Messenger);
     }
 
     public void Post(Action<Messenger> action) => Driver.Post(action);

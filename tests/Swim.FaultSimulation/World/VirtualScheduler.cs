@@ -19,7 +19,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
     /// <summary>Whether its timers ring up to two milliseconds early, as real ones can.</summary>
     public bool RingsEarly { get; init; }
 
-    /// <summary>While true, the workers of extensions take no turn, so messages pile up although timers ring.</summary>
+    /// <summary>While true, the workers of extensions run no callback, so messages pile up although timers ring.</summary>
     public bool StallsWorkers
     {
         get;
@@ -42,7 +42,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    /// <summary>While true, no thread can start. An own thread that has ended for lack of work gets no turn until then.</summary>
+    /// <summary>While true, no thread can start. An own thread that has ended for lack of work does not run until then.</summary>
     public bool LacksThreads
     {
         get;

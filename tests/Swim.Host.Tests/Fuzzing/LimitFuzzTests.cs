@@ -52,7 +52,7 @@ public sealed class LimitFuzzTests
             },
             take with
             {
-                Lot = -1,
+                Prefetch = -1,
             },
             take with
             {

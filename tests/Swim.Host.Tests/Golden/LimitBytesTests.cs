@@ -38,15 +38,15 @@ public sealed class LimitBytesTests
             new PermitBatch(
                 Uses,
                 [
-                    new(Key, Bucket, Permits: 2, Lot: 260, WillRepeat: false),
-                    new(Key, Window, Permits: 0, Lot: 0, WillRepeat: true),
+                    new(Key, Bucket, Permits: 2, Prefetch: 260, WillRepeat: false),
+                    new(Key, Window, Permits: 0, Prefetch: 0, WillRepeat: true),
                 ]
             ),
             $"""
             01
             {UsesBytes}
             0200
-            {BucketBytes} 02000000 04010000 00 // permits, lot, waits in a queue
+            {BucketBytes} 02000000 04010000 00 // permits, prefetch, waits in a queue
             {WindowBytes} 00000000 00000000 01
             """
         );
@@ -56,7 +56,7 @@ public sealed class LimitBytesTests
         AssertGolden(
             new PermitBatch(
                 [],
-                [new(Key, Bucket with { RefillsEvenly = true }, 2, Lot: 0, WillRepeat: true)]
+                [new(Key, Bucket with { RefillsEvenly = true }, 2, Prefetch: 0, WillRepeat: true)]
             ),
             $"01 0000 0100 {BucketBytes} 02000000 00000000 03"
         );
@@ -69,13 +69,13 @@ public sealed class LimitBytesTests
     {
         Answer[] answers =
         [
-            new(Verdict.Granted, Lot: 260, Remaining: 70_000, Wait: 150_000_000),
-            new(Verdict.Refused, Lot: 0, Remaining: 1, Wait: 36_000_000_000),
-            new(Verdict.NotOwner, Lot: 0, Remaining: 0, Wait: 0),
+            new(Verdict.Granted, Prefetch: 260, Remaining: 70_000, Wait: 150_000_000),
+            new(Verdict.Refused, Prefetch: 0, Remaining: 1, Wait: 36_000_000_000),
+            new(Verdict.NotOwner, Prefetch: 0, Remaining: 0, Wait: 0),
         ];
         const string Listing = """
             0300
-            01 04010000 70110100 80d1f00800000000 // verdict, lot, remaining, wait
+            01 04010000 70110100 80d1f00800000000 // verdict, prefetch, remaining, wait
             02 00000000 01000000 0068c46108000000
             03 00000000 00000000 0000000000000000
             """;

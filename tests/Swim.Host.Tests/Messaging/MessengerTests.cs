@@ -353,7 +353,7 @@ public sealed class MessengerTests : NodeTests
         SwimNode receiver
     )
     {
-        using var turn = ((NodeMessenger)sender.Messenger).Driver.Enter();
+        using var scope = ((NodeMessenger)sender.Messenger).Driver.Enter();
         sender.Messenger.GetReceivers("topic");
 
         // The member's loop takes requests in order, so it has activated the messenger when this one is done.

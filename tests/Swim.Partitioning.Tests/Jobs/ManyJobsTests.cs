@@ -154,7 +154,7 @@ public sealed class ManyJobsTests
         Assert.Equal(sorted[..20], read[..20]);
         Assert.True(sorted.Select(MarksOf).SequenceEqual(read.Select(MarksOf)));
 
-        static (bool, bool) MarksOf(JobReport job) => (job.HasTurn, job.Overdue is null);
+        static (bool, bool) MarksOf(JobReport job) => (job.IsHolder, job.Overdue is null);
     }
 
     [Fact]

@@ -31,8 +31,8 @@ internal sealed class LimitedSites : IAsyncDisposable
             () =>
                 hosts.All(host =>
                 {
-                    using var turn = NamedLimits.In(host.Services).Driver.Enter();
-                    return turn.Extension.IsSettled && turn.Extension.Instances == hosts.Count;
+                    using var scope = NamedLimits.In(host.Services).Driver.Enter();
+                    return scope.Extension.IsSettled && scope.Extension.Instances == hosts.Count;
                 }),
             () => "all instances count their keys"
         );

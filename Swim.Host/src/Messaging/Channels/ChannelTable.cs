@@ -52,7 +52,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             return;
         }
 
-        FollowPresence(channel);
+        UpdatePresence(channel);
 
         if (channel.Presence == Presence.Present)
         {
@@ -125,7 +125,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
     }
 
     /// <summary>R20.6: moves a channel through the stages of <see cref="Presence"/>, or back to the first.</summary>
-    private void FollowPresence(PeerChannel channel)
+    private void UpdatePresence(PeerChannel channel)
     {
         var standing = channel.Peer.Standing;
 

@@ -50,7 +50,7 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
             messenger.Transmissions.End(transmission, StoppedError());
         }
 
-        messenger.Connections.CloseConnections(_ => true);
+        messenger.Connections.CloseWhere(_ => true);
 
         foreach (var channel in messenger.Channels.All)
         {

@@ -26,7 +26,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
     private long NextHeartbeat => (state.Now / HeartbeatPeriod + 1) * HeartbeatPeriod;
 
     /// <summary>Closes connections. Their channels connect again, and lose nothing.</summary>
-    public void CloseConnections(Func<ChannelConnection, bool> which)
+    public void CloseWhere(Func<ChannelConnection, bool> which)
     {
         foreach (var connection in _connections.Where(which).ToList())
         {
@@ -54,12 +54,12 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
         state.WakeAt(NextHeartbeat);
     }
 
-    public void CheckConnections()
+    public void Tick()
     {
         if (state.Now >= _heartbeatAt)
         {
             _heartbeatAt = NextHeartbeat;
-            CloseConnections(connection => IsSilent(connection) || IsIdle(connection));
+            CloseWhere(connection => IsSilent(connection) || IsIdle(connection));
 
             foreach (var connection in _connections.Where(one => one.Stage == ConnectionStage.Open).ToList())
             {

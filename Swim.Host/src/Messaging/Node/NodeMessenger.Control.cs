@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Swim.Host;
 
-/// <content>The messages and calls that extensions make in their turns. They have no task, because a task's continuation may need the pool (R20.13).</content>
+/// <content>The messages and calls that extensions make under their locks. They have no task, because a task's continuation may need the pool (R20.13).</content>
 internal sealed partial class NodeMessenger
 {
     /// <summary>Begins a send, a publish or a call. It checks no argument.</summary>
@@ -21,9 +21,9 @@ internal sealed partial class NodeMessenger
         Activity.Current = outer;
         Activate();
 
-        using (var turn = Driver.Enter())
+        using (var scope = Driver.Enter())
         {
-            turn.Messenger.Transmissions.Begin(transmission, timeout);
+            scope.Messenger.Transmissions.Begin(transmission, timeout);
 
             if (!transmission.HasEnded)
             {

@@ -13,25 +13,25 @@ internal sealed partial class NodeMessenger
     /// <inheritdoc cref="EndEvidence.FateOf"/>
     public Fate FateOf(NodeIdentity process)
     {
-        using var turn = Driver.Enter();
-        return turn.Messenger.Evidence.FateOf(process);
+        using var scope = Driver.Enter();
+        return scope.Messenger.Evidence.FateOf(process);
     }
 
     /// <inheritdoc cref="AddCapability"/>
     public void AddReservedCapability(string name)
     {
         Activate();
-        using var turn = Driver.Enter();
-        turn.Messenger.Offer.AddCapability(name);
+        using var scope = Driver.Enter();
+        scope.Messenger.Offer.AddCapability(name);
     }
 
     /// <inheritdoc cref="AddPublication"/>
     public void AddReservedPublication(string topic)
     {
         Activate();
-        using var turn = Driver.Enter();
+        using var scope = Driver.Enter();
 
-        if (turn.Messenger.Publications.TryAddPublication(topic) is { } error)
+        if (scope.Messenger.Publications.TryAddPublication(topic) is { } error)
         {
             throw error;
         }

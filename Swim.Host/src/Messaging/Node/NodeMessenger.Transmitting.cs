@@ -150,8 +150,8 @@ internal sealed partial class NodeMessenger
     private Task<ReadOnlyMemory<byte>>? Begin(Transmission transmission, TimeSpan timeout)
     {
         Activate();
-        using var turn = Driver.Enter();
-        turn.Messenger.Transmissions.Begin(transmission, timeout);
+        using var scope = Driver.Enter();
+        scope.Messenger.Transmissions.Begin(transmission, timeout);
 
         return !transmission.HasEnded ? EndOf(transmission)
             : transmission.Failure is { } failure ? Task.FromException<ReadOnlyMemory<byte>>(failure)
@@ -180,8 +180,8 @@ internal sealed partial class NodeMessenger
 
     private void Cancel(object? transmission, CancellationToken cancellationToken)
     {
-        using var turn = Driver.Enter();
-        turn.Messenger.Transmissions.Cancel(
+        using var scope = Driver.Enter();
+        scope.Messenger.Transmissions.Cancel(
             (Transmission)transmission!,
             new OperationCanceledException(cancellationToken)
         );

@@ -69,9 +69,9 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     {
         var stopped = new TaskCompletionSource();
 
-        using (var turn = Driver.Enter())
+        using (var scope = Driver.Enter())
         {
-            turn.Messenger.Stopping.Stop(limit, () => Scheduler.Post(stopped.SetResult));
+            scope.Messenger.Stopping.Stop(limit, () => Scheduler.Post(stopped.SetResult));
         }
 
         await stopped
@@ -87,9 +87,9 @@ internal sealed partial class NodeMessenger : ISwimMessenger
             _isUsed = true;
         }
 
-        using (var turn = Driver.Enter())
+        using (var scope = Driver.Enter())
         {
-            turn.Messenger.Stopping.Close();
+            scope.Messenger.Stopping.Close();
         }
 
         Telemetry.Dispose();
@@ -185,11 +185,11 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         var latest = _instance?.Snapshot;
         var snapshot = _feed?.SnapshotAtJoin ?? latest;
 
-        using (var turn = Driver.Enter())
+        using (var scope = Driver.Enter())
         {
-            known = turn.Messenger.Publications.ReceiversOf(name);
+            known = scope.Messenger.Publications.ReceiversOf(name);
 
-            if (turn.Messenger.HasJoined || turn.Messenger.IsClosed)
+            if (scope.Messenger.HasJoined || scope.Messenger.IsClosed)
             {
                 return known;
             }
@@ -206,8 +206,8 @@ internal sealed partial class NodeMessenger : ISwimMessenger
 
     public List<PeerBacklog> ReadBacklogs()
     {
-        using var turn = Driver.Enter();
-        return turn.Messenger.Channels.ReadBacklogs();
+        using var scope = Driver.Enter();
+        return scope.Messenger.Channels.ReadBacklogs();
     }
 
     /// <summary>The value of the attribute <c>error.type</c>.</summary>
@@ -258,7 +258,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
 
     private long Read(Func<Messenger, long> figure)
     {
-        using var turn = Driver.Enter();
-        return figure(turn.Messenger);
+        using var scope = Driver.Enter();
+        return figure(scope.Messenger);
     }
 }

@@ -22,8 +22,8 @@ internal sealed class NodeSubscription : ISwimSubscription
     {
         _messenger = messenger;
         _replySender = Reply;
-        using var turn = messenger.Driver.Enter();
-        _subscriber = turn.Messenger.Subscriptions.Subscribe(
+        using var scope = messenger.Driver.Enter();
+        _subscriber = scope.Messenger.Subscriptions.Subscribe(
             name,
             owner,
             wake ?? (() => Pool.Complete(_arrival))
@@ -47,16 +47,16 @@ internal sealed class NodeSubscription : ISwimSubscription
     {
         get
         {
-            using var turn = _messenger.Driver.Enter();
-            return turn.Messenger.Subscriptions.UnconfirmedTime(_subscriber);
+            using var scope = _messenger.Driver.Enter();
+            return scope.Messenger.Subscriptions.UnconfirmedTime(_subscriber);
         }
     }
 
     /// <inheritdoc cref="Subscriptions.RequestConfirmation"/>
     public void RequestConfirmation()
     {
-        using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Subscriptions.RequestConfirmation(_subscriber);
+        using var scope = _messenger.Driver.Enter();
+        scope.Messenger.Subscriptions.RequestConfirmation(_subscriber);
     }
 
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
@@ -120,7 +120,7 @@ internal sealed class NodeSubscription : ISwimSubscription
     /// <summary>Ends a subscription whose handler ran out of time, and reports the messages that it has not read.</summary>
     public void Abandon()
     {
-        using var turn = _messenger.Driver.Enter();
+        using var scope = _messenger.Driver.Enter();
 
         if (_subscriber.UnreadMessages is > 0 and var count)
         {
@@ -128,13 +128,13 @@ internal sealed class NodeSubscription : ISwimSubscription
             _messenger.Telemetry.Dropped(_subscriber.Inbox.Name, count);
         }
 
-        turn.Messenger.Subscriptions.Unsubscribe(_subscriber);
+        scope.Messenger.Subscriptions.Unsubscribe(_subscriber);
     }
 
     public void Dispose()
     {
-        using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Subscriptions.Unsubscribe(_subscriber);
+        using var scope = _messenger.Driver.Enter();
+        scope.Messenger.Subscriptions.Unsubscribe(_subscriber);
     }
 
     /// <summary>Returns the next message, or null if none waits.</summary>
@@ -142,9 +142,9 @@ internal sealed class NodeSubscription : ISwimSubscription
     {
         SwimMessage? message;
 
-        using (var turn = _messenger.Driver.Enter())
+        using (var scope = _messenger.Driver.Enter())
         {
-            message = TakeFrom(turn.Messenger);
+            message = TakeFrom(scope.Messenger);
         }
 
         Count(message);
@@ -157,9 +157,9 @@ internal sealed class NodeSubscription : ISwimSubscription
         SwimMessage? message;
         arrival = null;
 
-        using (var turn = _messenger.Driver.Enter())
+        using (var scope = _messenger.Driver.Enter())
         {
-            message = TakeFrom(turn.Messenger);
+            message = TakeFrom(scope.Messenger);
 
             if (message is null && !_subscriber.HasEnded)
             {
@@ -190,8 +190,8 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     private void Reply(IncomingCall call, byte[] record)
     {
-        using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Calls.Reply(call, record);
+        using var scope = _messenger.Driver.Enter();
+        scope.Messenger.Calls.Reply(call, record);
     }
 
     private void Count(SwimMessage? message)

@@ -39,10 +39,10 @@ internal sealed class NodeTopic : ITopicReader
 
     public void RequestConfirmation() => _subscription.RequestConfirmation();
 
-    public void Show(string capability, string[] aliases)
+    public void AdvertiseAliases(string capability, string[] aliases)
     {
-        using var turn = _messenger.Driver.Enter();
-        turn.Messenger.Offer.Show(Name, capability, aliases);
+        using var scope = _messenger.Driver.Enter();
+        scope.Messenger.Offer.AdvertiseAliases(Name, capability, aliases);
     }
 
     public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)

@@ -88,7 +88,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     /// <summary>When all known publishers had begun to send to it (R20.4); null before.</summary>
     public long? ReadyAt { get; private set; }
 
-    /// <summary>Completes with null when it is ready, and otherwise with the reason why it never will be. Its continuations run in the messenger's turn.</summary>
+    /// <summary>Completes with null when it is ready, and otherwise with the reason why it never will be. Its continuations run under the messenger's lock.</summary>
     public TaskCompletionSource<Exception?> Ready { get; } = new();
 
     public int UnreadMessages => _queue.Count(entry => entry.Message.Kind == SwimMessageKind.Message);

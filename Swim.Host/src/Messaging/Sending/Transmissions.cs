@@ -113,7 +113,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     public static bool Receives(Peer peer, string name) =>
         peer.Offer.SpeaksChannels && peer.Offer.Subscriptions.ContainsKey(name);
 
-    public void ExpireTransmissions()
+    public void Expire()
     {
         RouteWaiting();
 

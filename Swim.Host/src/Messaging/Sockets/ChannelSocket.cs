@@ -96,8 +96,8 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
             if (count > 0)
             {
-                using var turn = _driver.Enter();
-                turn.Messenger.Reader.Received(_connection, count);
+                using var scope = _driver.Enter();
+                scope.Messenger.Reader.Received(_connection, count);
             }
             else if (error != SocketError.WouldBlock)
             {
@@ -187,8 +187,8 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             return;
         }
 
-        using var turn = _driver.Enter();
-        turn.Messenger.Handshakes.Connected(_connection);
+        using var scope = _driver.Enter();
+        scope.Messenger.Handshakes.Connected(_connection);
     }
 
     private void WriteFrames()
@@ -225,8 +225,8 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
     private ReadOnlyMemory<byte> TakeOutput()
     {
-        using var turn = _driver.Enter();
-        return turn.Messenger.Writer.TakeOutput(_connection);
+        using var scope = _driver.Enter();
+        return scope.Messenger.Writer.TakeOutput(_connection);
     }
 
     /// <summary>An exception that is none of the socket can come from the application's listener of a metric.</summary>

@@ -6,7 +6,7 @@ namespace Swim.Host;
 internal delegate IChannelSocket Dialer(ChannelConnection connection, NodeIdentity to);
 
 /// <summary>
-/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer take turns under one lock, on their own threads, so a message passes
+/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer call it under one lock, on their own threads, so a message passes
 /// no further thread on its way. No call to the system is made under that lock, except to wake a thread or to close a socket.
 /// </summary>
 #pragma warning disable CA1001 // The timer is disposed when the messenger closes.
@@ -16,7 +16,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     private readonly Lock _lock = new();
     private readonly Messenger _messenger;
     private readonly IOwnThread _thread;
-    private readonly TurnTimer _timer;
+    private readonly DriverTimer _timer;
     private readonly ILogger _logger;
     private Dialer? _dial;
     private Action<MemberOffer>? _declare;
@@ -34,7 +34,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     )
     {
         _thread = scheduler.CreateThread("Swim messenger");
-        _timer = new TurnTimer(clock, _thread, Ring);
+        _timer = new DriverTimer(clock, _thread, Ring);
         _logger = logger;
         _messenger = new Messenger(options, this, telemetry, logger, clock.GetUtcNow());
     }
@@ -51,7 +51,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         Action<NodeIdentity, ChannelSegment> send
     )
     {
-        using var turn = Enter();
+        using var scope = Enter();
         _dial = dial;
         _declare = declare;
         _examine = examine;
@@ -65,11 +65,11 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     /// <summary>Takes the lock, and sets the messenger's clock. Disposing the result sets the timer, and releases the lock.</summary>
-    public Turn Enter()
+    public LockScope Enter()
     {
         _lock.Enter();
         _messenger.SetTime(_timer.Now);
-        return new Turn(this);
+        return new LockScope(this);
     }
 
     /// <summary>Has the messenger do something soon, in the order of the calls. It never waits for the lock.</summary>
@@ -78,7 +78,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     /// <summary>Has the messenger do something now, for a thread that must not get an exception.</summary>
     public void Run(Action<Messenger> action)
     {
-        using var turn = Enter();
+        using var scope = Enter();
         RunGuarded(action);
     }
 
@@ -134,10 +134,10 @@ internal sealed class MessengerDriver : IMessengerEffects
 
     private void Ring()
     {
-        using var turn = Enter();
+        using var scope = Enter();
         _timer.Rang();
 
-        if (!turn.Messenger.IsClosed)
+        if (!scope.Messenger.IsClosed)
         {
             RunGuarded(messenger => messenger.Tick());
         }
@@ -160,7 +160,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     /// <summary>The time in which one thread may call the messenger.</summary>
-    public readonly ref struct Turn(MessengerDriver driver)
+    public readonly ref struct LockScope(MessengerDriver driver)
     {
         public Messenger Messenger => driver._messenger;
 

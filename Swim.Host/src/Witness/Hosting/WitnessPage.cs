@@ -39,8 +39,8 @@ internal sealed class WitnessPage : IDashboardPage
             return null;
         }
 
-        using var turn = Keeper.Enter();
-        return JsonSerializer.SerializeToNode(turn.Extension.Report(), WitnessJson.Default.WitnessReport);
+        using var scope = Keeper.Enter();
+        return JsonSerializer.SerializeToNode(scope.Extension.Report(), WitnessJson.Default.WitnessReport);
     }
 
     public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)

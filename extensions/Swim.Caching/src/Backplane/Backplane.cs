@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// What a cache uses to stay in step with those of the other instances (R21). Any thread may call it. A read and a removal take no turn of
+/// What a cache uses to stay in step with those of the other instances (R21). Any thread may call it. A read and a removal do not take the lock of
 /// the <see cref="CacheKeeper"/>, which has the logic.
 /// </summary>
 internal sealed class Backplane
@@ -59,8 +59,8 @@ internal sealed class Backplane
     public TCache Attach<TCache>(TCache cache)
         where TCache : ILocalCache
     {
-        using var turn = Driver.Enter();
-        turn.Extension.Memory.Cache = cache;
+        using var scope = Driver.Enter();
+        scope.Extension.Memory.Cache = cache;
         return cache;
     }
 
@@ -68,8 +68,8 @@ internal sealed class Backplane
     public void Start()
     {
         _keeper.Memory.Cache.Start();
-        using var turn = Driver.Enter();
-        turn.Extension.Start();
+        using var scope = Driver.Enter();
+        scope.Extension.Start();
     }
 
     /// <summary>R21.2: must be called before each use of a key of the memory.</summary>
@@ -111,15 +111,15 @@ internal sealed class Backplane
     /// <inheritdoc cref="CacheKeeper.WaitForInstancesAsync"/>
     public Task<bool> WaitForInstancesAsync()
     {
-        using var turn = Driver.Enter();
-        return turn.Extension.WaitForInstancesAsync();
+        using var scope = Driver.Enter();
+        return scope.Extension.WaitForInstancesAsync();
     }
 
     /// <summary>What this instance knows of its cache, for the dashboard.</summary>
     public CacheReport Report()
     {
-        using var turn = Driver.Enter();
-        return turn.Extension.Report();
+        using var scope = Driver.Enter();
+        return scope.Extension.Report();
     }
 
     /// <summary>
@@ -137,8 +137,8 @@ internal sealed class Backplane
 
         if (_trust.IsDueAt(key, timeOfDay))
         {
-            using var turn = Driver.Enter();
-            turn.Extension.ExpireIfDue(key);
+            using var scope = Driver.Enter();
+            scope.Extension.ExpireIfDue(key);
         }
     }
 

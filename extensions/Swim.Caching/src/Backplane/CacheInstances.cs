@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>The other instances of a cache, as its member and its topic see them in this turn.</summary>
+/// <summary>The other instances of a cache, as its member and its topic see them now.</summary>
 internal sealed class CacheInstances(IExtensionEffects effects)
 {
     /// <summary>The others confirm their removals once a second. Without that for this long, they may have taken this instance for gone.</summary>

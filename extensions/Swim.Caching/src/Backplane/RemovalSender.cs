@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>Sends the removals of this instance (R21.1). Any thread may send, without a turn. Only a failure takes one.</summary>
+/// <summary>Sends the removals of this instance (R21.1). Any thread may send, without the keeper's lock. Only a failure takes that lock.</summary>
 internal sealed class RemovalSender(
     IExtensionEffects effects,
     TrustedMemory memory,

@@ -76,7 +76,7 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
 
         // A job without a schedule may run without end, so it has recovered when it has run for a while.
         var hasRecovered = job.Schedule is null && now - running?.StartedAt > StateDelay;
-        var ended = JobStanding.LastEndedOf(runs);
+        var ended = JobStatus.LastEndedOf(runs);
 
         if (ended is { Error: { } error } && !hasRecovered)
         {

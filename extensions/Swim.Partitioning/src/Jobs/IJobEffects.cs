@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>All that the turns of a job need of the world.</summary>
+/// <summary>All the effects that the logic of a job needs.</summary>
 internal interface IJobEffects
 {
     /// <summary>Whether the record of a run, which all members read, must not have the message of its exception.</summary>

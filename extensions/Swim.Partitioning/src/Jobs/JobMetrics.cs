@@ -17,8 +17,8 @@ internal sealed class JobMetrics
         _instruments.Jobs.Add(_tags, this);
     }
 
-    /// <summary>Whether it is the turn of this member.</summary>
-    public bool HasTurn { get; set; }
+    /// <summary>Whether this member holds the job.</summary>
+    public bool IsHolder { get; set; }
 
     public void Ended(JobRunRecord run)
     {
@@ -46,7 +46,7 @@ internal sealed class JobMetrics
             );
             meter.CreateObservableUpDownCounter(
                 "swim.job.holders",
-                Jobs.Measure(job => job.HasTurn ? 1 : 0),
+                Jobs.Measure(job => job.IsHolder ? 1 : 0),
                 "{member}",
                 "1 at the member whose turn the job is, and 0 at the others."
             );

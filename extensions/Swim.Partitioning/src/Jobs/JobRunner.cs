@@ -87,8 +87,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
         void End()
         {
-            using var turn = driver.Enter();
-            turn.Extension.End();
+            using var scope = driver.Enter();
+            scope.Extension.End();
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             Job.Name,
             KeyName,
             Job.IsLeader,
-            _metrics!.HasTurn,
+            _metrics!.IsHolder,
             Schedule?.Describe(),
             Schedule is null ? null : TimeZone.Id,
             Schedule?.NextAfter(_setup.Clock.GetUtcNow(), TimeZone),
@@ -108,7 +108,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     /// <summary>Asks whether this member could run the job now, or has it run the job. Any thread may call it.</summary>
     /// <param name="runs">Whether to run the job.</param>
-    /// <param name="answered">Gets the answer, outside of any turn.</param>
+    /// <param name="answered">Gets the answer, without the job's lock.</param>
     public void Ask(bool runs, Action<RunNowReply> answered)
     {
         Effects.Post(Answer);
@@ -132,7 +132,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         void Reply(RunNowReply reply) => Effects.Defer(() => answered(reply));
     }
 
-    /// <summary>Cancels the run at this member, if there is one. Any thread may call it, and gets the answer outside of any turn.</summary>
+    /// <summary>Cancels the run at this member, if there is one. Any thread may call it, and gets the answer without the job's lock.</summary>
     public void CancelRun(Action<RunNowReply> answered) =>
         Effects.Post(() =>
         {
@@ -276,9 +276,9 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         if (Turns is not null && Stage <= StopStage.Stopping)
         {
             var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
-            _metrics!.HasTurn = Turns.HasTurn;
+            _metrics!.IsHolder = Turns.IsHolder;
 
-            if (Turns.HasTurn)
+            if (Turns.IsHolder)
             {
                 Jobs.WaitLog.Forget(Job);
             }
@@ -326,7 +326,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Effects.Defer(_ended.SetResult);
     }
 
-    /// <summary>It runs on any thread, in a turn of the lease's keeper.</summary>
+    /// <summary>It runs on any thread, under the lock of the lease's keeper.</summary>
     private void LeaseChanged(LeaseStatus status)
     {
         _work.Follow(status);

@@ -3,7 +3,7 @@ using Swim.Core.Leases;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// The state of one lease, and what its keeper knows about it. Only the keeper's turns change it. Other threads may read the state, the
+/// The state of one lease, and what its keeper knows about it. It changes only under the keeper's lock. Other threads may read the state, the
 /// summary, the status and the candidates, each of which is immutable.
 /// </summary>
 internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity> start)
@@ -47,7 +47,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     public long DueAt { get; set; } = long.MaxValue;
 
     /// <summary>The renewal that this member grants again with each exchange of its holder; null if there is none.</summary>
-    public StandingRenewal? Standing { get; set; }
+    public ImplicitRenewal? Standing { get; set; }
 
     /// <summary>The link to the other member that has its promise; null if there is none.</summary>
     public LeaseLink? Promised { get; set; }

@@ -11,14 +11,14 @@ internal sealed record LeaseStatus(long? Number, string Reason, bool IsStuck = f
 
 /// <summary>
 /// The lease of one job at one member (R22), as the job sees it. Any thread may use it. A property reads what the last step has left, and a
-/// method takes a step in a turn of the <see cref="LeaseKeeper"/>.
+/// method takes a step under the lock of the <see cref="LeaseKeeper"/>.
 /// </summary>
 internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
 {
     /// <summary>How long a stop waits for the answers to a release. It is longer than the timeout of a call.</summary>
     public static readonly TimeSpan MaxReleaseTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>Raised in the keeper's turn when a property has changed, so a handler must neither block nor call a method.</summary>
+    /// <summary>Raised under the keeper's lock when a property has changed, so a handler must neither block nor call a method.</summary>
     public event Action<LeaseStatus>? Changed
     {
         add => kept.Changed += value;
@@ -98,7 +98,7 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <summary>R22.6: reports the begin or the end of a scheduled run.</summary>
     public void Report(long number, string? mark, LatestRun run, int failures)
     {
-        using var turn = driver.Enter();
+        using var scope = driver.Enter();
         var progress = new JobProgress(number, kept.NextReport(), mark, run, failures);
         Step(LeaseEvent<NodeIdentity>.NewReported(progress));
     }
@@ -106,13 +106,13 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <summary>The job has ended. The member keeps the lease for as long as others count on its vote.</summary>
     public void Close()
     {
-        using var turn = driver.Enter();
-        turn.Extension.Close(kept);
+        using var scope = driver.Enter();
+        scope.Extension.Close(kept);
     }
 
     private bool Step(LeaseEvent<NodeIdentity> happened)
     {
-        using var turn = driver.Enter();
-        return turn.Extension.Step(kept, happened).IsAccepted;
+        using var scope = driver.Enter();
+        return scope.Extension.Step(kept, happened).IsAccepted;
     }
 }

@@ -180,7 +180,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             lease.Candidates,
             _members.Surroundings,
             MayPoll,
-            StandingRenewals.LatestOf(lease),
+            ImplicitRenewals.LatestOf(lease),
             RepetitionsOf(lease)
         );
         var outcome = LeaseProtocol.step(before, input, happened);
@@ -194,7 +194,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
         lease.Take(outcome, _members, isNews);
-        StandingRenewals.Review(lease, Now.Ticks);
+        ImplicitRenewals.Review(lease, Now.Ticks);
         FollowContacts(lease, before);
 
         if (outcome.DueAt < lease.DueAt)

@@ -18,8 +18,8 @@ internal sealed class MemberLeases(IMemberContext member)
         {
             var topic = new TopicUse(LeaseKeeper.TopicName) { HasFallback = true };
             _keeper ??= member.Attach(effects => new LeaseKeeper(effects), topic, clock);
-            using var turn = _keeper.Enter();
-            return new Lease(_keeper, turn.Extension.Open(settings));
+            using var scope = _keeper.Enter();
+            return new Lease(_keeper, scope.Extension.Open(settings));
         }
     }
 }

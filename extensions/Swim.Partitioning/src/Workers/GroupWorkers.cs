@@ -19,7 +19,7 @@ internal sealed record WorkerWorld(
 /// <summary>Runs the workers for the keys of one group under its lease, cancels them, and starts again those that fail.</summary>
 /// <param name="world">What all groups share.</param>
 /// <param name="lease">The lease.</param>
-/// <param name="ended">Is called in a turn after a run has ended.</param>
+/// <param name="ended">Is called under the lock after a run has ended.</param>
 internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 {
     private static readonly TimeSpan FirstRestartDelay = TimeSpan.FromSeconds(1);
@@ -60,7 +60,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
     private SwimKeyedWorkerOptions Options => world.Setup.Options;
 
-    /// <summary>Cancels the runs whose lease has ended, at once and not in the next turn. Any thread may call it.</summary>
+    /// <summary>Cancels the runs whose lease has ended, at once and not in the next callback. Any thread may call it.</summary>
     public void Follow(LeaseStatus status)
     {
         foreach (var run in _runs.Where(run => run.Occasion.HolderNumber != status.Number))
@@ -253,7 +253,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
     private sealed class Run(SwimKeyedWorkerRun occasion, long beganAt)
     {
-        // The keeper's turn sets it too.
+        // It is also set under the keeper's lock.
         public volatile bool IsCancelled;
 
         public SwimKeyedWorkerRun Occasion => occasion;

@@ -7,7 +7,7 @@ namespace Swim.Partitioning;
 /// <param name="effects">Those of the runner.</param>
 /// <param name="setup">The workers.</param>
 /// <param name="logger">The log.</param>
-/// <param name="read">Is called in a turn after each reading.</param>
+/// <param name="read">Is called under the lock after each reading.</param>
 internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, ILogger logger, Action read)
 {
     public static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);

@@ -45,7 +45,7 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
         if (!_isFollowing)
         {
             _isFollowing = true;
-            FollowRing();
+            WatchRing();
         }
 
         Proceed();
@@ -59,12 +59,12 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
         Pool.Complete(_firstCopy);
     }
 
-    private void FollowRing() =>
+    private void WatchRing() =>
         Effects.When(
             replica.Changed,
             _ =>
             {
-                FollowRing();
+                WatchRing();
                 Proceed();
             }
         );

@@ -89,12 +89,12 @@ internal sealed class KeyRingExchange(
     }
 
     /// <summary>Forgets the instances that are gone, and notes the new ones.</summary>
-    public void FollowReceivers() => _peers.Update(effects.Topic.Receivers);
+    public void UpdatePeers() => _peers.Update(effects.Topic.Receivers);
 
     /// <summary>A running exchange needs no second one beside it, because it ends only when it has carried the current ring.</summary>
     private void Begin(Func<Peer, bool> isDue)
     {
-        FollowReceivers();
+        UpdatePeers();
         var version = store.Replica.Version;
 
         foreach (

@@ -117,7 +117,7 @@ internal sealed class KeyRingExtension(
     {
         if (_exchange is { } exchange && store.Replica.Version > 0)
         {
-            exchange.FollowReceivers();
+            exchange.UpdatePeers();
 
             if (exchange is { HasPeers: true, IsConfirmed: false })
             {
@@ -174,7 +174,7 @@ internal sealed class KeyRingExtension(
         var hasSeeds = options.Seeds.Count > 0 || options.SeedProviders.Count > 0;
         _meetingUntil = hasSeeds ? Now.Ticks + MeetingTime.Ticks : 0;
         ExchangeFirst(_exchange);
-        FollowRing();
+        WatchRing();
         SyncPeriodically();
     }
 
@@ -217,12 +217,12 @@ internal sealed class KeyRingExtension(
         }
     }
 
-    private void FollowRing() =>
+    private void WatchRing() =>
         Effects.When(
             store.Replica.Changed,
             _ =>
             {
-                FollowRing();
+                WatchRing();
                 Proceed();
             }
         );
@@ -302,7 +302,7 @@ internal sealed class KeyRingExtension(
     private void When(Func<bool> isOver, Action then, TimeSpan? limit = null) =>
         _waits.Add((isOver, Now.Ticks + limit?.Ticks ?? MemberClock.Never, then));
 
-    /// <summary>Does all that is due, at the end of each turn. No tick follows the stop, so that ends every limited wait.</summary>
+    /// <summary>Does all that is due, at the end of each callback. No tick follows the stop, so that ends every limited wait.</summary>
     private void Proceed()
     {
         var exchange = Topic.IsReady ? _exchange : null;

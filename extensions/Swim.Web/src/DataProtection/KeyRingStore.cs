@@ -62,7 +62,7 @@ internal sealed class KeyRingStore
         }
     }
 
-    /// <summary>Syncs the directory outside of any turn, and then calls back in a turn. Without a directory it calls back at once.</summary>
+    /// <summary>Syncs the directory without the lock, and then calls back under it. Without a directory it calls back at once.</summary>
     public void BeginSync(IExtensionEffects effects, Action ended)
     {
         if (_directory is null)

@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>What the application asks of presence. It checks the arguments, and then takes a short turn.</summary>
+/// <summary>What the application asks of presence. It checks the arguments, and then holds the extension's lock briefly.</summary>
 internal sealed class ClusterPresence : ISwimPresence
 {
     /// <summary>Attaches presence to a member, with which it starts and stops.</summary>
@@ -97,11 +97,11 @@ internal sealed class ClusterPresence : ISwimPresence
         return await closing.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Reads in a turn, without waiting for the start.</summary>
+    /// <summary>Reads under the lock, without waiting for the start.</summary>
     public T Read<T>(Func<PresenceExtension, T> read)
     {
-        using var turn = Driver.Enter();
-        return read(turn.Extension);
+        using var scope = Driver.Enter();
+        return read(scope.Extension);
     }
 
     /// <summary>The wait has its own bound, because the member starts last, and a hosted service that asks in its start would wait for itself.</summary>
@@ -132,8 +132,8 @@ internal sealed class ClusterPresence : ISwimPresence
         }
         finally
         {
-            using var turn = Driver.Enter();
-            turn.Extension.Watchers.Remove(watcher);
+            using var scope = Driver.Enter();
+            scope.Extension.Watchers.Remove(watcher);
         }
     }
 }

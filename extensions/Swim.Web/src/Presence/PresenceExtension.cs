@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>The logic of presence, which <c>spec/presence.md</c> describes. It puts the parts together, and passes each turn to those that it concerns.</summary>
+/// <summary>The logic of presence, which <c>spec/presence.md</c> describes. It puts the parts together, and passes each callback to those that it concerns.</summary>
 internal sealed class PresenceExtension : Extension
 {
     private const long Period = TimeSpan.TicksPerSecond;

@@ -16,7 +16,7 @@ internal static class PresenceLimits
     /// <summary>The items of one frame. With the longest texts they fit into the smallest buffer of a channel.</summary>
     public const int FrameItems = 128;
 
-    /// <summary>The entries that one tick publishes, removes or expires, and that one request is answered with, so that no turn is long.</summary>
+    /// <summary>The entries that one tick publishes, removes or expires, and that one request is answered with, so that the lock is never held for long.</summary>
     public const int TickItems = 1024;
 
     public static readonly TimeSpan MaxLeaveDelay = TimeSpan.FromMinutes(10);

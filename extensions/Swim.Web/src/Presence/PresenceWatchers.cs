@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>The queues of the application's readers of changes. A reader continues on the thread pool, and never holds up a turn.</summary>
+/// <summary>The queues of the application's readers of changes. A reader continues on the thread pool, and never holds the extension's lock.</summary>
 internal sealed class PresenceWatchers
 {
     public const int MaxUnread = 65_536;

@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>One connection and its shares in the entries of this instance. The turns of the extension guard its fields.</summary>
+/// <summary>One connection and its shares in the entries of this instance. The lock of the extension guards its fields.</summary>
 internal sealed class TrackedConnection : ISwimPresenceHandle
 {
     private readonly ExtensionDriver<PresenceExtension> _driver;
@@ -19,9 +19,9 @@ internal sealed class TrackedConnection : ISwimPresenceHandle
     {
         _driver = driver;
         _user = user;
-        using var turn = driver.Enter();
-        _online = turn.Extension.Own.Add(PresenceTable.Online, user, data, close);
-        turn.Extension.Plan();
+        using var scope = driver.Enter();
+        _online = scope.Extension.Own.Add(PresenceTable.Online, user, data, close);
+        scope.Extension.Plan();
     }
 
     public void SetData(string? data)
@@ -78,12 +78,12 @@ internal sealed class TrackedConnection : ISwimPresenceHandle
 
     private void Change(Action<OwnEntries> change)
     {
-        using var turn = _driver.Enter();
+        using var scope = _driver.Enter();
 
         if (_online is not null)
         {
-            change(turn.Extension.Own);
-            turn.Extension.Plan();
+            change(scope.Extension.Own);
+            scope.Extension.Plan();
         }
     }
 }

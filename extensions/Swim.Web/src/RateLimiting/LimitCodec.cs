@@ -86,7 +86,7 @@ internal static class LimitCodec
     {
         WriteKeyAndRule(ref writer, take.Key, take.Rule);
         writer.WriteNumber(take.Permits);
-        writer.WriteNumber(take.Lot);
+        writer.WriteNumber(take.Prefetch);
         writer.WriteNumber(
             (byte)((take.WillRepeat ? WillRepeat : 0) | (take.Rule.RefillsEvenly ? RefillsEvenly : 0))
         );
@@ -95,7 +95,7 @@ internal static class LimitCodec
     private static void WriteAnswer(ref FieldWriter writer, Answer answer)
     {
         writer.WriteNumber((byte)answer.Verdict);
-        writer.WriteNumber(answer.Lot);
+        writer.WriteNumber(answer.Prefetch);
         writer.WriteNumber(answer.Remaining);
         writer.WriteNumber(answer.Wait);
     }
@@ -142,11 +142,11 @@ internal static class LimitCodec
         var key = ReadKey(ref reader);
         var rule = ReadRule(ref reader);
         var permits = ReadPermits(ref reader);
-        var lot = ReadPermits(ref reader);
+        var prefetch = ReadPermits(ref reader);
         var flags = reader.ReadNumber<byte>();
         reader.Require(permits <= rule.Limit);
         rule = rule with { RefillsEvenly = (flags & RefillsEvenly) != 0 };
-        return new Take(key, rule, permits, lot, (flags & WillRepeat) != 0);
+        return new Take(key, rule, permits, prefetch, (flags & WillRepeat) != 0);
     }
 
     private static Answer ReadAnswer(ref FieldReader reader)

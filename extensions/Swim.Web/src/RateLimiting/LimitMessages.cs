@@ -4,9 +4,15 @@ namespace Swim.Web.RateLimiting;
 /// <param name="Key">The count.</param>
 /// <param name="Rule">Its rule.</param>
 /// <param name="Permits">They are granted together or not at all. Zero only asks whether a permit is free.</param>
-/// <param name="Lot">The permits that the instance would like to have beyond these, for its next requests.</param>
+/// <param name="Prefetch">The permits that the instance would like to have beyond these, for its next requests.</param>
 /// <param name="WillRepeat">Whether a refused request waits in a queue, so that the owner should keep its place.</param>
-internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, int Lot, bool WillRepeat);
+internal readonly record struct Take(
+    LimitKey Key,
+    LimitRule Rule,
+    int Permits,
+    int Prefetch,
+    bool WillRepeat
+);
 
 /// <summary>Permits that are in use already, and that the owner of their key must count.</summary>
 /// <param name="Key">The count.</param>
@@ -27,10 +33,10 @@ internal enum Verdict : byte
 }
 
 /// <param name="Verdict">Whether the permits were granted.</param>
-/// <param name="Lot">The permits that were granted beyond them.</param>
+/// <param name="Prefetch">The permits that were granted beyond them.</param>
 /// <param name="Remaining">The permits that are still free.</param>
-/// <param name="Wait">For a grant, the ticks in which the lot may be used. For a refusal, those until a repetition can succeed.</param>
-internal readonly record struct Answer(Verdict Verdict, int Lot, int Remaining, long Wait);
+/// <param name="Wait">For a grant, the ticks in which the prefetched permits may be used. For a refusal, those until a repetition can succeed.</param>
+internal readonly record struct Answer(Verdict Verdict, int Prefetch, int Remaining, long Wait);
 
 /// <summary>R27.3: whether an instance counts keys.</summary>
 internal enum LimitRole : byte

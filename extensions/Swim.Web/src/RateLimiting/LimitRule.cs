@@ -26,8 +26,8 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
     /// <summary>No process lives longer, so a longer window acts like this one. The bound keeps sums of ticks from overflowing.</summary>
     public const long MaxWindow = 3_650 * TimeSpan.TicksPerDay;
 
-    // The lots of all instances together are at most a 25th of what a period allows, which bounds the permits that expire unused.
-    private const int LotDivisor = 25;
+    // The prefetched permits of all instances together are at most a 25th of what a period allows, which bounds the permits that expire unused.
+    private const int PrefetchDivisor = 25;
 
     // Microsoft's partitioned limiter refills its buckets this often.
     private const long EvenStepTime = 100 * TimeSpan.TicksPerMillisecond;
@@ -72,11 +72,11 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
         };
 
     /// <summary>R27.2: the most permits that one instance may take before it has requests for them.</summary>
-    public int MaxLot(int instances) =>
+    public int MaxPrefetch(int instances) =>
         Kind switch
         {
-            LimitKind.Window => Limit / Segments / LotDivisor / instances,
-            LimitKind.Bucket => Math.Min(Limit, Refill) / LotDivisor / instances,
+            LimitKind.Window => Limit / Segments / PrefetchDivisor / instances,
+            LimitKind.Bucket => Math.Min(Limit, Refill) / PrefetchDivisor / instances,
             _ => 0,
         };
 

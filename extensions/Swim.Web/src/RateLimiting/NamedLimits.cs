@@ -50,13 +50,13 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
 
         LimitsReport Report()
         {
-            using var turn = driver.Enter();
-            return turn.Extension.Report();
+            using var scope = driver.Enter();
+            return scope.Extension.Report();
         }
     }
 }
 
-/// <summary>Finds the limits of an application by their names, without a turn.</summary>
+/// <summary>Finds the limits of an application by their names, without the lock.</summary>
 internal sealed class NamedLimits(
     ExtensionDriver<RateLimitExtension> driver,
     SwimRateLimitOptions options,
@@ -91,8 +91,8 @@ internal sealed class NamedLimits(
 
     private (SwimRateLimit ForRequests, SwimRateLimit ForOthers) Create(string name)
     {
-        using var turn = driver.Enter();
-        var source = new LimitSource(driver, turn.Extension.LimitOf(name), new UseWarnings(name, logger))
+        using var scope = driver.Enter();
+        var source = new LimitSource(driver, scope.Extension.LimitOf(name), new UseWarnings(name, logger))
         {
             BlocksForOwner = options.BlockForOwner,
         };

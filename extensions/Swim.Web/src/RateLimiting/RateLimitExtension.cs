@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// The rate limiters of one instance, by spec/rate-limits.md. It asks for permits through its <see cref="PermitDesk"/>, and answers the other
+/// The rate limiters of one instance, by spec/rate-limits.md. It asks for permits through its <see cref="PermitClient"/>, and answers the other
 /// instances from the counts that it owns.
 /// </summary>
 internal sealed class RateLimitExtension : Extension
@@ -37,16 +37,16 @@ internal sealed class RateLimitExtension : Extension
         _startedAt = effects.Now.TimeOfDay;
         _telemetry = new LimitTelemetry(effects, logger);
         _counts = new OwnedCounts(_maxKeys, table => _telemetry.Forgot(table, _maxKeys));
-        Desk = new PermitDesk(effects, _roster, _counts, options, _telemetry);
+        Client = new PermitClient(effects, _roster, _counts, options, _telemetry);
         _handover = new CountHandover(
             effects,
             _roster,
             _counts,
-            () => Desk.Reports.Flush(haveKeysMoved: true)
+            () => Client.Reports.Flush(haveKeysMoved: true)
         );
     }
 
-    public PermitDesk Desk { get; }
+    public PermitClient Client { get; }
 
     /// <summary>Whether this instance counts its keys, and all others know that.</summary>
     public bool IsSettled => _roster.IsCounting && _handover.IsSettled;
@@ -54,7 +54,7 @@ internal sealed class RateLimitExtension : Extension
     /// <summary>The number of instances with rate limits that this one knows, including itself.</summary>
     public int Instances => _roster.Instances;
 
-    public override bool HasUnfinishedWork => _handover.IsStillAsked || Desk.AwaitsLastAnswers;
+    public override bool HasUnfinishedWork => _handover.IsStillAsked || Client.AwaitsLastAnswers;
 
     public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.Patience);
 
@@ -64,7 +64,7 @@ internal sealed class RateLimitExtension : Extension
         ILogger logger
     )
     {
-        Rehearse();
+        WarmUpJit();
         return member.Attach(
             effects => new RateLimitExtension(effects, options, logger),
             new TopicUse(TopicName)
@@ -90,7 +90,7 @@ internal sealed class RateLimitExtension : Extension
         return limit;
     }
 
-    /// <summary>The request has its result on return, or gets it in a later turn.</summary>
+    /// <summary>The request has its result on return, or gets it in a later callback.</summary>
     public PermitRequest Acquire(
         LocalLimit limit,
         LimitKey key,
@@ -102,13 +102,13 @@ internal sealed class RateLimitExtension : Extension
     {
         limit.Rule = rule;
         var request = new PermitRequest(LocalKeyOf(limit, key, rule), permits, queue, canWait);
-        Desk.Acquire(request);
+        Client.Acquire(request);
         return request;
     }
 
     /// <summary>Asks how many permits of a key are free. The request ends when its key knows that, or when the owner has not answered in time.</summary>
     public PermitRequest Look(LocalLimit limit, LimitKey key, LimitRule rule) =>
-        Desk.Look(LocalKeyOf(limit, key, rule));
+        Client.Look(LocalKeyOf(limit, key, rule));
 
     /// <summary>Returns what this instance knows of a key. That is exact at its owner. Elsewhere an answer for the next call is fetched.</summary>
     public LocalKey Refreshed(LocalLimit limit, LimitKey key, LimitRule rule)
@@ -117,7 +117,7 @@ internal sealed class RateLimitExtension : Extension
 
         if (_roster.Counts(key) || (local.OpenQuestions == 0 && Now.Ticks >= local.AnsweredAt + RefreshTime))
         {
-            Desk.Look(local);
+            Client.Look(local);
         }
 
         return local;
@@ -179,7 +179,7 @@ internal sealed class RateLimitExtension : Extension
 
     public override void Tick()
     {
-        Desk.Tick();
+        Client.Tick();
 
         if (Now.Ticks >= _upkeepAt)
         {
@@ -195,7 +195,7 @@ internal sealed class RateLimitExtension : Extension
 
     public override void Finish(Ending ending)
     {
-        Desk.Finish();
+        Client.Finish();
         _handover.End();
         PlanUpkeep();
     }
@@ -203,14 +203,14 @@ internal sealed class RateLimitExtension : Extension
     public override void Stop()
     {
         _roster.IsCounting = false;
-        Desk.Stop();
+        Client.Stop();
         _telemetry.Stop();
     }
 
     private bool IsIdle =>
         _counts.IsEmpty
         && IsSettled
-        && Desk.Reports.IsIdle
+        && Client.Reports.IsIdle
         && _limits.Values.All(limit => limit.Keys.Count == 0)
         && _roster.Peers.All.All(peer => peer.Link?.HasFailed != true);
 
@@ -218,7 +218,7 @@ internal sealed class RateLimitExtension : Extension
     /// Has the runtime compile the path of a request now. A new owner would otherwise do that while the first requests wait, and on a busy machine
     /// they would time out.
     /// </summary>
-    private static void Rehearse()
+    private static void WarmUpJit()
     {
         var counts = new OwnedCounts(maxKeys: 1, forgot: _ => { });
         var second = TimeSpan.FromSeconds(1);
@@ -277,7 +277,7 @@ internal sealed class RateLimitExtension : Extension
     {
         if (_roster.Peers.Find(instance) is { Link: null } peer)
         {
-            Desk.Questions.LinkTo(peer).Probe();
+            Client.Questions.LinkTo(peer).Probe();
         }
     }
 
@@ -288,7 +288,7 @@ internal sealed class RateLimitExtension : Extension
         // An instance that was taken for ended can be heard again without any change of the members (R20.11).
         _handover.ReadMembers();
         _handover.Advance();
-        Desk.Reports.Flush(haveKeysMoved: false);
+        Client.Reports.Flush(haveKeysMoved: false);
         _counts.Sweep(SweptEntries, Now.Ticks);
 
         foreach (var limit in _limits.Values)

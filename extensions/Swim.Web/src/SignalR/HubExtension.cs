@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// The control logic of the backplane: it puts the parts together, passes each turn to those that it concerns, and ends them in order.
-/// Other threads use the parts that it shows, as far as those allow, so a hub message is sent without a turn.
+/// The control logic of the backplane: it puts the parts together, passes each callback to those that it concerns, and ends them in order.
+/// Other threads use the parts that it shows, as far as those allow, so a hub message is sent without the lock.
 /// </summary>
 internal sealed class HubExtension : Extension
 {
@@ -112,7 +112,7 @@ internal sealed class HubExtension : Extension
                 )
             );
 
-            // The driver looks at the unfinished work only after a turn.
+            // The driver looks at the unfinished work only after a callback.
             Effects.When(_lastConfirmation, _ => { });
         }
     }

@@ -1,6 +1,6 @@
 namespace Swim.Web.SignalR;
 
-/// <summary>Another instance of the application. Any thread may use its routes and its outage, and only a turn may change the rest.</summary>
+/// <summary>Another instance of the application. Any thread may use its routes and its outage, and the rest changes only under the extension's lock.</summary>
 internal sealed class HubPeer(NodeIdentity identity)
 {
     public const int MaxOutageBytes = 4 << 20;

@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// Handles what other instances send. Each frame takes effect in its turn, which keeps a sender's order across messages and calls. Only the
+/// Handles what other instances send. Each frame takes effect before the next is read, which keeps a sender's order across messages and calls. Only the
 /// replies that wait for peers or for a client are sent later.
 /// </summary>
 internal sealed class HubReceiver(

@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
-/// <summary>Sends hub messages to the peers that have receivers for them. Any thread may use it, and it never waits for a turn.</summary>
+/// <summary>Sends hub messages to the peers that have receivers for them. Any thread may use it, and it never waits for the extension's lock.</summary>
 /// <param name="topic">All frames use this one name, which keeps them in their sender's order.</param>
 /// <param name="peers">The other instances.</param>
 /// <param name="backlogs">Slows a sender while too much waits for the clients of this instance.</param>

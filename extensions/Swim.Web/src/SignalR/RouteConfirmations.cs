@@ -35,7 +35,7 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         return ended.Task;
     }
 
-    /// <summary>Does the same in a turn, and calls back in this one or a later one.</summary>
+    /// <summary>Does the same under the lock, and calls back at once or later.</summary>
     public void Confirm(ulong version, Action ended)
     {
         var lagging = Lagging(version);

@@ -88,8 +88,8 @@ internal sealed class VirtualCache : ILocalCache
     /// <summary>Gives the cache something that no member would send.</summary>
     public void Inject(Action<CacheKeeper> receive)
     {
-        using var turn = Backplane.Driver.Enter();
-        receive(turn.Extension);
+        using var scope = Backplane.Driver.Enter();
+        receive(scope.Extension);
     }
 
     bool ILocalCache.ExpiresByKey => ExpiresByKey;

@@ -56,8 +56,8 @@ public sealed class ExampleTests
 
         byte LoadOf(NodeIdentity member)
         {
-            using var turn = driver.Enter();
-            return turn.Extension.Loads.GetValueOrDefault(member);
+            using var scope = driver.Enter();
+            return scope.Extension.Loads.GetValueOrDefault(member);
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class JobWorkload : Workload
 
     public override void Prepare(VirtualMachine machine) => machine.Job = Job;
 
-    public override bool Leads(VirtualProcess process) => process.Job is { Runner.Turns.HasTurn: true };
+    public override bool Leads(VirtualProcess process) => process.Job is { Runner.Turns.IsHolder: true };
 
     public override void Work() =>
         _watch.Observe(

@@ -159,7 +159,7 @@ public sealed class SpreadJobTests
     private VirtualMachine? HolderOf(VirtualJob job) =>
         _started
             .SingleOrDefault(one =>
-                one.Job == job && one.Machine.IsRunning && one.Worker.Runner.Turns?.HasTurn == true
+                one.Job == job && one.Machine.IsRunning && one.Worker.Runner.Turns?.IsHolder == true
             )
             .Machine;
 

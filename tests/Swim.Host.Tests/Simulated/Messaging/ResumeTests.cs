@@ -52,7 +52,7 @@ public sealed class ResumeTests : ChannelTest
             // Each closes its own end, because a member whose connection is closed by the other connects again at once.
             Array.ForEach(
                 members,
-                one => one.Messages.Call(messenger => messenger.Connections.CloseConnections(_ => true))
+                one => one.Messages.Call(messenger => messenger.Connections.CloseWhere(_ => true))
             );
             Cluster.Run(1);
         }

@@ -136,7 +136,7 @@ public sealed class CountingTests : LimitedCluster
     }
 
     [Fact]
-    public void A_lot_ends_with_its_window()
+    public void Prefetched_permits_end_with_their_window()
     {
         var rule = LimitRule.OfWindow(10_000, Second, 1);
         var key = All[0].OwnedKey(rule, All);

@@ -16,7 +16,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
     private static readonly LimitRule Concurrency = LimitRule.OfConcurrency(8);
 
-    // Only the large limit has lots.
+    // Only the large limit has prefetched permits.
     private static readonly LimitRule[] Rules =
     [
         LimitRule.OfWindow(20, Window, 1),
@@ -84,7 +84,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 
         foreach (var count in _counts.Values.Where(one => one.LeastRefused is not null))
         {
-            // The lots of the instances may leave 4% unused.
+            // The prefetched permits of the instances may leave 4% unused.
             Assert.True(
                 count.Granted + count.LeastRefused > count.Limit * 96 / 100
                     || MayExceed(count.Limit, 1, count.From, count.From + KeySeconds),

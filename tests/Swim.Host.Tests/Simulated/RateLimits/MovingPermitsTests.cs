@@ -41,10 +41,10 @@ public sealed class MovingPermitsTests : LimitedCluster
         Cluster.Run(0.01);
 
         // The holder learns of the change ahead of the answer, as it does when a new instance says that it is an owner.
-        using (var turn = All[1].Driver.Enter())
+        using (var scope = All[1].Driver.Enter())
         {
             var guest = new Handover(LimitRole.Guest, LimitRole.Owner, []) { IsLast = true };
-            Private.Read<CountHandover>(turn.Extension, "_handover").Receive(All[0].Machine.Identity, guest);
+            Private.Read<CountHandover>(scope.Extension, "_handover").Receive(All[0].Machine.Identity, guest);
         }
 
         All[0].Process.Stop();

@@ -80,14 +80,14 @@ internal sealed class VirtualLimits
 
     public void Release(PermitRequest request)
     {
-        using var turn = Driver.Enter();
-        turn.Extension.Desk.Release(request.Key, request.Permits);
+        using var scope = Driver.Enter();
+        scope.Extension.Client.Release(request.Key, request.Permits);
     }
 
     public void Cancel(PermitRequest request)
     {
-        using var turn = Driver.Enter();
-        turn.Extension.Desk.Abandon(request);
+        using var scope = Driver.Enter();
+        scope.Extension.Client.Abandon(request);
     }
 
     public override string ToString() => $"instance {Process}";
@@ -100,9 +100,9 @@ internal sealed class VirtualLimits
 
     private PermitRequest Request(LimitRule rule, string key, int permits, QueueRule? queue, string name)
     {
-        using var turn = Driver.Enter();
-        return turn.Extension.Acquire(
-            turn.Extension.LimitOf(name),
+        using var scope = Driver.Enter();
+        return scope.Extension.Acquire(
+            scope.Extension.LimitOf(name),
             KeyOf(rule, key, name),
             rule,
             permits,

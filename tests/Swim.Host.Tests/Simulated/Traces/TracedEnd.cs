@@ -27,14 +27,14 @@ internal abstract class TracedEnd : ISocketObserver
     {
         (_end, _process, _other, Trace, Words) = (end, own.Process, other.Identity, trace, words);
         Logic = own.Messages.Logic;
-        _peers = State.Peers;
+        _peers = Shared.Peers;
         own.Messages.Observer = this;
     }
 
     protected StepTrace Trace { get; }
     protected ChannelWords Words { get; }
     protected Messenger Logic { get; }
-    protected MessengerState State => Private.Read<MessengerState>(Logic, "_state");
+    protected MessengerState Shared => Private.Read<MessengerState>(Logic, "_state");
     protected Peer? Peer => _peers.Find(_other);
 
     /// <summary>The channel that the trace is about, which the messenger may just have forgotten.</summary>

@@ -3,7 +3,7 @@ using Swim.Caching;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>Writes each turn of the instance that reads a traced cache, with the state that the turn has left.</summary>
+/// <summary>Writes each callback of the instance that reads a traced cache, with the state that the callback has left.</summary>
 internal sealed class TracedReader
 {
     private readonly VirtualCache _cache;
@@ -34,7 +34,7 @@ internal sealed class TracedReader
         var topic = WatchedTopic.Of(cache.Backplane.Driver);
         topic.Taken = message => _taken = message;
         topic.Called = NoteCall;
-        TurnWatch.Install(cache.Backplane.Driver, Look);
+        LockWatch.Install(cache.Backplane.Driver, Look);
         senders.IsRequest = IsRequest;
         senders.StartClock();
     }
@@ -45,7 +45,7 @@ internal sealed class TracedReader
 
     private int[] Value => _memory.TryGetValue(TracedSenders.Key, out var value) ? [(int)value!] : [];
 
-    /// <summary>Writes the turn that has just ended. A change without a step is a line "Rest", which the model refuses.</summary>
+    /// <summary>Writes the callback that has just ended. A change without a step is a line "Rest", which the model refuses.</summary>
     public void Look()
     {
         var (before, now, taken) = (_before, ReadSigns(), _taken);
@@ -225,7 +225,7 @@ internal sealed class TracedReader
             $"{StepTrace.ToText(State())} {CompleteAt} {Trust.ConfirmedAt}"
         );
 
-    /// <summary>What tells which step a turn was.</summary>
+    /// <summary>What tells which step a callback was.</summary>
     private sealed record Signs(
         long StepAt,
         bool IsReady,

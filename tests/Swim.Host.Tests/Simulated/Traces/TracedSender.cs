@@ -114,7 +114,7 @@ internal sealed class TracedSender : TracedEnd
 
     protected override void AddSequels()
     {
-        if (!_isStopping && State.IsStopping)
+        if (!_isStopping && Shared.IsStopping)
         {
             _isStopping = true;
             Add("Stop");

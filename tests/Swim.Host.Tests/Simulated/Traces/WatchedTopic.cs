@@ -24,7 +24,8 @@ internal sealed class WatchedTopic(ITopicReader inner) : ITopicReader
 
     public void RequestConfirmation() => inner.RequestConfirmation();
 
-    public void Show(string capability, string[] aliases) => inner.Show(capability, aliases);
+    public void AdvertiseAliases(string capability, string[] aliases) =>
+        inner.AdvertiseAliases(capability, aliases);
 
     public ValueTask PublishAsync(ReadOnlyMemory<byte> payload) => inner.PublishAsync(payload);
 

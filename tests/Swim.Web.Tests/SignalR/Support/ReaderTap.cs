@@ -33,8 +33,8 @@ public sealed class ReaderTap(HubServer server) : IAsyncDisposable
     private void Hold(TaskCompletionSource held)
     {
         var driver = server.Backplane.Driver;
-        using var turn = driver.Enter();
-        var extension = turn.Extension;
+        using var scope = driver.Enter();
+        var extension = scope.Extension;
         held.SetResult();
 
         if (_resumed.Task.Result is { } loses)

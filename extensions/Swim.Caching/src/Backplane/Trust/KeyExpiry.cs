@@ -5,7 +5,7 @@ namespace Swim.Caching;
 /// <summary>
 /// R21.2: says when a key expires while removals are not confirmed. Each key has its own moment within <see cref="ClusterCacheOptions.MaxStaleTime"/>,
 /// which differs between instances, so the database gets a steady load and no bursts. The memory is never scanned: the first use of a key
-/// after its moment drops it. Only <see cref="IsDue"/> may be used without a turn.
+/// after its moment drops it. Only <see cref="IsDue"/> may be used without the lock.
 /// </summary>
 /// <param name="maxStale">That time, in ticks.</param>
 internal sealed class KeyExpiry(long maxStale)

@@ -4,7 +4,7 @@ namespace Swim.Caching;
 
 /// <summary>
 /// R21.2: until when the memory may be used. It has no value that was removed before its last clearing or <see cref="ConfirmedAt"/>, so it expires
-/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpiredAt"/>, <see cref="IsDueAt"/> and <see cref="IsAwaitedAt"/> may be used without a turn.
+/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpiredAt"/>, <see cref="IsDueAt"/> and <see cref="IsAwaitedAt"/> may be used without the lock.
 /// </summary>
 /// <remarks>
 /// Its times are ticks since the start. They follow the monotonic clock, which stands still while a machine sleeps, so the time of sleep is

@@ -6,7 +6,7 @@ namespace Swim.Caching;
 /// <summary>The memory of a cache with its <see cref="Trust"/>. Every removal, clearing and confirmation passes through here, and is counted.</summary>
 internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptions options, ILogger logger)
 {
-    /// <summary>A cache is made after its backplane, which may take its first turns meanwhile if the member already runs.</summary>
+    /// <summary>A cache is made after its backplane, which may get its first callbacks meanwhile if the member already runs.</summary>
     public ILocalCache Cache { get; set; } = new NoCache();
 
     public Trust Trust { get; } = new(options.MaxStaleTime, effects);

@@ -91,14 +91,14 @@ internal sealed class JobErrors(ISwimCluster cluster, string name)
             {
                 ["error"] = Last.Error,
                 ["count"] = Count,
-                ["member"] = JobStanding.MemberOf(Last).ToJson(),
+                ["member"] = JobStatus.MemberOf(Last).ToJson(),
                 ["startedAt"] = Last.StartedAt,
                 ["trace"] = Trace,
             };
 
         public string[] ToLines() =>
             [
-                $"{Counted(Count, "run")}, the last at {JobStanding.MemberOf(Last)} at {Last.StartedAt:u}:",
+                $"{Counted(Count, "run")}, the last at {JobStatus.MemberOf(Last)} at {Last.StartedAt:u}:",
                 .. Trace?.ReplaceLineEndings("\n").Split('\n')
                     ??
                     [

@@ -54,14 +54,14 @@ internal static class JobListing
         };
     }
 
-    private static JudgedJob Judged(JobStanding job)
+    private static JudgedJob Judged(JobStatus job)
     {
         var (status, trouble) = job.Judge();
         return new(job, status, trouble);
     }
 
     /// <summary>The jobs that members report, and those of which only runs are left, because their service may be down.</summary>
-    private static IEnumerable<JobStanding> StandingsOf(
+    private static IEnumerable<JobStatus> StandingsOf(
         PageRequest request,
         Dictionary<string, ReportedJob> reported,
         DecisiveRuns decisive
@@ -74,7 +74,7 @@ internal static class JobListing
             let own = reported.GetValueOrDefault(key) ?? new()
             let runs = decisive.In(request.Snapshot, key)
             where own.Members > 0 || runs.Any(IsOfJob)
-            select new JobStanding(own.Report?.Name ?? runs[^1].Run.Name, key, own, runs, request.Now);
+            select new JobStatus(own.Report?.Name ?? runs[^1].Run.Name, key, own, runs, request.Now);
 
         static bool IsOfJob(JobRunRecord run) =>
             run.Run.ScheduledAt is not null || run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed;

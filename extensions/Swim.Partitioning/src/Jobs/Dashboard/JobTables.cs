@@ -4,10 +4,10 @@ using static Swim.Host.PageDocument;
 
 namespace Swim.Partitioning;
 
-/// <summary>A job with the result of <see cref="JobStanding.Judge"/>.</summary>
-internal sealed record JudgedJob(JobStanding Job, string Status, string? Trouble)
+/// <summary>A job with the result of <see cref="JobStatus.Judge"/>.</summary>
+internal sealed record JudgedJob(JobStatus Job, string Status, string? Trouble)
 {
-    public PageTone Tone => Trouble is null ? default : JobStanding.Tones[Status];
+    public PageTone Tone => Trouble is null ? default : JobStatus.Tones[Status];
 }
 
 /// <summary>The columns and rows of the jobs page.</summary>
@@ -24,7 +24,7 @@ internal static class JobTables
 
     private static readonly PageColumn Status = new("status", "Status", PageColumnKind.Status)
     {
-        Tones = JobStanding.Tones,
+        Tones = JobStatus.Tones,
     };
 
     private static readonly PageColumn[] JobColumns =
@@ -111,7 +111,7 @@ internal static class JobTables
         {
             ["job"] = run.Run.Name,
             ["outcome"] = WordOf(run.Outcome),
-            ["member"] = JobStanding.MemberOf(run).ToJson(),
+            ["member"] = JobStatus.MemberOf(run).ToJson(),
             ["startedAt"] = run.StartedAt,
             ["seconds"] = run.Duration?.TotalSeconds,
             ["scheduledAt"] = run.Run.ScheduledAt,
@@ -189,7 +189,7 @@ internal static class JobTables
         }
     }
 
-    private static JsonObject LeaderRow(JobStanding leader, string status) =>
+    private static JsonObject LeaderRow(JobStatus leader, string status) =>
         new()
         {
             ["name"] = leader.Name,

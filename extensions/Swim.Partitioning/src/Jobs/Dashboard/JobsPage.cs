@@ -107,7 +107,7 @@ internal sealed class JobsPage : IDashboardPage
 
     private static string Describe(string name, JobRunRecord run)
     {
-        var member = JobStanding.MemberOf(run);
+        var member = JobStatus.MemberOf(run);
 
         return run.Outcome switch
         {

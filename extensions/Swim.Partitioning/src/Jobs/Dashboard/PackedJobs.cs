@@ -53,7 +53,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
             writer.Write(job.IsLeader);
             writer.Write(job.Schedule ?? "");
             writer.Write(job.TimeZone ?? "");
-            marks.WriteByte(job.HasTurn ? (byte)1 : (byte)0);
+            marks.WriteByte(job.IsHolder ? (byte)1 : (byte)0);
             marks.WriteByte(NumberOf(job, job.Waits, "waits: the hints of its members say why.", hints));
             marks.WriteByte(NumberOf(job, job.Overdue, "is overdue.", hints));
         }
@@ -83,7 +83,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
                         name,
                         Text() ?? name,
                         reader.ReadBoolean(),
-                        HasTurn: false,
+                        IsHolder: false,
                         Text(),
                         Text(),
                         NextRunAt: null,
@@ -117,7 +117,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
                 ? job
                 : job with
                 {
-                    HasTurn = own[0] != 0,
+                    IsHolder = own[0] != 0,
                     Waits = HintOf(job, own[1]),
                     Overdue = HintOf(job, own[2]),
                 };

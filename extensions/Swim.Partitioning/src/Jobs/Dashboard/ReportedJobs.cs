@@ -25,7 +25,7 @@ internal sealed class ReportedJob
         Waits ??= job.Waits;
         Overdue ??= job.Overdue is null ? null : (member, job.Overdue);
 
-        if (job.HasTurn && Holder is null)
+        if (job.IsHolder && Holder is null)
         {
             (Holder, Report) = (member, job);
         }

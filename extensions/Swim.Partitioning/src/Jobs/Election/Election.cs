@@ -3,7 +3,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.10: how this member finds out whether a job is its turn. It follows from what the other members can see of this one, because a
+/// R22.10: how this member finds out whether it holds a job. It follows from what the other members can see of this one, because a
 /// member that elects in another way than they expect would run the job beside them.
 /// </summary>
 internal abstract record Election

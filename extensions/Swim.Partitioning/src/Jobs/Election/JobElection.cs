@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Finds out whether a job is this member's turn, by its lease or else by age, and says why it is not.</summary>
+/// <summary>Finds out whether this member holds a job, by its lease or else by age, and says why it does not.</summary>
 /// <param name="job">The job.</param>
 /// <param name="options">Its options.</param>
 /// <param name="ownLease">Its lease; null if the oldest member runs it.</param>
@@ -22,7 +22,7 @@ internal sealed class JobElection(
     private bool _isStuck;
     private bool _hasNamesake;
 
-    /// <summary>The lease while it decides the turn; otherwise null.</summary>
+    /// <summary>The lease while it decides who holds the job; otherwise null.</summary>
     public Lease? Lease { get; private set; }
 
     public OldestMember Oldest { get; } = new(job, options);
@@ -60,7 +60,7 @@ internal sealed class JobElection(
 
     /// <summary>R22.10: returns false if the job cannot run here, or a run under the former kind of election has yet to end.</summary>
     /// <param name="view">What the member knows.</param>
-    /// <param name="tryLoseTurn">Ends the turn, and returns whether no run is under way.</param>
+    /// <param name="tryLoseTurn">Gives up the job, and returns whether no run is under way.</param>
     public bool TryChooseKind(JobView view, Func<bool> tryLoseTurn)
     {
         var election = Election.Of(job, options.Tag, ownLease is not null, view);
@@ -111,7 +111,7 @@ internal sealed class JobElection(
         return election is Election.ByLease or Election.ByAge;
     }
 
-    /// <summary>The number of this member's turn, or null if it has none. Says why the job does not run here, once for each reason.</summary>
+    /// <summary>This member's number as the holder, or null if it is not the holder. Says why the job does not run here, once for each reason.</summary>
     public long? Follow(JobView view, long? number, JobPhase phase)
     {
         var snapshot = view.Snapshot;

@@ -51,7 +51,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
         );
     }
 
-    /// <summary>The time until another member, or this turn, has lasted long enough for a move; null if all have.</summary>
+    /// <summary>The time until another member, or this holder, has lasted long enough for a move; null if all have.</summary>
     public TimeSpan? UntilNextLook(JobView view) =>
         _arrivals
             .Times.Append(_turn.Since)
@@ -61,7 +61,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
 
     /// <summary>Is called between runs. Returns null if the job stays here, and otherwise the time until the next step.</summary>
     /// <param name="view">What the member knows.</param>
-    /// <param name="number">The number of this member's turn.</param>
+    /// <param name="number">This member's number as the holder.</param>
     /// <param name="isAskedFor">Whether a caller waits for a run at this member.</param>
     public TimeSpan? Move(JobView view, long number, bool isAskedFor)
     {

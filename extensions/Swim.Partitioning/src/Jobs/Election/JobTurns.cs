@@ -69,14 +69,14 @@ internal sealed class JobTurns
     }
 
     /// <summary>Whether it is the turn of this member.</summary>
-    public bool HasTurn => _number is not null;
+    public bool IsHolder => _number is not null;
 
     /// <summary>Whether the lease decides the turn.</summary>
     public bool UsesLease => _election.Lease is not null;
 
     /// <summary>Whether the job is here although another member could have it, and its options say nothing about that.</summary>
     public bool CouldSpread =>
-        HasTurn
+        IsHolder
         && !_job.IsLeader
         && _options.SpreadOverMembers is null
         && _election.Lease?.Candidates.Length > 1;
@@ -126,7 +126,7 @@ internal sealed class JobTurns
         _expectedBy = view.Now + wait + MaxWait;
         var untilOverdue = _runs.Phase == JobPhase.Running ? _runs.Active!.Watch(view) : null;
         var untilIgnored = _runs.Active?.WatchCancellation(view.Elapsed);
-        var untilMove = HasTurn ? _spread?.UntilNextLook(view) : null;
+        var untilMove = IsHolder ? _spread?.UntilNextLook(view) : null;
         var untilWrite = _runs.Write(view.Elapsed, _isStopping);
         return new[] { wait, untilOverdue, untilIgnored, untilMove, untilWrite }.Min();
     }
@@ -158,7 +158,7 @@ internal sealed class JobTurns
     {
         _election.Lease?.Hurry();
 
-        return !HasTurn ? _election.Reason ?? "this member has not started"
+        return !IsHolder ? _election.Reason ?? "this member has not started"
             : _options.Schedule is null && _runs.Active is { Requests: null }
                 ? "it has no schedule, and is running"
             : _requests.Count >= MaxRequests ? "too many requests wait for a run"
@@ -190,7 +190,7 @@ internal sealed class JobTurns
     /// <summary>Cancels the run, if there is one, and answers when it has ended or has ignored that for a while.</summary>
     public void CancelRun(JobView view, Action<RunNowReply> answered)
     {
-        var refusal = HasTurn ? null : _election.Reason ?? "this member has not started";
+        var refusal = IsHolder ? null : _election.Reason ?? "this member has not started";
         _runs.CancelOnRequest(view, run => answered(new RunNowReply(refusal, run, AcknowledgesCancel: true)));
     }
 
@@ -242,7 +242,7 @@ internal sealed class JobTurns
 
     private void RefuseRequestsIfIdle()
     {
-        if (!HasTurn && _requests.Count > 0)
+        if (!IsHolder && _requests.Count > 0)
         {
             _requests.ForEach(ended => ended(new RunNowReply(_election.Reason, null)));
             _requests.Clear();
@@ -252,7 +252,7 @@ internal sealed class JobTurns
     /// <summary>Programs that were written before jobs had leases may expect the job at the oldest member.</summary>
     private void LogIfNotOldest()
     {
-        if (HasTurn && !_job.IsLeader && _spread is null && _election.Lease?.IsOldest == false)
+        if (IsHolder && !_job.IsLeader && _spread is null && _election.Lease?.IsOldest == false)
         {
             JobLog.NotAtOldest(_logger, _job.Name);
         }

@@ -73,7 +73,7 @@ internal sealed class DecisiveRuns
         JobRunRecord?[] decisive =
         [
             runs.LastOrDefault(),
-            JobStanding.LastEndedOf(runs),
+            JobStatus.LastEndedOf(runs),
             runs.LastOrDefault(run => run.Run.ScheduledAt is not null),
             runs.Where(run => run.Outcome == JobOutcome.Succeeded).MaxBy(run => run.Duration),
         ];

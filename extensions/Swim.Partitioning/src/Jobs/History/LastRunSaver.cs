@@ -14,7 +14,7 @@ internal interface ILastRunFile
     bool TrySave(RunMark mark, ScheduleMark? schedule);
 }
 
-/// <summary>Uses a last-run file in errands, one at a time, so that a slow disk holds up no turn of the job.</summary>
+/// <summary>Uses a last-run file in background operations, one at a time, so that a slow disk does not hold up the job.</summary>
 /// <param name="effects">The driver of the job.</param>
 /// <param name="file">The file; null for none.</param>
 /// <param name="becameIdle">Is called when no errand is under way any more.</param>

@@ -129,7 +129,7 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
 
     /// <summary>
     /// Generations are the times at which processes started, and of two equal ones the lower endpoint is first. A newcomer whose clock is
-    /// behind says how it ranks. A member of the first release does not read that, and so would not take its turn.
+    /// behind says how it ranks. A member of the first release does not read that, and so would not take over the job.
     /// </summary>
     private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
     {

@@ -45,7 +45,7 @@ internal sealed class ActiveRun(
 
     public bool IsOverdue { get; private set; }
 
-    /// <summary>Whether a caller has cancelled it. Unlike with <see cref="JobPhase.Cancelled"/>, the member keeps its turn.</summary>
+    /// <summary>Whether a caller has cancelled it. Unlike with <see cref="JobPhase.Cancelled"/>, the member keeps the job.</summary>
     public bool IsCancelRequested => _cancelRequestedAt is not null;
 
     /// <summary>Cancels it for a caller, which gets its record when it ends or when <see cref="CancelTime"/> is over.</summary>

@@ -8,7 +8,7 @@ namespace Swim.Partitioning;
 /// <summary>Calls the code of jobs and workers, so that its outcome arrives whatever else that code does wrong.</summary>
 internal static class ApplicationCode
 {
-    /// <summary>Begins the code outside of any turn. The exception that comes back can be printed without another exception.</summary>
+    /// <summary>Begins the code without any lock. The exception that comes back can be printed without another exception.</summary>
     public static void BeginWork(this IExtensionEffects effects, Func<Task> work, Action<Exception?> ended)
     {
         effects.Begin(RunAsync, ended);

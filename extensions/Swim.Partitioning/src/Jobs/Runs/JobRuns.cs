@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>How far a job is in this member's turn.</summary>
+/// <summary>How far a job is while this member holds it.</summary>
 internal enum JobPhase
 {
     Waiting,
@@ -13,7 +13,7 @@ internal enum JobPhase
     Done,
 }
 
-/// <summary>Begins the runs of a job while it is this member's turn, deals with their ends, and tells the others of them.</summary>
+/// <summary>Begins the runs of a job while this member holds it, deals with their ends, and tells the others of them.</summary>
 internal sealed class JobRuns
 {
     // R22.6: how often the holder asks whether it may repeat a run of a silent member.
@@ -64,10 +64,10 @@ internal sealed class JobRuns
     /// <summary>The run that is under way; null if there is none.</summary>
     public ActiveRun? Active { get; private set; }
 
-    /// <summary>When the wait before the first run of this turn ends; null until that wait has begun.</summary>
+    /// <summary>When the wait before the first run of this holder ends; null until that wait has begun.</summary>
     public TimeSpan? SettledAt { get; set; }
 
-    /// <summary>The runs in a row that have failed in this turn.</summary>
+    /// <summary>The runs in a row that have failed since this member became the holder.</summary>
     public int OwnFailures { get; private set; }
 
     /// <summary>Whether a scheduled run only waits until a quorum knows of it.</summary>
@@ -81,7 +81,7 @@ internal sealed class JobRuns
 
     private Lease? Lease => _election.Lease;
 
-    /// <summary>Takes what the others have told of their runs. Every member does this in each step, whether it is its turn or not.</summary>
+    /// <summary>Takes what the others have told of their runs. Every member does this in each step, whether it holds the job or not.</summary>
     public void Read(JobView view)
     {
         _history.Read(view.Snapshot, _election.KeyName);
@@ -93,14 +93,14 @@ internal sealed class JobRuns
     public TimeSpan? Write(TimeSpan elapsed, bool isLast) =>
         _history.Write(_election.KeyName, elapsed, isLast);
 
-    /// <summary>Makes the next run wait as the first of a turn does.</summary>
+    /// <summary>Makes the next run wait as the first of a new holder does.</summary>
     public void SettleAgain()
     {
         Phase = JobPhase.Waiting;
         SettledAt = null;
     }
 
-    /// <summary>Cancels the run, if there is one, and forgets what belongs to this turn.</summary>
+    /// <summary>Cancels the run, if there is one, and forgets what belongs to this holder.</summary>
     public void EndTurn()
     {
         if (Phase == JobPhase.Running)
@@ -266,7 +266,7 @@ internal sealed class JobRuns
         }
     }
 
-    /// <summary>Begins a run in the turn of that number, if it is time. Otherwise returns how long until it is.</summary>
+    /// <summary>Begins a run as the holder with that number, if it is time. Otherwise returns how long until it is.</summary>
     public TimeSpan? BeginIfDue(JobView view, long number)
     {
         if (_schedule is null)
@@ -323,7 +323,7 @@ internal sealed class JobRuns
         }
     }
 
-    /// <summary>For a job without a schedule it is the run of this turn. Otherwise the schedule continues as if it had not been.</summary>
+    /// <summary>For a job without a schedule it is the run of this holder. Otherwise the schedule continues as if it had not been.</summary>
     public void BeginRequested(JobView view, long number, List<Action<RunNowReply>> requests)
     {
         var after = _schedule is null ? JobPhase.Done : Phase;

@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Runs the application's code of a job, outside of any turn, and cancels it. One run is under way at a time.</summary>
+/// <summary>Runs the application's code of a job, without the job's lock, and cancels it. One run is under way at a time.</summary>
 internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger logger)
 {
     /// <summary>How long the application's code waits so that the job's log entries come before its own.</summary>
@@ -20,7 +20,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
 
     /// <param name="run">The run.</param>
     /// <param name="lease">The lease under which it runs; null for none.</param>
-    /// <param name="ended">Is called in a later turn, with what the run has thrown, and with whether it has lost that lease.</param>
+    /// <param name="ended">Is called later, under the job's lock, with what the run has thrown, and with whether it has lost that lease.</param>
     public void Begin(JobRun run, Lease? lease, Action<Exception?, bool> ended)
     {
         var running = new Running(run, lease, new CancellationTokenSource(), ended, effects.Now.Ticks);
@@ -72,7 +72,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         }
     }
 
-    /// <summary>Cancels a run whose lease has ended, at once and not in the next turn. Any thread may call it.</summary>
+    /// <summary>Cancels a run whose lease has ended, at once and not in the next callback. Any thread may call it.</summary>
     public void Follow(LeaseStatus status)
     {
         if (_run is { HasEnded: false, Lease: not null } running && status.Number != running.Run.HolderNumber)

@@ -33,12 +33,12 @@ internal sealed class RunLog(JobIdentity job, ILogger logger)
     }
 
     /// <param name="run">The run.</param>
-    /// <param name="lossOfTurn">Why this member has no turn, if it has none.</param>
-    public void Cancelled(ActiveRun run, string? lossOfTurn)
+    /// <param name="whyNotHolder">Why this member is not the holder; null if it is.</param>
+    public void Cancelled(ActiveRun run, string? whyNotHolder)
     {
         var reason =
             run.IsCancelRequested ? "that was asked for"
-            : run.Planned is null ? lossOfTurn!
+            : run.Planned is null ? whyNotHolder!
             : "the member that takes it over runs it again, for a later time if one is due by then";
 
         if (job.IsLeader)

@@ -2,11 +2,11 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Finds the member whose turn a job is, and has it run the job.</summary>
+/// <summary>Finds the member that holds a job, and has it run the job.</summary>
 internal sealed class RunNow(JobCalls calls)
 {
     // Long enough for a lease with the default options to pass on after the loss of its holder.
-    private static readonly TimeSpan MaxWaitForTurn = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWaitForHolder = TimeSpan.FromSeconds(30);
 
     // Within this time a job that has just been started is known to all.
     private static readonly TimeSpan MaxWaitForJob = TimeSpan.FromSeconds(3);
@@ -34,7 +34,7 @@ internal sealed class RunNow(JobCalls calls)
                 return run;
             }
 
-            if (waited >= (reply is null ? MaxWaitForJob : MaxWaitForTurn))
+            if (waited >= (reply is null ? MaxWaitForJob : MaxWaitForHolder))
             {
                 throw reply is null
                     ? calls.NoSuchJob()

@@ -13,7 +13,7 @@ internal interface ILeaseSteps
     /// <summary>Comes before the steps that the end of a call causes. A call that has failed may have brought news of a process.</summary>
     void CatchUp(bool mayHaveNews);
 
-    /// <summary>Has the links send what waits, in a later turn. Requests of many leases then share a call.</summary>
+    /// <summary>Has the links send what waits, in a later callback. Requests of many leases then share a call.</summary>
     void FlushSoon();
 }
 
@@ -48,7 +48,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private bool _wantsCall;
 
     /// <summary>The side of this member as a voter.</summary>
-    public StandingRenewals Incoming { get; } = new();
+    public ImplicitRenewals Incoming { get; } = new();
 
     /// <summary>The leases whose promise the other member has.</summary>
     public int Promises { get; set; }

@@ -70,7 +70,10 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
                 .Distinct()
                 .Take(MessagingOptions.MaxNames),
         ];
-        effects.Topic.Show($"{DigestPrefix}{_digest:x16}", Array.ConvertAll(_shown, lease => lease.Name));
+        effects.Topic.AdvertiseAliases(
+            $"{DigestPrefix}{_digest:x16}",
+            Array.ConvertAll(_shown, lease => lease.Name)
+        );
     }
 
     /// <summary>Reads the offers of the active members.</summary>

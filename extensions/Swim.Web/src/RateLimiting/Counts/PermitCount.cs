@@ -62,15 +62,15 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
             _line?.Leave(asker);
         }
 
-        var lot = (int)Math.Min(take.Lot, open - take.Permits);
-        var granted = take.Permits + lot;
+        var prefetch = (int)Math.Min(take.Prefetch, open - take.Permits);
+        var granted = take.Permits + prefetch;
 
         if (granted > 0)
         {
             Grant(granted, asker, now);
         }
 
-        return new Answer(Verdict.Granted, lot, (int)(free - granted), RestOfPeriod(now));
+        return new Answer(Verdict.Granted, prefetch, (int)(free - granted), RestOfPeriod(now));
     }
 
     protected virtual void Grant(int permits, ulong asker, long now) =>
@@ -189,7 +189,7 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
     /// <summary>How long permits are counted without a report of their holder.</summary>
     public const long Lifetime = 10 * TimeSpan.TicksPerSecond;
 
-    public const long LotTime = TimeSpan.TicksPerSecond;
+    public const long PrefetchTime = TimeSpan.TicksPerSecond;
 
     // A holder of no permits is kept too, so that an older number from the previous owner does not replace its report.
     private readonly List<Holding> _holders = new(1);
@@ -247,7 +247,7 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
 
     protected override long TimeUntilReturn(long permits, long now) => PollTime;
 
-    protected override long RestOfPeriod(long now) => LotTime;
+    protected override long RestOfPeriod(long now) => PrefetchTime;
 
     private int PlaceOf(ulong holder) => _holders.FindIndex(one => one.Holder == holder);
 

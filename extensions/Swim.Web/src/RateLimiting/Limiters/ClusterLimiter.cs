@@ -63,8 +63,8 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
             Block(BeginLook());
         }
 
-        using var turn = source.Driver.Enter();
-        var local = turn.Extension.Refreshed(source.Limit, Key, options.Rule);
+        using var scope = source.Driver.Enter();
+        var local = scope.Extension.Refreshed(source.Limit, Key, options.Rule);
 
         return new()
         {
@@ -137,8 +137,8 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     {
         if (!_isBeingDropped)
         {
-            // One turn ends all its waits, so that none of them is granted the permits that an earlier one has waited for.
-            using var turn = source.Driver.Enter();
+            // All its waits end under one hold of the lock, so that none of them is granted the permits that an earlier one has waited for.
+            using var scope = source.Driver.Enter();
             Disposed.Cancel();
         }
 
@@ -156,15 +156,15 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     /// <summary>Returns the request, and the task of its end unless it has its result already.</summary>
     private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait)
     {
-        using var turn = source.Driver.Enter();
-        var request = turn.Extension.Acquire(source.Limit, Key, options.Rule, permits, queue, canWait);
+        using var scope = source.Driver.Enter();
+        var request = scope.Extension.Acquire(source.Limit, Key, options.Rule, permits, queue, canWait);
         return (request, request.Result is null ? request.Ended : null);
     }
 
     private (PermitRequest Request, Task? Ended) BeginLook()
     {
-        using var turn = source.Driver.Enter();
-        var request = turn.Extension.Look(source.Limit, Key, options.Rule);
+        using var scope = source.Driver.Enter();
+        var request = scope.Extension.Look(source.Limit, Key, options.Rule);
         return (request, request.Result is null ? request.Ended : null);
     }
 
@@ -209,8 +209,8 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 
     private void Abandon(PermitRequest request)
     {
-        using var turn = source.Driver.Enter();
-        turn.Extension.Desk.Abandon(request);
+        using var scope = source.Driver.Enter();
+        scope.Extension.Client.Abandon(request);
     }
 
     private RateLimitLease Conclude(PermitRequest request, HttpContext? context)
@@ -242,9 +242,9 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 
     private void Release(PermitRequest request)
     {
-        using (var turn = source.Driver.Enter())
+        using (var scope = source.Driver.Enter())
         {
-            turn.Extension.Desk.Release(request.Key, request.Permits);
+            scope.Extension.Client.Release(request.Key, request.Permits);
         }
 
         NoteReleased();

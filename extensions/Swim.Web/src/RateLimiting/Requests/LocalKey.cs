@@ -29,12 +29,12 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     // The owner keeps the count, so nothing here is worth as much as a request in progress.
     private const double MostWorth = 0.9;
 
-    // A key whose requests are closer together than this gets lots.
+    // A key whose requests are closer together than this gets prefetched permits.
     private const long HotTime = 100 * TimeSpan.TicksPerMillisecond;
 
-    private long _lot;
-    private long _lotEndsAt;
-    private int _nextLot;
+    private long _prefetched;
+    private long _prefetchEndsAt;
+    private int _nextPrefetch;
     private long? _askedAt;
     private (int Permits, long Until) _refusal;
     private FreePermits _free;
@@ -60,11 +60,11 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>The number of questions to the owner that have no answer yet.</summary>
     public int OpenQuestions { get; set; }
 
-    /// <summary>The open question that also asks for a lot, because one at a time is enough.</summary>
-    public PermitQuestion? LotQuestion { get; set; }
+    /// <summary>The open question that also prefetches permits, because one at a time is enough.</summary>
+    public PermitQuestion? PrefetchQuestion { get; set; }
 
     /// <summary>The open question of an attempt that could not wait for its answer.</summary>
-    public PermitQuestion? Prefetch { get; set; }
+    public PermitQuestion? AttemptQuestion { get; set; }
 
     /// <summary>What this instance has granted by itself; null if nothing.</summary>
     public PermitCount? Share { get; private set; }
@@ -92,7 +92,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
             return 1;
         }
 
-        var isNearLimit = now < _refusal.Until || LotAt(now) > 0;
+        var isNearLimit = now < _refusal.Until || PrefetchedAt(now) > 0;
         var worth = Math.Max(isNearLimit ? 1 : 0, Share?.WorthAt(now) ?? 0);
         return Math.Max(MostWorth * Math.Min(worth, 1), now < _free.FullAt ? double.Epsilon : 0);
     }
@@ -107,30 +107,33 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         }
     }
 
-    public long LotAt(long now) => now < _lotEndsAt ? _lot : 0;
+    public long PrefetchedAt(long now) => now < _prefetchEndsAt ? _prefetched : 0;
 
-    public bool TryTakeFromLot(int permits, long now)
+    public bool TryTakePrefetched(int permits, long now)
     {
-        var isEnough = LotAt(now) >= Math.Max(permits, 1);
-        _lot -= isEnough ? permits : 0;
+        var isEnough = PrefetchedAt(now) >= Math.Max(permits, 1);
+        _prefetched -= isEnough ? permits : 0;
         return isEnough;
     }
 
-    public void AddToLot(long permits, long endsAt, long now)
+    public void AddPrefetched(long permits, long endsAt, long now)
     {
         if (permits > 0)
         {
-            _lot = LotAt(now) + permits;
-            _lotEndsAt = endsAt;
+            _prefetched = PrefetchedAt(now) + permits;
+            _prefetchEndsAt = endsAt;
         }
     }
 
-    /// <summary>R27.2: the lot doubles while the key is hot, and halves with each question that comes late.</summary>
-    public int NextLot(int most, long now)
+    /// <summary>R27.2: the prefetch doubles while the key is hot, and halves with each question that comes late.</summary>
+    public int NextPrefetch(int most, long now)
     {
-        _nextLot = Math.Min(most, now < _askedAt + HotTime ? Math.Max(1, 2 * _nextLot) : _nextLot / 2);
+        _nextPrefetch = Math.Min(
+            most,
+            now < _askedAt + HotTime ? Math.Max(1, 2 * _nextPrefetch) : _nextPrefetch / 2
+        );
         _askedAt = now;
-        return _nextLot;
+        return _nextPrefetch;
     }
 
     /// <summary>Remembers an answer. No permit of a window or a bucket comes back early, so a refusal holds for as long as the owner has said.</summary>
@@ -170,7 +173,11 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
 
         Share ??= PermitCount.Create(Key, share);
         Share.Rule = share;
-        var answer = Share.Decide(new Take(Key, share, permits, Lot: 0, WillRepeat: false), asker: 0, now);
+        var answer = Share.Decide(
+            new Take(Key, share, permits, Prefetch: 0, WillRepeat: false),
+            asker: 0,
+            now
+        );
 
         if (answer.Verdict == Verdict.Granted)
         {
@@ -196,6 +203,6 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     public long AvailableAt(long now)
     {
         var most = Rule.Limit - Held - (Share?.UsedAt(now) ?? 0);
-        return Math.Max(0, Math.Min(most, _free.CountAt(Rule, now) + LotAt(now)));
+        return Math.Max(0, Math.Min(most, _free.CountAt(Rule, now) + PrefetchedAt(now)));
     }
 }

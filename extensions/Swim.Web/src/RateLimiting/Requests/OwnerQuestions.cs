@@ -65,10 +65,10 @@ internal sealed class OwnerQuestions : ILinkUser
         {
             request.End(PermitResult.Undecided, PermitCount.PollTime);
 
-            if (key.Prefetch is null)
+            if (key.AttemptQuestion is null)
             {
-                key.Prefetch = Open(request);
-                Route(key.Prefetch);
+                key.AttemptQuestion = Open(request);
+                Route(key.AttemptQuestion);
             }
 
             return;
@@ -76,10 +76,10 @@ internal sealed class OwnerQuestions : ILinkUser
 
         request.IsAsking = true;
 
-        if (key.Prefetch is { } ahead && ahead.Take.Permits == request.Permits)
+        if (key.AttemptQuestion is { } ahead && ahead.Take.Permits == request.Permits)
         {
             ahead.Request = request;
-            key.Prefetch = null;
+            key.AttemptQuestion = null;
             return;
         }
 
@@ -134,10 +134,10 @@ internal sealed class OwnerQuestions : ILinkUser
 
         if (answer.Verdict == Verdict.Granted)
         {
-            // The period is measured from the call's start, so the lot ends here no later than at the owner.
+            // The period is measured from the call's start, so prefetched permits expire here no later than at the owner.
             var isAwaited = wasOpen && question.Request is { Result: null };
             var isSpare = !isAwaited && !question.HasUsedShare;
-            key.AddToLot((long)answer.Lot + (isSpare ? permits : 0), sentAt + answer.Wait, Now);
+            key.AddPrefetched((long)answer.Prefetch + (isSpare ? permits : 0), sentAt + answer.Wait, Now);
 
             if (key.Rule.Kind == LimitKind.Concurrency)
             {
@@ -178,10 +178,10 @@ internal sealed class OwnerQuestions : ILinkUser
     private PermitQuestion Open(PermitRequest request)
     {
         var key = request.Key;
-        var asksForLot = key.LotQuestion is null && request.Permits > 0;
-        var lot = asksForLot ? key.NextLot(key.Rule.MaxLot(_roster.Instances), Now) : 0;
-        var question = new PermitQuestion(key, request.TakeWith(lot), Now + _ownerTimeout);
-        key.LotQuestion = asksForLot ? question : key.LotQuestion;
+        var asksForPrefetch = key.PrefetchQuestion is null && request.Permits > 0;
+        var prefetch = asksForPrefetch ? key.NextPrefetch(key.Rule.MaxPrefetch(_roster.Instances), Now) : 0;
+        var question = new PermitQuestion(key, request.TakeWith(prefetch), Now + _ownerTimeout);
+        key.PrefetchQuestion = asksForPrefetch ? question : key.PrefetchQuestion;
         key.OpenQuestions++;
 
         while (_byDeadline.TryPeek(out var oldest) && !oldest.IsOpen)
@@ -266,8 +266,8 @@ internal sealed class OwnerQuestions : ILinkUser
         question.Request?.IsAsking = false;
         key.OpenQuestions--;
         key.PermitsAskedAgain -= question.RefusedAt is null ? 0 : question.Take.Permits;
-        key.LotQuestion = key.LotQuestion == question ? null : key.LotQuestion;
-        key.Prefetch = key.Prefetch == question ? null : key.Prefetch;
+        key.PrefetchQuestion = key.PrefetchQuestion == question ? null : key.PrefetchQuestion;
+        key.AttemptQuestion = key.AttemptQuestion == question ? null : key.AttemptQuestion;
         return true;
     }
 }

@@ -21,7 +21,7 @@ internal enum PermitResult
     Abandoned,
 }
 
-/// <summary>One call of the application for permits. It changes only in turns.</summary>
+/// <summary>One call of the application for permits. It changes only under the extension's lock.</summary>
 /// <param name="key">The key.</param>
 /// <param name="permits">The number of permits.</param>
 /// <param name="queue">The queue that it may wait in. That of an attempt has no room.</param>
@@ -72,7 +72,8 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     /// <summary>Completes with the request. It must be read before that.</summary>
     public Task Ended => (_ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-    public Take TakeWith(int lot) => new(key.Key, key.Rule, permits, lot, WillRepeat: queue.Limit > 0);
+    public Take TakeWith(int prefetch) =>
+        new(key.Key, key.Rule, permits, prefetch, WillRepeat: queue.Limit > 0);
 
     public void End(PermitResult result, long retryAfter = 0)
     {

@@ -3,10 +3,10 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// Decides the requests of this instance. A request is granted from the key's lot, or refused by the owner's last refusal, without any message.
+/// Decides the requests of this instance. A request is granted from the key's prefetched permits, or refused by the owner's last refusal, without any message.
 /// Otherwise the count decides, here or at its owner. If the owner does not answer in time, this instance's share does.
 /// </summary>
-internal sealed class PermitDesk
+internal sealed class PermitClient
 {
     private readonly IExtensionEffects _effects;
     private readonly OwnerRoster _roster;
@@ -15,7 +15,7 @@ internal sealed class PermitDesk
     private readonly PermitQueues _queues;
     private List<PermitRequest> _lastRequests = [];
 
-    public PermitDesk(
+    public PermitClient(
         IExtensionEffects effects,
         OwnerRoster roster,
         OwnedCounts counts,
@@ -43,7 +43,7 @@ internal sealed class PermitDesk
 
     private long Now => _effects.Now.Ticks;
 
-    /// <summary>The request has its result on return, or gets it in a later turn.</summary>
+    /// <summary>The request has its result on return, or gets it in a later callback.</summary>
     public void Acquire(PermitRequest request)
     {
         if (request.Permits == 0 || request.Key.Arrivals is not { IsBlocked: true } arrivals)
@@ -60,7 +60,7 @@ internal sealed class PermitDesk
         }
     }
 
-    /// <summary>Asks the count for no permits, whatever the key's lot and its last refusal say.</summary>
+    /// <summary>Asks the count for no permits, whatever the key's prefetched permits and its last refusal say.</summary>
     public PermitRequest Look(LocalKey key)
     {
         var request = new PermitRequest(key, permits: 0, queue: default, canWait: true);
@@ -88,7 +88,7 @@ internal sealed class PermitDesk
         _queues.Serve(key);
     }
 
-    /// <summary>The queue continues in a later turn, because a disposal abandons the requests behind this one too.</summary>
+    /// <summary>The queue continues in a later callback, because a disposal abandons the requests behind this one too.</summary>
     public void Abandon(PermitRequest request)
     {
         if (request.Result is null)
@@ -146,7 +146,7 @@ internal sealed class PermitDesk
     {
         var key = request.Key;
 
-        if (key.TryTakeFromLot(request.Permits, Now))
+        if (key.TryTakePrefetched(request.Permits, Now))
         {
             Grant(request);
         }
@@ -170,7 +170,7 @@ internal sealed class PermitDesk
 
     private void DecideByCount(PermitRequest request)
     {
-        var answer = _counts.Decide(request.TakeWith(lot: 0), _roster.Self.Id, Now);
+        var answer = _counts.Decide(request.TakeWith(prefetch: 0), _roster.Self.Id, Now);
 
         if (answer.Verdict == Verdict.Refused && request.MayAwaitRelease)
         {

@@ -1,23 +1,23 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>A clock that reports the start of each turn of an extension. It can do that because a driver reads the time of day once for each turn.</summary>
-internal sealed class TurnWatch(TimeProvider clock, Action beforeTurn) : TimeProvider
+/// <summary>A clock that reports each time that the lock of an extension is taken. It can do that because a driver reads the time of day once each time.</summary>
+internal sealed class LockWatch(TimeProvider clock, Action beforeLock) : TimeProvider
 {
     public override long TimestampFrequency => clock.TimestampFrequency;
 
-    public static void Install(IExtensionDriver driver, Action beforeTurn)
+    public static void Install(IExtensionDriver driver, Action beforeLock)
     {
         // That is the name which the compiler gives to the field for a parameter of a primary constructor.
         const string Field = "<clock>P";
-        var timer = Private.Read<TurnTimer>(driver, "_timer");
-        Private.Write(timer, Field, new TurnWatch(Private.Read<TimeProvider>(timer, Field), beforeTurn));
+        var timer = Private.Read<DriverTimer>(driver, "_timer");
+        Private.Write(timer, Field, new LockWatch(Private.Read<TimeProvider>(timer, Field), beforeLock));
     }
 
     public override long GetTimestamp() => clock.GetTimestamp();
 
     public override DateTimeOffset GetUtcNow()
     {
-        beforeTurn();
+        beforeLock();
         return clock.GetUtcNow();
     }
 

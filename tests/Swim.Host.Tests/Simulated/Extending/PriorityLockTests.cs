@@ -1,11 +1,11 @@
 namespace Swim.Host.Tests.Simulated;
 
-public sealed class TurnLockTests
+public sealed class PriorityLockTests
 {
     [Fact]
     public void A_busy_caller_does_not_pass_the_waiting_worker()
     {
-        var turns = new TurnLock();
+        var turns = new PriorityLock();
 
         for (var round = 0; round < 20; round++)
         {
@@ -20,7 +20,7 @@ public sealed class TurnLockTests
                 )
             );
 
-            // A turn may contain another.
+            // The lock is reentrant.
             turns.Enter();
             turns.Exit();
 

@@ -1,9 +1,9 @@
 namespace Swim.Repository.Tests;
 
-/// <summary>An extension reaches its member only through the door, because a cast to a class of the host fails without a word.</summary>
-public sealed class DoorTests
+/// <summary>An extension reaches its member only through the extension API, because a cast to a class of the host fails without a word.</summary>
+public sealed class ExtensionApiTests
 {
-    // What extensions may use beside the room Extending and the public API. None of these runs a member.
+    // What extensions may use beside the folder Extending and the public API. None of these runs a member.
     private static readonly string[] Helpers =
     [
         // They find the context, and register with the host.
@@ -62,7 +62,7 @@ public sealed class DoorTests
     ];
 
     [Fact]
-    public void Extensions_use_only_the_door_the_public_interfaces_and_these_helpers_of_the_host()
+    public void Extensions_use_only_the_extension_API_the_public_interfaces_and_these_helpers_of_the_host()
     {
         var host = Project.Production.Single(project => project.Name == "Swim.Host");
         var rooms = new Rooms(host);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -6,7 +7,7 @@ namespace Swim.Partitioning;
 /// <param name="Name">The name of the job.</param>
 /// <param name="KeyName">Its name in the keys of its states, which tells two jobs of one name apart.</param>
 /// <param name="IsLeader">Whether it is a leader.</param>
-/// <param name="HasTurn">Whether this member holds it.</param>
+/// <param name="IsHolder">Whether this member holds it.</param>
 /// <param name="Schedule">Its schedule, if it has one.</param>
 /// <param name="TimeZone">The time zone of the schedule.</param>
 /// <param name="NextRunAt">The next time of the schedule.</param>
@@ -16,7 +17,7 @@ internal sealed record JobReport(
     string Name,
     string KeyName,
     bool IsLeader,
-    bool HasTurn,
+    [property: JsonPropertyName("hasTurn")] bool IsHolder,
     string? Schedule,
     string? TimeZone,
     DateTimeOffset? NextRunAt,
@@ -30,7 +31,7 @@ internal sealed record JobReport(
 /// <param name="reports">The reports. There are none if only its runs are left.</param>
 /// <param name="runs">Its <see cref="DecisiveRuns"/>.</param>
 /// <param name="now">The time.</param>
-internal sealed class JobStanding(
+internal sealed class JobStatus(
     string name,
     string keyName,
     ReportedJob reports,

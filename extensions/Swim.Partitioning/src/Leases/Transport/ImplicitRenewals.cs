@@ -8,15 +8,15 @@ namespace Swim.Partitioning;
 /// <param name="Request">The renewal.</param>
 /// <param name="Reply">What the holder takes the reply to be.</param>
 /// <param name="Source">Answers the exchanges that repeat it.</param>
-internal sealed record StandingRenewal(
+internal sealed record ImplicitRenewal(
     NodeIdentity Holder,
     Request<NodeIdentity> Request,
     Reply<NodeIdentity> Reply,
-    StandingRenewals Source
+    ImplicitRenewals Source
 );
 
 /// <summary>R22.11: answers the exchanges of one other member. <see cref="Incoming"/> has the rules for what stands.</summary>
-internal sealed class StandingRenewals
+internal sealed class ImplicitRenewals
 {
     private IncomingRenewals<LeaseId> _state = Incoming.empty<LeaseId>();
 
@@ -74,7 +74,7 @@ internal sealed class StandingRenewals
             if (request.Kind == RequestKind.Renew && reply is { IsGranted: true })
             {
                 _state = Incoming.grant(_state, lease.Id);
-                lease.Standing = new StandingRenewal(sender, request, reply, this);
+                lease.Standing = new ImplicitRenewal(sender, request, reply, this);
                 Review(lease, now);
             }
 

@@ -1,10 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The lock of an extension's turns. A <see cref="Lock"/> lets running threads pass a waiting one for 100 ms, so busy callers could keep the worker
+/// The lock of an extension, at which its worker thread has priority. A <see cref="Lock"/> lets running threads pass a waiting one for 100 ms, so busy callers could keep the worker
 /// from answering other members for that long. While the worker waits here, new callers wait behind it.
 /// </summary>
-internal sealed class TurnLock
+internal sealed class PriorityLock
 {
     private readonly Lock _turn = new();
     private readonly Lock _queue = new();

@@ -4,7 +4,7 @@ namespace Swim.Host;
 /// <param name="clock">The time.</param>
 /// <param name="thread">The thread that waits for it.</param>
 /// <param name="ring">Is called on another thread, perhaps a little early. It must call <see cref="Rang"/>.</param>
-internal sealed class TurnTimer(TimeProvider clock, IOwnThread thread, Action ring) : IDisposable
+internal sealed class DriverTimer(TimeProvider clock, IOwnThread thread, Action ring) : IDisposable
 {
     // A timer takes no wait beyond 49 days.
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
