@@ -51,8 +51,10 @@ let mutatedLibraries: Map<string, string> =
             for library in libraries do
                 let names = sourceFiles library |> Array.map Path.GetFileNameWithoutExtension
 
-                // The last suite wins. Another one may bring newer packages, which the suite of the host could not load.
-                for trial in trials |> List.sortBy (fun trial -> trial.Suite = "Swim.Host") do
+                // The last suite wins. Another one may bring newer packages, which these two could not load.
+                for trial in
+                    trials
+                    |> List.sortBy (fun trial -> trial.Suite = "Swim.Host", trial.Suite = "Swim.Features") do
                     if Array.contains trial.Mutant.File names then
                         library, trial.Suite
         ]

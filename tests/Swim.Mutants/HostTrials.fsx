@@ -4,24 +4,34 @@ module Swim.Mutants.HostTrials
 #load "Mutants.fs"
 
 open System
+open System.IO
+open System.Text.RegularExpressions
 open Swim.Mutants.Mutants
 
-type Options = { List: string; Traces: bool; Workers: int; Words: string list }
+type Options = { Lists: string list; Traces: bool; Workers: int; Words: string list }
+
+/// The lists of all suites, in their folders and in those of their features.
+let listsOfSuites: string list =
+    [
+        for suite in Directory.GetDirectories($"{__SOURCE_DIRECTORY__}/..", "*.Tests") |> Array.sort do
+            for folder in Array.append [| suite |] (Directory.GetDirectories suite |> Array.sort) do
+                yield! Directory.GetFiles(folder, "mutants.txt")
+    ]
 
 let rec parseOptions (arguments: string list) : Options =
     match arguments with
     | [] ->
         {
-            List = $"{__SOURCE_DIRECTORY__}/host.txt"
+            Lists = listsOfSuites
             Traces = false
             // Many tests wait for a timer or a deadline, so there are more workers than cores.
             Workers = Environment.ProcessorCount + 1
             Words = []
         }
-    | "--list" :: file :: rest -> { parseOptions rest with List = file }
+    | "--list" :: file :: rest -> { parseOptions rest with Lists = [ file ] }
     | "--traces" :: rest ->
         { parseOptions rest with
-            List = $"{__SOURCE_DIRECTORY__}/traces.txt"
+            Lists = [ $"{__SOURCE_DIRECTORY__}/traces.txt" ]
             Traces = true
         }
     | "--workers" :: count :: rest -> { parseOptions rest with Workers = int count }
@@ -36,11 +46,16 @@ let options: Options = parseOptions (List.tail (List.ofArray fsi.CommandLineArgs
 /// A mistake with the number of its switch, the library whose suite must catch it, and the classes or methods to run.
 type Trial = { Number: int; Mutant: Mutant; Suite: string; Tests: string list }
 
-let toTrial (index: int) (mutant: Mutant) : Trial =
+let suiteOf (list: string) : string =
+    match Regex.Match(list, @"(Swim\.[\w.]+)\.Tests[/\\]") with
+    | found when found.Success -> found.Groups[1].Value
+    | _ -> "Swim.Host"
+
+let toTrial (index: int) (list: string, mutant: Mutant) : Trial =
     let suite, tests =
         match mutant.Rule.Split '/' with
         | [| package; tests |] -> $"Swim.{package}", tests
-        | _ -> "Swim.Host", mutant.Rule
+        | _ -> suiteOf list, mutant.Rule
 
     {
         Number = index + 1
@@ -49,7 +64,10 @@ let toTrial (index: int) (mutant: Mutant) : Trial =
         Tests = List.ofArray (tests.Split ',')
     }
 
-let allTrials: Trial list = readList options.List |> List.mapi toTrial
+let allTrials: Trial list =
+    options.Lists
+    |> List.collect (fun list -> readList list |> List.map (fun mutant -> list, mutant))
+    |> List.mapi toTrial
 
 let isChosen (trial: Trial) : bool =
     let head = $"{trial.Mutant.Rule} {trial.Mutant.File}: {trial.Mutant.Name}"

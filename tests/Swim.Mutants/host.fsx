@@ -1,4 +1,11 @@
-// Compiles the libraries with each mistake of host.txt behind a switch, and expects the named tests to fail with it.
+// Compiles the libraries with each mutant behind a switch, and expects the named tests to fail with it. The mutants are in the files
+// mutants.txt of the suites, beside those tests.
+//
+// Their form is that of mutants.txt in this folder. In place of a rule, each names the test that must fail, as CLASS.METHOD. For a
+// new mutant you can name classes instead, with commas between them: this script then runs their quick tests and prints the method
+// that failed. In a list outside of a suite, a prefix such as Partitioning/ chooses the suite. Many mutants run in one process,
+// so choose a place that runs during the test, and not in the initializer of a static field.
+//
 // After a build of the solution:
 //
 //     dotnet fsi tests/Swim.Mutants/host.fsx [--list FILE] [--traces] [--workers N] [WORD...]

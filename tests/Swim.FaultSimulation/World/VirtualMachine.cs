@@ -50,14 +50,16 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
 
     public IReadOnlyList<SwimKey>? KeyFile { get; set; }
     public string[]? MembersLines { get; set; }
-    public RunMark? LastRunFile { get; set; }
-    public ScheduleMark? ScheduleInFile { get; set; }
+
+    /// <summary>The files of its application, by their names.</summary>
+    public Dictionary<string, object?> ApplicationFiles { get; } = [];
+
     public bool IsDiskFull { get; set; }
     public double DiskSeconds { get; set; } = UsualDiskSeconds;
 
     /// <summary>How long the handlers of queries and the providers of seeds take.</summary>
     public double HandlerSeconds { get; set; }
-    public VirtualJob? Job { get; set; }
+    public IVirtualApplication? Application { get; set; }
 
     /// <summary>Attaches the extensions of each new process to its context, before its member starts.</summary>
     public Action<VirtualProcess>? Attach { get; set; }

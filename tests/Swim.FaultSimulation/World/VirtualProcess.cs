@@ -1,5 +1,3 @@
-using Swim.ServiceDiscovery;
-
 namespace Swim.FaultSimulation;
 
 /// <summary>Stands for the sockets side of a node: calls one member, carries out its effects, and keeps what it tells.</summary>
@@ -7,7 +5,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 {
     private readonly VirtualCluster _cluster;
     private readonly VirtualMachine _machine;
-    private readonly ServiceFollower _follower;
     private readonly VirtualMessenger _messages;
     private readonly long _startedAt;
     private readonly string _name;
@@ -36,7 +33,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         Context = new MemberContext(setup) { TagEditing = EditTags };
         _messages = new VirtualMessenger(cluster, machine, this);
         Killed += () => _messages.Sockets.ToList().ForEach(socket => socket.Abandon());
-        _follower = new ServiceFollower(Services, Context.CreateLogger(Log));
         Log.OnLog = cluster.FailIfCritical;
         machine.AttachExtensions(this);
         var clock = new MemberClock(Now.TimeOfDay);
@@ -59,7 +55,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         Parts = new AssembledMember(options, world, Create);
         Context.Attach(new RefusingMember(this), _messages.Connect);
         Context.Start(cluster: null);
-        Job = machine.Job?.StartAt(machine, this);
+        Application = machine.Application?.StartAt(machine, this);
         Call(_ => { });
 
         SwimInstance<NodeIdentity> Create(
@@ -83,7 +79,10 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     public VirtualMachine Machine => _machine;
     public AssembledMember Parts { get; }
     public VirtualTransport Transport { get; }
-    public VirtualJob.Worker? Job { get; }
+
+    /// <summary>What <see cref="VirtualMachine.Application"/> runs in this process.</summary>
+    public object? Application { get; }
+
     public VirtualScheduler Scheduler { get; }
 
     /// <summary>The messenger and the extensions, with the drivers that ship.</summary>
@@ -101,7 +100,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     public TestLog Log { get; } = new();
     public MemoryStream Recording { get; } = new();
-    public ServiceTable Services { get; } = new();
     public List<SwimEvent<NodeIdentity>> Events { get; } = [];
     public List<ClusterEvent> Published { get; } = [];
     public List<SharedItem<NodeIdentity>> Items { get; } = [];
@@ -144,6 +142,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     /// <summary>Raised when the process is killed, and the system closes its sockets.</summary>
     public event Action? Killed;
+
+    /// <summary>Raised for each event, with what a reader of <c>WatchAsync</c> gets.</summary>
+    public event Action<WatchedEvent>? Watched;
 
     public void Kill()
     {
@@ -192,7 +193,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     {
         Events.Add(occurred);
         Told?.Invoke(occurred);
-        _follower.Take(new WatchedEvent(occurred, snapshot));
+        Watched?.Invoke(new WatchedEvent(occurred, snapshot));
     }
 
     public override void Delivered(SharedItem<NodeIdentity> item) => Items.Add(item);

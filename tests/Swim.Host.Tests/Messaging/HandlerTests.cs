@@ -248,19 +248,6 @@ public sealed class HandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_call_goes_to_the_owner_of_a_key_and_waits_for_one()
-    {
-        var host = Create(swim => swim.AddOwnership().AddMessageHandler("who", Echo));
-        var ownership = host.Services.GetRequiredService<IOwnership>();
-        var call = Messenger(host)
-            .CallAsync(ownership.TargetFor("user-1"), "who", "me", null, Deadline.Token);
-        Assert.False(call.IsCompleted);
-
-        await host.StartAsync(Deadline.Token);
-        Assert.Equal("me", await call.Within("the reply"));
-    }
-
-    [Fact]
     public async Task A_call_is_one_trace_across_members_and_is_measured_at_both()
     {
         var name = $"traced-{Guid.NewGuid()}";

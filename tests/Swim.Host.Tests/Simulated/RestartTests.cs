@@ -37,20 +37,6 @@ public sealed class RestartTests
     }
 
     [Fact]
-    public void R12_3_the_only_seed_is_found_again_before_it_begins_a_job()
-    {
-        var job = new VirtualJob(_cluster, new ClusterJobOptions());
-        var all = _cluster.Form(3, prepare: machine => machine.Job = job);
-        _cluster.Run(15);
-        all[0].Stop();
-        _cluster.Run(15);
-        all[0].Start();
-        _cluster.Within(5, () => _cluster.IsWhole);
-        _cluster.Run(60);
-        Assert.Equal([1, 2], job.Runs.Select(run => run.Machine));
-    }
-
-    [Fact]
     public void A_member_waits_for_none_that_left_it_alone()
     {
         var all = _cluster.Form(2, Defaults with { MembersPath = "members" });

@@ -10,7 +10,7 @@ public sealed class FirstInstanceTests
     public async Task A_closed_port_differs_from_a_silent_one()
     {
         using var silent = new RawPeer();
-        using var reserved = ClosedPort();
+        using var reserved = ClosedPort.Reserve();
         var closed = (IPEndPoint)reserved.LocalEndPoint!;
         Assert.True(await PortCheck.AreAllClosedAsync(closed));
         Assert.False(await PortCheck.AreAllClosedAsync(closed, silent.EndPoint));
@@ -19,7 +19,7 @@ public sealed class FirstInstanceTests
     [Fact]
     public async Task The_first_instance_rotates_its_keys_once_it_knows_that_it_is_alone()
     {
-        using var closed = ClosedPort();
+        using var closed = ClosedPort.Reserve();
         using var clock = new FastClock();
         var log = new TestLog();
         await using var node = SwimNode.Start(
@@ -101,13 +101,5 @@ public sealed class FirstInstanceTests
         Assert.Equal(second.LocalEndPoint, second.Identity.EndPoint);
         await log.UntilAsync(DoubtfulSetting, 1, "it warns");
         Assert.Throws<SwimStartException>(() => SwimNode.Start(options with { AdvertiseEndPoint = taken }));
-    }
-
-    /// <summary>The machine refuses datagrams of others to a connected socket, and no member of another test can get its port.</summary>
-    internal static Socket ClosedPort()
-    {
-        var socket = NodeSockets.Listen(new IPEndPoint(IPAddress.Loopback, 0), SocketType.Dgram);
-        socket.Connect(socket.LocalEndPoint!);
-        return socket;
     }
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
-/// <summary>The tasks and the file around the turns of a job, which Swim.Host.Tests plays in virtual time.</summary>
+/// <summary>The tasks and the file around the turns of a job, which the simulated tests play in virtual time.</summary>
 public sealed class RunnerTests : IAsyncDisposable
 {
     private readonly SwimNode _node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });

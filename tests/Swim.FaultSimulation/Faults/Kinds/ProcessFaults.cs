@@ -158,7 +158,7 @@ internal static class ProcessFaults
         if (choice == 0)
         {
             machine.MembersLines = null;
-            machine.LastRunFile = null;
+            machine.ApplicationFiles.Clear();
         }
 
         fault.AtEnd(

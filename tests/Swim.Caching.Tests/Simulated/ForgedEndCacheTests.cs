@@ -1,0 +1,100 @@
+using static Swim.FaultSimulation.ScriptedFaults;
+
+namespace Swim.Caching.Tests.Simulated;
+
+/// <summary>R24.6, R25.3: a witness or StrictGuarantees keeps the bound of a cache when a running instance looks as if it had ended.</summary>
+public sealed class ForgedEndCacheTests : CacheTest
+{
+    /// <summary>The fault, whether the members are strict, and whether they have a witness.</summary>
+    public static IEnumerable<TheoryDataRow<string, bool, bool>> Faults =>
+        from fault in new[] { Partition, Firewall, ReusedAddress, NewMemberAtAddress }
+        from mode in new (bool IsStrict, bool HasWitness)[] { (true, false), (true, true), (false, true) }
+        select new TheoryDataRow<string, bool, bool>(fault, mode.IsStrict, mode.HasWitness);
+
+    [Theory, MemberData(nameof(Faults))]
+    public void R25_3_A_removal_behind_a_long_fault_takes_effect_within_the_bound(
+        string fault,
+        bool isStrict,
+        bool hasWitness
+    )
+    {
+        Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
+        var all = Form(3, isStrict ? Strict : null);
+        Cluster.CutOff(all[2].Machine, fault);
+        Read(180);
+        Fill(all[0]);
+        all[2].Memory.Remove(Price);
+        Read(Options.MaxStaleTime.TotalSeconds + 0.1);
+
+        Assert.False(all[0].Has(Price));
+    }
+
+    [Fact]
+    public void R25_3_An_absence_outlasts_a_deployment_and_ends_when_an_operator_removes_the_process()
+    {
+        var all = Form(2, Strict);
+        var crashed = all[0].Process.Identity;
+        all[0].Machine.Crash();
+        Read(20);
+        var newcomer = Start(Strict);
+        Read(20);
+        all[1].Stop();
+        Read(200);
+        Assert.False(IsTrusting(newcomer));
+        Assert.Contains($"swim remove \"{crashed}\"", newcomer.Log.Entries(3)[^1].Message);
+
+        newcomer.Machine.Remove(crashed);
+        Read(5);
+        Assert.True(IsTrusting(newcomer));
+    }
+
+    [Theory]
+    [InlineData(true, 25)]
+    [InlineData(false, 8)]
+    public void R24_6_A_witness_confirms_the_crash_of_an_instance_that_restarts_at_its_address(
+        bool isStrict,
+        double seconds
+    )
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var all = Form(3, isStrict ? Strict : null);
+        all[2].Machine.Crash();
+        var restarted = new VirtualCache(Cluster, all[2].Machine, Options);
+        Caches.Add(restarted);
+        Read(seconds);
+
+        Assert.True(IsTrusting(all[0]));
+        Assert.True(IsTrusting(restarted));
+    }
+
+    [Fact]
+    public void R21_5_A_removal_that_waits_for_all_does_not_wait_for_the_witness_to_confirm_a_crash()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var all = Form(2);
+        all[1].Machine.Crash();
+
+        for (var count = 0; count < 40; count++)
+        {
+            var removal = all[0].RemoveAndWait(Price);
+            Cluster.Within(1.5, () => removal.IsCompleted);
+            Read(0.25);
+        }
+    }
+
+    [Fact]
+    public void R25_3_A_normal_stop_costs_a_strict_cache_nothing()
+    {
+        Form(3, Strict)[0].Stop();
+        Read(60);
+
+        Assert.All(Caches[1..], one => Assert.Empty(one.Clearings));
+    }
+
+    private bool IsTrusting(VirtualCache cache)
+    {
+        Fill(cache);
+        Read(2 * Options.MaxStaleTime.TotalSeconds);
+        return cache.Has(Price);
+    }
+}

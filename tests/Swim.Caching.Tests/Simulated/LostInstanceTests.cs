@@ -1,0 +1,94 @@
+namespace Swim.Caching.Tests.Simulated;
+
+/// <summary>R21.3: who trusts its memory again after machines were lost, and when.</summary>
+public sealed class LostInstanceTests : CacheTest
+{
+    private const int Distrusted = 3;
+    private const int Trusted = 4;
+
+    [Theory]
+    [InlineData(2, 1, true)]
+    [InlineData(4, 2, true)]
+    [InlineData(3, 2, false)]
+    public void Survivors_trust_their_memory_after_MaxPartitionTime_if_they_are_at_least_half(
+        int size,
+        int lost,
+        bool trusts
+    )
+    {
+        Options.MaxPartitionTime = TimeSpan.FromSeconds(30);
+        var caches = Form(size);
+
+        Lose(caches[^lost..]);
+        Read(90);
+        caches[0].Clearings.Clear();
+        Read(30);
+
+        Assert.Equal(trusts, caches[0].Clearings.Count == 0);
+    }
+
+    [Fact]
+    public void A_sole_survivor_clears_its_memory_when_the_other_returns_and_doubts_again_when_it_is_cut_off()
+    {
+        Options.MaxPartitionTime = TimeSpan.Zero;
+        var caches = Form(2);
+        Lose(caches[1]);
+        Read(60);
+        caches[0].Get(Price, 1);
+        caches[1].Memory.Remove(Price);
+        Read(30);
+        Assert.True(caches[0].Has(Price));
+
+        Cluster.Network.Heal();
+        Read(100);
+        Assert.False(caches[0].Has(Price));
+
+        // This member has no cache, so no absence stands for it. Instances that join through it would be missed.
+        var other = Cluster.Start(null, caches[0].Machine);
+        Read(10);
+        caches[1].Stop();
+        Read(60);
+        Cluster.Split(other);
+        Read(60);
+        caches[0].Clearings.Clear();
+        Read(30);
+        Assert.NotEmpty(caches[0].Clearings);
+    }
+
+    [Theory]
+    [InlineData(40)]
+    [InlineData(200)]
+    public void The_doubt_lasts_as_long_as_MaxPartitionTime_says(int seconds)
+    {
+        Options.MaxPartitionTime = TimeSpan.FromSeconds(seconds);
+        var caches = Form(2);
+
+        Lose(caches[1]);
+        Read(seconds);
+        Assert.Single(caches[0].Log.Entries(Distrusted));
+        Assert.Empty(caches[0].Log.Entries(Trusted));
+
+        // The time counts from the verdict on the lost instance.
+        Read(30);
+        Assert.Single(caches[0].Log.Entries(Trusted));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(25)]
+    public void During_the_doubt_an_entry_lives_as_long_as_MaxStaleTime_says(int seconds)
+    {
+        Options.MaxStaleTime = TimeSpan.FromSeconds(seconds);
+        var caches = Form(2);
+        Lose(caches[1]);
+        Read(40);
+        caches[0].Clearings.Clear();
+
+        Read(3 * seconds);
+
+        Assert.InRange(caches[0].Clearings.Count, 2, 4);
+    }
+
+    /// <summary>A lost machine refuses no connection, so it looks like a partition.</summary>
+    private void Lose(params VirtualCache[] lost) => Cluster.Split([.. lost.Select(cache => cache.Machine)]);
+}

@@ -1,0 +1,33 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Swim.FaultSimulation;
+
+/// <summary>
+/// The tests of this folder hold the bytes that release 0.1.0-alpha.0.887 writes and reads. Members of that release are in clusters with
+/// later ones, so a test that fails here is never corrected by changing its bytes.
+/// </summary>
+internal static partial class GoldenBytes
+{
+    /// <summary>Reads bytes in hexadecimal and UTF-8 texts in single quotes. Two slashes begin a comment.</summary>
+    public static byte[] Parse(string listing) =>
+        [.. Token().Matches(listing).SelectMany(token => BytesOf(token.Value))];
+
+    /// <summary>It compares texts, because their message shows where the bytes differ.</summary>
+    public static void AssertEqual(string listing, ReadOnlySpan<byte> actual) =>
+        Assert.Equal(Convert.ToHexStringLower(Parse(listing)), Convert.ToHexStringLower(actual));
+
+    public static NodeIdentity Identity(string text) =>
+        NodeIdentity.TryParse(text, out var identity) ? identity : throw new FormatException(text);
+
+    private static byte[] BytesOf(string token) =>
+        token switch
+        {
+            ['/', '/', ..] => [],
+            ['\'', .. var text, '\''] => Encoding.UTF8.GetBytes(text),
+            _ => Convert.FromHexString(token),
+        };
+
+    [GeneratedRegex(@"//.*|'[^']*'|\S+")]
+    private static partial Regex Token();
+}

@@ -1,0 +1,220 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>
+/// Every exception by which a checker of the fault simulation excuses a broken promise, or a workload avoids a case. <see cref="ExemptionTests"/>
+/// compares them with the manual.
+/// </summary>
+internal static class Exemptions
+{
+    // Several features
+    public static readonly Exemption StartsTogether = new(
+        "docs/addresses.md",
+        "Instances that start within a second of each other can find each other first"
+    );
+    public static readonly Exemption SlowFallback = new(
+        "docs/addresses.md",
+        "The first message takes a second, or six if a firewall begins to drop an open connection."
+    );
+    public static readonly Exemption RejectedCalls = new(
+        "docs/addresses.md",
+        "If the firewall rejects TCP, calls fail in that second."
+    );
+    public static readonly Exemption ForgedEnd = new("docs/caching.md", "A running instance [looks crashed]");
+    public static readonly Exemption ThreadShortage = new(
+        "docs/health.md",
+        "a running member [delays the work that needs them]"
+    );
+
+    // Leases
+    public static readonly Exemption LongPartition = new(
+        "docs/jobs.md",
+        "A partition lasts longer than `MaxPartitionTime`"
+    );
+    public static readonly Exemption PausedHolder = new(
+        "docs/jobs.md",
+        "The holder's process is paused for longer than its lease."
+    );
+    public static readonly Exemption CrashAfterWork = new(
+        "docs/jobs.md",
+        "The holder crashes after the work, and before its successor can know of the success."
+    );
+    public static readonly Exemption StopInSplit = new(
+        "docs/job-options.md",
+        "The holder shuts down while the cluster is split in half."
+    );
+    public static readonly Exemption RejectingFirewall = new(
+        "docs/jobs.md",
+        "A firewall resets TCP **and** reports the UDP port as closed."
+    );
+    public static readonly Exemption NoticedFirewall = new(
+        "docs/job-options.md",
+        "A firewall rejects everything, and the holder notices that."
+    );
+    public static readonly Exemption EarlyPartition = new(
+        "docs/job-options.md",
+        "A partition begins in a cluster's first ten seconds."
+    );
+    public static readonly Exemption CrashOfLoneHolder = new(
+        "docs/job-options.md",
+        "The holder of two instances crashes while they cannot reach each other."
+    );
+    public static readonly Exemption ReusedAddress = new(
+        "docs/jobs.md",
+        "An instance is cut off, and another machine gets its address while it still runs."
+    );
+    public static readonly Exemption StrictFounders = new(
+        "docs/jobs.md",
+        "more than half of them start anew while they are cut off from the rest"
+    );
+    public static readonly Exemption ClockSetBack = new(
+        "docs/job-options.md",
+        "The holder's clock is set back by more than an hour."
+    );
+    public static readonly Exemption StartsWhileCutOff = new(
+        "docs/job-options.md",
+        "New instances start while they are cut off from the holder."
+    );
+    public static readonly Exemption ClockBehind = new(
+        "docs/job-options.md",
+        "All instances that knew the last holder are gone, and the new holder's clock is behind."
+    );
+    public static readonly Exemption StarvedHolder = new(
+        "docs/jobs.md",
+        "the token's callbacks and the code after an `await` wait for the pool"
+    );
+    public static readonly Exemption EndBesideSilence = new(
+        "docs/jobs.md",
+        "crashes or shuts down while another instance does not answer, and a majority remains"
+    );
+    public static readonly Exemption StopBeforeReplacement = new(
+        "docs/jobs.md",
+        "If further instances crash or stop before a holder has replaced it"
+    );
+    public static readonly Exemption StarvedWorker = new(
+        "docs/workers.md",
+        "A worker that moves to an instance whose thread pool is starved waits there for a thread."
+    );
+    public static readonly Exemption WitnessDownAtTie = new(
+        "docs/witness.md",
+        "If the holder of a job loses half of the instances and the database"
+    );
+    public static readonly Exemption DatabaseLoss = new(
+        "docs/witness.md",
+        "One that loses more during a partition, or that leaves two primaries, can let both halves run a job."
+    );
+
+    // Caches
+    public static readonly Exemption CacheLongPartition = new(
+        "docs/caching.md",
+        "A partition lasts longer than `MaxPartitionTime`."
+    );
+    public static readonly Exemption CacheStartsApart = new(
+        "docs/caching.md",
+        "An instance joins during a partition, or is still joining when one begins."
+    );
+    public static readonly Exemption CacheNeverJoined = new(
+        "docs/caching.md",
+        "If it stops before it has joined, its removals are lost."
+    );
+    public static readonly Exemption CacheLeftWriter = new(
+        "docs/caching.md",
+        "An instance removes a key after it has left the cluster"
+    );
+    public static readonly Exemption CacheWitnessUnreached = new(
+        "docs/witness.md",
+        "The same happens if it changes data, and takes over four seconds to renew its row."
+    );
+    public static readonly Exemption CacheOutage = new(
+        "docs/caching.md",
+        "an instance clears its memory whenever it may have missed a removal"
+    );
+    public static readonly Exemption CacheMissedCrash = new(
+        "docs/caching.md",
+        "An instance that starts before the crash is detected treats it as a lost machine."
+    );
+    public static readonly Exemption CacheClockJump = new("docs/caching.md", "Its clock jumps forward.");
+    public static readonly Exemption CacheChangesAtOnce = new(
+        "docs/caching.md",
+        "unless one stops within two seconds of another's start"
+    );
+    public static readonly Exemption CacheSlowJoin = new(
+        "docs/addresses.md",
+        "A join takes a few seconds longer, and may make the other instances clear their caches once."
+    );
+
+    // SignalR
+    public static readonly Exemption HubLateNewcomer = new(
+        "docs/signalr.md",
+        "does not reach instances that started after it left the cluster, or up to two seconds before"
+    );
+    public static readonly Exemption HubSenderCrash = new(
+        "docs/signalr.md",
+        "may miss the last messages of an instance that crashes"
+    );
+    public static readonly Exemption HubReportedLoss = new(
+        "docs/signalr.md",
+        "After that they drop them, which may appear only in the senders' logs."
+    );
+    public static readonly Exemption HubPartition = new(
+        "docs/signalr.md",
+        "each side reaches only its own clients"
+    );
+    public static readonly Exemption HubJoinFails = new(
+        "docs/signalr.md",
+        "throws an `IOException` if that connection's instance fails meanwhile"
+    );
+
+    // Presence
+    public static readonly Exemption PresenceOutage = new(
+        "docs/presence.md",
+        "Each side drops the other's users within about 16 seconds."
+    );
+    public static readonly Exemption PresencePause = new(
+        "docs/presence.md",
+        "It does not count the pause against their users"
+    );
+    public static readonly Exemption PresenceNewcomer = new(
+        "docs/presence.md",
+        "An instance that starts meanwhile also has the user online, at the latest two seconds after its start."
+    );
+    public static readonly Exemption PresenceDataAtOnce = new(
+        "docs/presence.md",
+        "If two instances set it at the same moment, their clocks decide."
+    );
+
+    // Rate limits
+    public static readonly Exemption LimitChangesAtOnce = new(
+        "docs/rate-limits.md",
+        "Instances start or stop within two seconds of each other."
+    );
+    public static readonly Exemption LimitShares = new(
+        "docs/rate-limits.md",
+        "The owner is paused, or so short of processor time that it answers late."
+    );
+    public static readonly Exemption LimitLostOwner = new(
+        "docs/rate-limits.md",
+        "The owner crashes, or is declared down."
+    );
+    public static readonly Exemption LimitSplit = new("docs/rate-limits.md", "The network is split.");
+
+    // Keys and messages
+    public static readonly Exemption KeyRingOutage = new(
+        "docs/logins.md",
+        "In a partition, a key or a revocation from the other side takes effect only when the network heals."
+    );
+    public static readonly Exemption KeyRingStarved = new(
+        "docs/logins.md",
+        "A request's two seconds pass on the thread pool, so it waits longer while that is starved."
+    );
+    public static readonly Exemption RotationApart = new(
+        "docs/keys.md",
+        "Check `swim members` before you rotate."
+    );
+    public static readonly Exemption MessagesForgotten = new(
+        "docs/delivery.md",
+        "lost while the two members were apart for longer than `RemoveDownAfter`"
+    );
+
+    public static IEnumerable<Exemption> All =>
+        typeof(Exemptions).GetFields().Select(one => (Exemption)one.GetValue(null)!);
+}

@@ -1,0 +1,13 @@
+namespace Swim.Features.Tests;
+
+/// <summary>Membership, shared data and the rotation of keys in the fault simulation.</summary>
+public sealed class MembershipSimulationTests
+{
+    private static readonly Simulator Simulator = new(run => new MembershipWorkload(run));
+
+    [Fact]
+    public void Members_come_to_agree_under_faults() => Simulator.Play(1, 3);
+
+    [Fact, Trait("Tier", "Long")]
+    public void Members_come_to_agree_under_many_faults() => Simulator.Play(4, 30);
+}

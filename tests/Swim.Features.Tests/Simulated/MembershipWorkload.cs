@@ -1,0 +1,190 @@
+using Swim.ServiceDiscovery;
+
+namespace Swim.Features.Tests;
+
+/// <summary>
+/// Members change their tags and shared state, publish events, ask queries and rotate their keys. Each step of the core runs under its checks,
+/// and is recorded. When all faults are over, the members must agree on everything by themselves.
+/// </summary>
+internal sealed class MembershipWorkload : Workload
+{
+    private readonly VirtualJob _job;
+    private readonly bool _isSigned;
+    private readonly Dictionary<VirtualProcess, VirtualJob.Worker> _workers = [];
+    private readonly Dictionary<VirtualProcess, ServiceTable> _services = [];
+    private readonly List<(VirtualProcess Asker, List<QueryAnswer?> Answers)> _queries = [];
+    private int _changes;
+
+    public MembershipWorkload(FaultRun run)
+        : base(run)
+    {
+        Cluster.ChecksSteps = true;
+        _isSigned = Random.Next(8) == 0;
+        _job = new VirtualJob(Cluster, new ClusterJobOptions { RunOnEachSide = true })
+        {
+            Identity = JobIdentity.Named("on each side"),
+        };
+    }
+
+    public override double Pace => 4;
+
+    public override bool NeedsKey => true;
+
+    private List<VirtualMachine> Machines => Fleet.Running.ConvertAll(one => one.Machine);
+
+    public override void Prepare(VirtualMachine machine) =>
+        machine.Options = machine.Options with
+        {
+            Signing = _isSigned ? SwimSigning.Required : machine.Options.Signing,
+            MembersPath = "members",
+            RecordingPath = "recording",
+            KeyRetention = TimeSpan.FromMinutes(5),
+            Tags = new Dictionary<string, string>(machine.Options.Tags)
+            {
+                ["service.shop"] = "http://10.0.1.1:80",
+            },
+            QueryHandlers = new Dictionary<string, QueryHandler>
+            {
+                ["echo"] = (query, _) => new(query.Payload),
+            },
+        };
+
+    public override void Attach(VirtualProcess process) =>
+        _services[process] = VirtualDiscovery.Attach(process);
+
+    public override void Started(VirtualProcess process) =>
+        _workers[process] = _job.StartAt(process.Machine, process);
+
+    public override void Work()
+    {
+        if (Fleet.Serving.FindAll(one => one.Context.View.Phase == MemberPhase.Joined) is not [_, ..] joined)
+        {
+            return;
+        }
+
+        var machine = Random.Draw(joined).Machine;
+        _changes++;
+
+        switch (Random.Next(9))
+        {
+            case 0 or 1:
+                Tag(machine);
+                break;
+            case 2 or 3:
+                machine.Publish($"event {_changes}");
+                break;
+            case 4 or 5:
+                machine.SetState("state", (byte)_changes);
+                break;
+            case 6 or 7:
+                _queries.Add((machine.Process, machine.Ask("echo")));
+                break;
+            case 8 when !Run.Excuses(Exemptions.RotationApart, !Fleet.IsWhole || Now < 5):
+                Timeline.Tell($"{machine.Process} begins to rotate the keys");
+                machine.Rotate();
+                break;
+        }
+    }
+
+    public override void Finish()
+    {
+        RequireAgreement();
+        RequireFunction();
+
+        foreach (var (_, answers) in _queries.Where(query => query.Asker.IsRunning))
+        {
+            Assert.Null(answers[^1]);
+            Assert.Distinct(answers.Select(answer => answer?.Member));
+        }
+
+        foreach (var process in Fleet.All)
+        {
+            Assert.Distinct(
+                process
+                    .Published.Where(next => !next.IsGap && next.Name.StartsWith("event"))
+                    .Select(next => next.Name)
+            );
+            ReplayedNode.Of(
+                new MemoryStream(process.Recording.ToArray()),
+                _isSigned ? IncarnationSignatures.Recorded : null
+            );
+        }
+    }
+
+    /// <summary>What the placement of shard keys is computed from.</summary>
+    private static string Weights(VirtualMachine at) =>
+        string.Join(
+            ' ',
+            new MemberChoice(MemberFilter.All, "weight")
+                .From(at.Member.Snapshot)
+                .Select(one => (one.Identity, one.Weight))
+        );
+
+    private string Shops(VirtualMachine at) =>
+        string.Join(
+            ' ',
+            _services[at.Process].Find("shop").Members.Select(one => $"{one.Addresses[0]}").Order()
+        );
+
+    private static int State(VirtualMachine at) =>
+        at.Member.Snapshot.TryGetState("state", out var value) ? value.Span[0] : 0;
+
+    private void Tag(VirtualMachine machine)
+    {
+        var tags = new Dictionary<string, string>(machine.Options.Tags)
+        {
+            ["service.shop"] = $"http://10.0.1.1:{_changes}",
+            ["weight"] = $"{_changes}",
+        };
+        machine.Do(() => machine.Member.Metadata.SetTags(tags));
+    }
+
+    private void RequireAgreement()
+    {
+        var all = Machines;
+        var oldest = all.MinBy(one =>
+            (Math.Max(one.Identity.Generation, one.Member.Metadata.Traits.RankedAs), one.Identity.Generation)
+        )!;
+        Cluster.Within(120, () => Agree(Weights) && Agree(Shops) && Agree(State), "The members disagree");
+        Assert.Equal(all.Count, _services[all[0].Process].Find("shop").Members.Count);
+        Cluster.Within(
+            150,
+            () => all.TrueForAll(one => _workers[one.Process].Active is not null == (one == oldest)),
+            "The job without a lease does not run at the oldest member alone"
+        );
+        Cluster.Within(
+            20,
+            () =>
+                all.TrueForAll(one =>
+                    one.MembersLines is { } lines && MembersFile.Parse(lines).Members.Count == all.Count - 1
+                ),
+            "A members file is out of date"
+        );
+
+        bool Agree<T>(Func<VirtualMachine, T> view) => all.Select(view).Distinct().Count() == 1;
+    }
+
+    /// <summary>Events still spread, and the keys can still be rotated. A rotation waits for lost members until <c>KeyRetention</c> is over.</summary>
+    private void RequireFunction()
+    {
+        var all = Machines;
+        var key = Random.Draw(all).Rotate();
+        Random.Draw(all).Publish("last");
+        Cluster.Within(
+            90,
+            () => all.TrueForAll(one => one.Process.Published.Exists(next => next.Name == "last")),
+            "An event does not spread"
+        );
+        Cluster.Within(400, () => all.TrueForAll(one => one.HasOnly(key)), "A rotation does not end");
+        Cluster.Within(
+            60,
+            () => all.TrueForAll(one => one.KeyFile!.SequenceEqual(one.Keys.Accepted)),
+            "A file of keys is out of date"
+        );
+        Cluster.Within(
+            200,
+            () => all.TrueForAll(one => one.Hints.All(hint => hint.Kind == SwimHintKind.ClockBehind)),
+            "A hint stays"
+        );
+    }
+}

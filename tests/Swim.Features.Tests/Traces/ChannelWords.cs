@@ -1,0 +1,122 @@
+using System.Runtime.CompilerServices;
+
+namespace Swim.Features.Tests;
+
+/// <summary>
+/// Puts the records of a channel into the words of its model, which has small numbers for epochs and connections, and the count of the
+/// messages as its clock.
+/// </summary>
+internal sealed class ChannelWords(VirtualCluster cluster)
+{
+    private readonly Dictionary<(string End, ulong Epoch), int> _epochs = [];
+    private readonly Dictionary<VirtualSocket, int> _connections = [];
+    private readonly Dictionary<long, int> _pings = new() { [0] = 0 };
+    private readonly List<(Transmission Transmission, long At)> _messages = [];
+
+    // The age in a Started record holds only at the moment at which it is made.
+    private readonly ConditionalWeakTable<byte[], object> _started = [];
+    private readonly Dictionary<ulong, int> _missedByAge = [];
+
+    public int NextMessage => _messages.Count + 1;
+
+    public static int NumberOf(byte[] record)
+    {
+        var reader = new FieldReader(record.AsSpan(ChannelRecords.HeadSize));
+        _ = (reader.ReadText(), reader.ReadText(), reader.ReadText());
+        return reader.ReadNumber<ushort>();
+    }
+
+    /// <summary>One of the numbers with which a Resume, a Status or an Echo begins.</summary>
+    public static ulong Field(byte[] record, int index) =>
+        new FieldReader(record.AsSpan(ChannelRecords.HeadSize + (index * sizeof(ulong)))).ReadNumber<ulong>();
+
+    public static List<byte[]> RecordsIn(byte[] frame)
+    {
+        List<byte[]> records = [];
+        ReadOnlySpan<byte> rest = frame.AsSpan(StreamConnection.PrefixSize);
+
+        for (
+            var before = rest;
+            !rest.IsEmpty && ChannelRecords.TryTake(ref rest, out _, out _);
+            before = rest
+        )
+        {
+            records.Add(before[..^rest.Length].ToArray());
+        }
+
+        return records;
+    }
+
+    public void AddMessage(Transmission transmission) => _messages.Add((transmission, cluster.Ticks));
+
+    public void AddEpoch(string end, ulong epoch, int number) => _epochs[(end, epoch)] = number;
+
+    public int Epoch(string end, ulong epoch) => _epochs.GetValueOrDefault((end, epoch));
+
+    /// <summary>Numbers a connection when its first end opens, so a later one has a higher number.</summary>
+    public int Connection(VirtualSocket socket)
+    {
+        if (!_connections.TryGetValue(socket, out var number))
+        {
+            number = _connections[socket] = _connections.Count + 1;
+            _connections[socket.Other ?? socket] = number;
+        }
+
+        return number;
+    }
+
+    /// <summary>A ping that is sent now stands for the last message whose publish has returned.</summary>
+    public int AddPing(long time)
+    {
+        _pings.TryAdd(time, _messages.FindLastIndex(message => message.Transmission.HasEnded) + 1);
+        return _pings[time];
+    }
+
+    /// <summary>A time that no ping had stands for a message that does not exist.</summary>
+    public int Ping(long time) => _pings.GetValueOrDefault(time, NextMessage);
+
+    public object Resume(byte[] record, string from, string to) =>
+        new
+        {
+            kind = "resume",
+            epoch = Epoch(from, Field(record, 0)),
+            known = Epoch(to, Field(record, 1)),
+            count = Field(record, 2),
+        };
+
+    /// <summary>A numbered record. One in an outbox must be seen here in the moment at which it is added.</summary>
+    public object Record(byte[] record, bool isInOutbox)
+    {
+        var kind = (RecordKind)record[0];
+        var last = record.Length < sizeof(ulong) ? 0 : BitConverter.ToUInt64(record.AsSpan(^sizeof(ulong)));
+
+        if (kind == RecordKind.Started && isInOutbox && _started.TryAdd(record, record))
+        {
+            _missedByAge[last] =
+                last == ChannelRecords.NeverMissed
+                    ? 0
+                    : _messages.FindLastIndex(message => message.At <= cluster.Ticks - (long)last) + 1;
+        }
+
+        return kind switch
+        {
+            RecordKind.Sent or RecordKind.Published => Item("message", NumberOf(record)),
+            RecordKind.Gap => Item("gap", (long)last),
+            RecordKind.Started => Item("started", _missedByAge.GetValueOrDefault(last)),
+            RecordKind.Echo => Item("echo", Ping((long)last)),
+            RecordKind.Ended => Item("ended", 0),
+            RecordKind.Farewell => Item("farewell", 0),
+            _ => Item("nothing", 0),
+        };
+    }
+
+    public static object Yielded(SwimMessage message) =>
+        message.Kind switch
+        {
+            SwimMessageKind.Message => Item("message", BitConverter.ToUInt16(message.Payload.Span)),
+            SwimMessageKind.Gap => Item("gap", message.Missed ?? 0),
+            _ => Item("end", 0),
+        };
+
+    private static object Item(string kind, long value) => new { kind, value };
+}

@@ -1,0 +1,189 @@
+namespace Swim.Partitioning.Tests.Simulated;
+
+/// <summary>R22.1, R22.4, R22.5, R22.6: what options, absurd numbers and wrong clocks do to a job.</summary>
+public sealed class LeaseLimitTests : LeasedCluster
+{
+    private const long Huge = (long.MaxValue / 2) - 1;
+
+    public static TheoryData<string> Fields =>
+        ["poll", "claim", "renewal", "released", "electorate", "progress", "reply"];
+
+    [Theory, MemberData(nameof(Fields))]
+    public void An_absurd_number_is_ignored(string field)
+    {
+        Options.Schedule = "1s";
+        Job.RunSeconds = 0.1;
+        var all = Form(3);
+        var faulty = Cluster.Start(null, all[0]);
+        faulty.Messages.Subscribe("other");
+        Cluster.Run(3);
+        SendAbsurd(field, faulty, all);
+
+        foreach (var old in all)
+        {
+            old.Process.Stop();
+            Cluster.Run(2);
+            old.Options = Defaults with { Seeds = [faulty.Seed] };
+            old.Start();
+            Cluster.Run(4);
+        }
+
+        JobHistory.CheckStrictly(Job.History);
+        Assert.InRange(Cluster.Seconds - Job.History[^1].BeganAt, 0, 2);
+        Assert.InRange(
+            Job.History[^1].Occasion.HolderNumber,
+            0,
+            Midnight.AddDays(1).ToUnixTimeMilliseconds()
+        );
+        Assert.Equal(Job.History[^1].Occasion.HolderNumber, all[0].Process.Job!.Lease.Progress!.Number);
+    }
+
+    [Fact]
+    public void A_long_settle_time_is_left_to_a_holder_that_is_cut_off_to_end_its_run()
+    {
+        Options.SettleTime = TimeSpan.FromSeconds(30);
+        Cluster.Split(Form(3)[0]);
+        UntilRun(2, 60);
+
+        Assert.InRange(Job.History[1].BeganAt - Job.History[0].CancelledAt!.Value, 30, 33);
+    }
+
+    [Theory]
+    [InlineData(1, 5)]
+    [InlineData(1, 50)]
+    [InlineData(3, 50)]
+    [InlineData(3, 90)]
+    public void A_job_continues_and_repeats_nothing_when_the_clock_of_its_holder_is_set_back(
+        int size,
+        int seconds
+    )
+    {
+        Options.Schedule = "2s";
+        Job.RunSeconds = 0.1;
+        Form(size)[0].ClockError = TimeSpan.FromSeconds(-seconds);
+        Cluster.Run((2 * seconds) + 30);
+
+        JobHistory.CheckStrictly(Job.History);
+        Assert.All(
+            Job.History.Zip(Job.History.Skip(1)),
+            pair => Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 5)
+        );
+        var last = Job.History[^1];
+        Assert.Equal(last.BeganAt - seconds, (last.Occasion.ScheduledAt!.Value - Midnight).TotalSeconds, 0.1);
+    }
+
+    [Theory]
+    [InlineData(2, false, 12)]
+    [InlineData(2, true, 124)]
+    [InlineData(30, false, 152)]
+    public void A_job_waits_for_a_silent_seed_only_as_long_as_an_own_AloneAfter_says(
+        int aloneAfter,
+        bool leasesWait,
+        int beginsAfter
+    )
+    {
+        var seed = Cluster.Add();
+        Cluster.Split(seed);
+        var member = Cluster.Add(
+            Defaults with
+            {
+                AloneAfter = TimeSpan.FromSeconds(aloneAfter),
+                LeasesWaitForSeeds = leasesWait,
+            },
+            seed
+        );
+        member.Job = Job;
+        member.Start();
+
+        Assert.InRange(UntilRun(1, 200), beginsAfter, beginsAfter + 3);
+    }
+
+    [Theory]
+    [InlineData(false, 120, 126)]
+    [InlineData(true, 10, 20)]
+    public void Of_two_members_the_survivor_of_a_lost_machine_waits_unless_the_job_runs_on_each_side(
+        bool onEachSide,
+        int least,
+        int most
+    )
+    {
+        Options.RunOnEachSide = onEachSide;
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        all[0].Crash();
+
+        Assert.InRange(UntilRun(2, 130), least, most);
+        Assert.Equal(!onEachSide, Job.Log.Entries(6).Any(entry => entry.Message.Contains("RunOnEachSide")));
+    }
+
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 2)]
+    public void A_job_that_moves_to_the_youngest_member_names_the_setting_for_the_oldest(
+        bool onEachSide,
+        int successor
+    )
+    {
+        Options.RunOnEachSide = onEachSide;
+        Form(3)[0].Process.Stop();
+        UntilRun(2, 20);
+
+        Assert.Equal(successor, Job.History[1].Machine);
+        Assert.Equal(onEachSide ? 0 : 1, Job.Log.Entries(32).Count);
+    }
+
+    [Fact]
+    public void A_lease_takes_the_filter_of_a_job_that_replaces_the_earlier_one()
+    {
+        Options.Filter = new MemberFilter { Names = ["absent"] };
+        var member = Cluster.Form(1, prepare: one => one.Job = Job)[0];
+        Cluster.Run(15);
+        Assert.Empty(Job.History);
+
+        var next = new VirtualJob(Cluster, new() { Name = "report" });
+        next.StartAt(member, member.Process);
+        Cluster.Within(15, () => next.History.Count > 0);
+    }
+
+    private void SendAbsurd(string field, VirtualMachine faulty, VirtualMachine[] all)
+    {
+        var run = new LatestRun(faulty.Identity, Midnight, Midnight, 1, IsCatchUp: false, IsOpen: false);
+        var news = new LeaseNews(
+            field == "electorate"
+                ? new ElectorateJson(Huge, 0, new VotersJson([faulty.Identity], null), null)
+                : null,
+            [],
+            [],
+            field == "progress" ? new JobProgress(Huge, 1, null, run, 0) : null,
+            IsStopping: false
+        );
+
+        if (field == "reply")
+        {
+            faulty.Messages.Subscribe(Job.Identity.LeaseName).Handler = call =>
+                call.Reply(
+                    new LeaseReply(true, Huge, null, false, news with { IsStopping = true }),
+                    LeaseJson.Default.LeaseReply
+                );
+            Cluster.Run(3);
+            return;
+        }
+
+        var kind = field switch
+        {
+            "claim" => LeaseRequestKind.Claim,
+            "renewal" => LeaseRequestKind.Renew,
+            _ => LeaseRequestKind.Poll,
+        };
+        var number = field is "poll" or "claim" or "renewal" ? Huge : 0;
+        var request = new LeaseRequest(
+            kind,
+            number,
+            TimeSpan.FromSeconds(20),
+            news,
+            null,
+            field == "released" ? Huge : 0
+        );
+        Assert.All(all, one => Assert.NotNull(Ask(faulty, one, request)));
+    }
+}

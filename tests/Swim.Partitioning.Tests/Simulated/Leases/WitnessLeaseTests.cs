@@ -1,0 +1,318 @@
+namespace Swim.Partitioning.Tests.Simulated;
+
+/// <summary>R24.1, R24.2, R24.3 and R24.5: a job whose members have a witness.</summary>
+public sealed class WitnessLeaseTests : LeasedCluster
+{
+    private readonly VirtualDatabase _database;
+
+    public WitnessLeaseTests() => Cluster.Database = _database = new VirtualDatabase(Cluster);
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void R24_2_A_half_takes_over_when_the_machines_of_the_other_are_lost(int size)
+    {
+        var all = Form(size);
+        Lose(all[..(size / 2)]);
+
+        Assert.InRange(UntilRun(2, 30), 19, 24);
+        Cluster.Run(200);
+        Assert.Equal(2, Job.History.Count);
+        Assert.Null(Job.History[1].CancelledAt);
+        Assert.Equal(1, Job.Holders[0].Logged(77));
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(16)]
+    public void R24_2_The_holder_of_two_continues_when_the_other_is_lost(int leaseSeconds)
+    {
+        Options.LeaseTime = TimeSpan.FromSeconds(leaseSeconds);
+        Lose(Form(2)[1]);
+        Cluster.Run(15);
+
+        // The seat is won for good.
+        _database.IsDown = true;
+        Cluster.Run(200);
+        AssertFirstRunLasts();
+    }
+
+    [Fact]
+    public void R24_2_A_scheduled_job_pauses_only_briefly_when_the_other_is_lost()
+    {
+        Options.Schedule = "1s";
+        Job.RunSeconds = 0.01;
+        Lose(Form(2)[1]);
+        Cluster.Run(30);
+
+        Assert.InRange(
+            Job.History.Zip(Job.History.Skip(1), (one, next) => next.BeganAt - one.BeganAt).Max(),
+            1,
+            6
+        );
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void R24_3_Only_the_holder_runs_in_a_long_partition_in_which_both_sides_reach_the_witness(int size)
+    {
+        Cluster.Split(Form(size)[..((size + 1) / 2)]);
+        Cluster.Run(400);
+
+        AssertFirstRunLasts();
+        Assert.Contains("The witness shows", Cluster.Running[^1].Process.Job!.Lease.Status.Reason);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(0, 2)]
+    public void R24_3_A_process_that_restarts_behind_a_partition_does_not_continue_alone(
+        int restarted,
+        int runs
+    )
+    {
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        Cluster.Run(30);
+        all[restarted].Options = Defaults with { Seeds = [all[1 - restarted].Seed] };
+        all[restarted].Start();
+        Cluster.Run(400);
+
+        Assert.Equal(runs, Job.History.Count);
+        Assert.Equal([all[1 - restarted]], Job.Holders);
+    }
+
+    [Fact]
+    public void R24_3_A_voter_waits_although_the_other_side_has_shrunk_and_the_witness_fails_briefly()
+    {
+        var all = Form(3);
+        Cluster.Split(all[2]);
+        Cluster.Run(40);
+        all[1].Process.Stop();
+        Cluster.Run(200);
+        _database.IsDown = true;
+        Cluster.Run(60);
+        _database.Heal();
+        Cluster.Run(200);
+
+        AssertFirstRunLasts();
+    }
+
+    [Fact]
+    public void R24_3_A_statement_that_hangs_does_not_keep_a_lost_voter_running()
+    {
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        Cluster.Run(40);
+        _database.TimeoutSeconds = 1000;
+        _database.IsDown = true;
+        all[0].Crash();
+
+        UntilRun(2, 130);
+    }
+
+    [Fact]
+    public void R24_1_A_witness_whose_statements_succeed_too_slowly_counts_as_failed()
+    {
+        var all = Form(2);
+        _database.TimeoutSeconds = 30;
+        _database.LeastSeconds = 1.75;
+        Cluster.Run(15);
+        Assert.Contains("in time", all[0].Hint(SwimHintKind.WitnessFails)!.Text);
+
+        Lose(all[1]);
+        Cluster.Run(60);
+        AssertFirstRunLasts();
+    }
+
+    [Fact]
+    public void R24_2_A_holder_that_loses_the_other_and_the_witness_ends_its_run_before_the_other_begins()
+    {
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        _database.Unreached.Add(all[0]);
+        UntilRun(2, 25);
+
+        // It finds the seat taken, and the winner running.
+        _database.Heal();
+        Cluster.Run(400);
+        Assert.Equal([1, 2], Job.History.Select(run => run.Machine));
+        JobHistory.CheckStrictly(Job.History);
+    }
+
+    [Fact]
+    public void R24_2_A_minority_with_the_witness_takes_nothing_from_the_majority()
+    {
+        var all = Form(3);
+        Cluster.Split(all[2]);
+        _database.Unreached.UnionWith(all[..2]);
+        Cluster.Run(110);
+
+        AssertFirstRunLasts();
+    }
+
+    [Theory]
+    [InlineData(0.0)]
+    [InlineData(0.9)]
+    public void R24_2_A_seat_that_a_failover_loses_is_not_used(double replicaLag)
+    {
+        var all = Form(2);
+        _database.SeatTaken = () =>
+        {
+            _database.SeatTaken = null;
+            Cluster.After(replicaLag + 0.01, FailOver);
+        };
+        Cluster.Split(all[0]);
+        UntilRun(2, 25);
+
+        JobHistory.CheckStrictly(Job.History);
+
+        void FailOver()
+        {
+            _database.FailOver(lostSeconds: 1);
+            _database.Unreached.Add(all[0]);
+        }
+    }
+
+    [Fact]
+    public void R24_2_The_winner_restores_a_seat_that_a_late_failover_has_lost()
+    {
+        Cluster.Split(Form(2)[0]);
+        Cluster.Run(14);
+        _database.FailOver(lostSeconds: 14);
+        Cluster.Run(60);
+
+        AssertFirstRunLasts();
+    }
+
+    [Theory]
+    [InlineData(true, 0.002)]
+    [InlineData(false, 20)]
+    public void R24_2_A_holder_does_without_a_witness_that_is_down_or_slow(bool isDown, double seconds)
+    {
+        var all = Form(2);
+        _database.IsDown = isDown;
+        _database.Seconds = seconds;
+        Cluster.Run(10);
+        Lose(all[1]);
+        Cluster.Run(200);
+
+        AssertFirstRunLasts();
+        Assert.Contains("It timed out.", all[0].Hint(SwimHintKind.WitnessFails)!.Text);
+        Assert.Single(all[0].Process.Log.Entries(TestLog.Hint), entry => entry.Message.Contains("witness"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R24_1_A_witness_is_used_again_after_its_restart(bool losesRows)
+    {
+        var all = Form(2);
+        _database.IsDown = true;
+        Cluster.Run(30);
+        (losesRows ? _database.DropRows : (Action?)null)?.Invoke();
+        _database.Heal();
+        Cluster.Run(10);
+        Assert.Null(all[0].Hint(SwimHintKind.WitnessFails));
+        Assert.Equal(1, all[0].Logged(78));
+
+        Lose(all[0]);
+        UntilRun(2, 24);
+    }
+
+    [Fact]
+    public void R24_2_A_seat_that_was_decided_is_replaced_when_the_partition_is_over()
+    {
+        var all = Form(2);
+        Cluster.Split(all[0]);
+        Cluster.Run(40);
+        Cluster.Network.Heal();
+        Cluster.Within(60, () => Cluster.IsWhole);
+        Cluster.Run(10);
+        AssertFirstRunLasts();
+
+        Lose(all[0]);
+        UntilRun(2, 24);
+    }
+
+    [Fact]
+    public void R24_2_A_deployment_adds_the_witness_and_no_holder_depends_on_it_before_all_have_it()
+    {
+        Cluster.Database = null;
+        var old = Form(2);
+        Cluster.Database = _database;
+        Replace(old[0]);
+        var holder = Assert.Single(Job.Holders);
+        Assert.True(MemberWitness.IsUsedBy(holder.Member.Snapshot.GetMetadata(holder.Identity)));
+        Assert.Equal(holder.Identity, TiebreakerAt(holder, old[1]));
+
+        Replace(old[1]);
+        var runs = Job.History.Count;
+        Lose(Assert.Single(Job.Holders));
+        UntilRun(runs + 1, 24);
+        JobHistory.CheckStrictly(Job.History);
+
+        void Replace(VirtualMachine machine)
+        {
+            var added = Cluster.Add(null, Cluster.Running);
+            added.Job = Job;
+            added.Start();
+            Cluster.Run(10);
+            machine.Process.Stop();
+            Cluster.Run(10);
+        }
+    }
+
+    [Fact]
+    public void R24_2_A_member_without_an_exchange_is_told_of_no_tiebreaker_in_place_of_a_seat()
+    {
+        var all = Form(2);
+
+        Assert.Null(TiebreakerAt(all[0], all[1]));
+    }
+
+    [Fact]
+    public void R24_5_A_holder_that_loses_the_other_and_the_witness_at_once_waits_for_the_witness()
+    {
+        Lose(Form(2)[1]);
+        _database.IsDown = true;
+        Cluster.Run(60);
+        Assert.Empty(Job.Holders);
+
+        _database.Heal();
+        UntilRun(2, 8);
+    }
+
+    [Fact]
+    public void R24_1_An_idle_member_sends_one_statement_every_two_seconds()
+    {
+        Form(3);
+        var before = _database.Statements;
+        Cluster.Run(100);
+
+        Assert.InRange(_database.Statements - before, 147, 153);
+    }
+
+    private NodeIdentity? TiebreakerAt(VirtualMachine voter, VirtualMachine asker)
+    {
+        var poll = new LeaseRequest(
+            LeaseRequestKind.Poll,
+            0,
+            TimeSpan.Zero,
+            new(null, [], [], null, false),
+            null,
+            0
+        );
+        return Ask(asker, voter, poll)!.News.Electorate!.Voters.Tiebreaker;
+    }
+
+    private void Lose(params VirtualMachine[] machines)
+    {
+        Cluster.Split(machines);
+        Array.ForEach(machines, machine => machine.Crash());
+    }
+
+    private void AssertFirstRunLasts() => Assert.Null(Assert.Single(Job.History).CancelledAt);
+}

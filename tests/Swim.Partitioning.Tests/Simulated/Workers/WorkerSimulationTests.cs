@@ -1,0 +1,13 @@
+namespace Swim.Partitioning.Tests.Simulated;
+
+/// <summary>R22.14: keyed workers in the fault simulation.</summary>
+public sealed class WorkerSimulationTests
+{
+    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run));
+
+    [Fact]
+    public void Each_key_has_one_worker_under_faults() => Simulator.Play(1, 3);
+
+    [Fact, Trait("Tier", "Long")]
+    public void Each_key_has_one_worker_under_many_faults() => Simulator.Play(4, 15);
+}

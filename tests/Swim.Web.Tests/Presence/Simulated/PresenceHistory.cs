@@ -1,0 +1,145 @@
+using Swim.Web;
+
+namespace Swim.Web.Tests.Simulated;
+
+/// <summary>Knows when each user really was in each group, and judges what the instances say of that.</summary>
+/// <param name="now">The time in seconds.</param>
+internal sealed class PresenceHistory(Func<double> now)
+{
+    public const double LeaveDelay = 5;
+
+    // A healthy cluster tells all instances of a change within this time. A new instance takes longest, because gossip must spread it.
+    private const double Spread = 2;
+
+    // Even if its instance is lost, a user is offline by then.
+    private const double LossSeconds = 18;
+
+    private readonly Dictionary<(string Group, string User), List<Stay>> _stays = [];
+    private readonly Dictionary<object, HashSet<(string Group, string User)>> _told = [];
+
+    /// <summary>The first broken promise; null if there is none.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>How often an instance had to show a user, and did.</summary>
+    public int Kept { get; private set; }
+
+    /// <summary>Whether an exception of the manual allows an instance to be behind now.</summary>
+    public Func<object, bool> MayLag { get; init; } = _ => false;
+
+    /// <summary>Whether one allows it to keep users even beyond the time for a lost instance.</summary>
+    public Func<object, bool> MayKeepUsers { get; init; } = _ => false;
+
+    public Stay Begin(object instance, string group, string user, string? data)
+    {
+        var stay = new Stay(instance, now(), data);
+        _stays.TryAdd((group, user), []);
+        _stays[(group, user)].Add(stay);
+        return stay;
+    }
+
+    /// <summary>Joins and leaves take turns under any fault, and without one only a user who has stayed away leaves.</summary>
+    public void Told(object instance, SwimPresenceChange change)
+    {
+        var key = (change.Group ?? "", change.UserId);
+        _told.TryAdd(instance, []);
+        var fits = change.Kind switch
+        {
+            SwimPresenceChangeKind.Joined => _told[instance].Add(key) && _stays.ContainsKey(key),
+            SwimPresenceChangeKind.Left => _told[instance].Remove(key),
+            _ => _told[instance].Contains(key),
+        };
+
+        if (!fits)
+        {
+            Fault ??= $"A change is reported out of turn at {instance}: {change}.";
+        }
+        else if (
+            change.Kind == SwimPresenceChangeKind.Left
+            && _stays[key].Exists(IsSurelyShown)
+            && !MayLag(instance)
+        )
+        {
+            Fault ??= $"A user flickers at {instance}: {key}.";
+        }
+    }
+
+    /// <summary>Judges what a ready instance shows now.</summary>
+    public void Check(object instance, Func<string, string, SwimPresentUser?> find)
+    {
+        foreach (var (key, stays) in _stays)
+        {
+            var shown = find(key.User, key.Group);
+            var isTold = _told.GetValueOrDefault(instance)?.Contains(key) ?? false;
+            var fault =
+                shown is not null != isTold
+                    ? "It shows a user otherwise than it has reported"
+                    : BrokenUnderAnyFault(instance, shown, stays);
+
+            if (fault is null && BrokenWithoutFault(shown, key.User, stays) is { } lag && !MayLag(instance))
+            {
+                fault = lag;
+            }
+
+            if (fault is not null)
+            {
+                Fault ??= $"{fault}: {key} at {instance}.";
+            }
+        }
+    }
+
+    private string? BrokenUnderAnyFault(object instance, SwimPresentUser? shown, List<Stay> stays)
+    {
+        if (shown is null)
+        {
+            return stays.Exists(stay => stay.EndedAt > now() && stay.Instance == instance)
+                ? "It lacks its own user"
+                : null;
+        }
+
+        var isLongGone = stays.TrueForAll(stay => stay.EndedAt < now() - LossSeconds);
+        return isLongGone && !MayKeepUsers(instance) ? "It keeps a user who is long gone" : null;
+    }
+
+    private string? BrokenWithoutFault(SwimPresentUser? shown, string user, List<Stay> stays)
+    {
+        var isPromised = stays.Exists(IsSurelyShown);
+
+        if (shown is null)
+        {
+            return isPromised ? "It lacks a user" : null;
+        }
+
+        Kept += isPromised ? 1 : 0;
+
+        if (!stays.Exists(stay => stay.EndedAt > now() - LeaveDelay - Spread))
+        {
+            return "It still shows a user";
+        }
+
+        var open = stays.FindAll(stay => stay.EndedAt > now());
+        var expected = new SwimPresentUser(
+            user,
+            open.Count,
+            open.FindLast(stay => stay.Data is not null)?.Data
+        );
+        return open.Count > 0 && stays.TrueForAll(IsSettled) && shown != expected
+            ? $"It has wrong details, {shown} in place of {expected}"
+            : null;
+    }
+
+    /// <summary>A stay that is shorter than the time to spread may be missed altogether.</summary>
+    private bool IsSurelyShown(Stay stay) =>
+        Math.Min(stay.EndedAt, now()) - stay.BeganAt > Spread && stay.EndedAt > now() - LeaveDelay + 0.5;
+
+    private bool IsSettled(Stay stay) =>
+        now() - (stay.EndedAt > now() ? stay.BeganAt : stay.EndedAt) > Spread;
+
+    /// <summary>The time of one connection in one group.</summary>
+    internal sealed class Stay(object instance, double beganAt, string? data)
+    {
+        public object Instance => instance;
+        public double BeganAt => beganAt;
+        public string? Data => data;
+        public double EndedAt { get; set; } = double.MaxValue;
+    }
+}

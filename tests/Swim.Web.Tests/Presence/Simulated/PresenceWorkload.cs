@@ -1,0 +1,183 @@
+using Swim.Web;
+
+namespace Swim.Web.Tests.Simulated;
+
+/// <summary>R28: users come and go, and reconnect when their instance ends. <see cref="PresenceHistory"/> judges each instance all the time.</summary>
+internal sealed class PresenceWorkload : Workload
+{
+    // The copies of lost instances end after ten seconds, and their users leave five seconds later.
+    private const double RecoverySeconds = 18;
+
+    // An instance that stops while its channels are changing to datagrams can look like a lost one.
+    private const double FallbackSeconds = 6 + RecoverySeconds;
+
+    private readonly PresenceHistory _history;
+    private readonly Dictionary<VirtualProcess, VirtualPresence> _instances = [];
+    private readonly List<Client> _clients = [];
+    private readonly Dictionary<string, double> _dataSetAt = [];
+    private double _lastConnectedAt;
+
+    public PresenceWorkload(FaultRun run)
+        : base(run)
+    {
+        _history = new PresenceHistory(() => Now)
+        {
+            MayLag = MayLag,
+            MayKeepUsers = instance => WasPaused(instance) || HasJustHealed,
+        };
+        Cluster.Happened += TakeChanges;
+    }
+
+    public override double Pace => 0.4;
+
+    public override bool HasRecovered => Now > Run.CalmSince + RecoverySeconds + 5;
+
+    /// <summary>The batches that were kept for the other side arrive first, and can still have a user who has left.</summary>
+    private bool HasJustHealed =>
+        Run.Excuses(
+            Exemptions.PresenceOutage,
+            Timeline.During(Harm.Silence, Now - 7, Now).Any(one => one.Until < Now)
+        );
+
+    public override void Attach(VirtualProcess process) => _instances[process] = new VirtualPresence(process);
+
+    public override void Stopping(VirtualProcess process) => MoveClients(process);
+
+    public override void Ended(VirtualProcess process) => MoveClients(process);
+
+    public override void Work()
+    {
+        TakeChanges();
+
+        foreach (var instance in Serving().Where(one => one.IsReady))
+        {
+            _history.Check(instance, instance.Find);
+        }
+
+        Assert.True(_history.Fault is null, _history.Fault);
+
+        if (Random.Next(_clients.Count < 8 ? 2 : 20) == 0)
+        {
+            Connect($"user{Random.Next(8)}", Random.Next(2) == 0 ? null : $"room{Random.Next(2)}");
+        }
+
+        if (Random.Next(6) == 0 && _clients.FindAll(one => one.Instance.IsServing) is [_, ..] clients)
+        {
+            Disconnect(Random.Draw(clients));
+        }
+    }
+
+    public override void Finish() =>
+        Assert.True(_history.Kept > 50, $"Only {_history.Kept} answers were promised.");
+
+    private List<VirtualPresence> Serving() =>
+        [.. Fleet.Running.Where(one => one.IsServing).Select(one => _instances[one])];
+
+    private void TakeChanges()
+    {
+        foreach (var process in Fleet.Running)
+        {
+            var instance = _instances[process];
+
+            if (instance.HasChanges)
+            {
+                instance.TakeChanges().ForEach(change => _history.Told(instance, change));
+            }
+        }
+    }
+
+    private bool MayLag(object instance)
+    {
+        var startedAt = ((VirtualPresence)instance).Process.StartedAt;
+        var brokenTcp = Timeline.During(Harm.BrokenTcp, Now - FallbackSeconds, Now);
+        return Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
+            || Run.Excuses(
+                Exemptions.SlowFallback,
+                brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
+            )
+            || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
+            || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(Now, 6));
+    }
+
+    /// <summary>A newcomer gets the leavers of the others, including those that a pause has kept.</summary>
+    private bool WasPaused(object instance) =>
+        Run.Excuses(
+            Exemptions.PresencePause,
+            Fleet.All.Exists(one =>
+                one.PausedUntil > TicksOf(Math.Max(0, Now - RecoverySeconds))
+                && (_instances[one] == instance || ((VirtualPresence)instance).Process.StartedAt > Now - 8)
+            )
+        );
+
+    private void Connect(string user, string? room)
+    {
+        if (Serving() is not [_, ..] serving)
+        {
+            return;
+        }
+
+        var instance = Random.Draw(serving);
+        var data = DrawData(user);
+        List<PresenceHistory.Stay> stays = [_history.Begin(instance, "", user, data)];
+        var handle = instance.Api.Track(user, data);
+
+        if (room is not null)
+        {
+            stays.Add(_history.Begin(instance, room, user, null));
+            handle.Join(room);
+        }
+
+        Timeline.TellDetail($"{user} connects to {instance} {room}");
+        _lastConnectedAt = Now;
+        _clients.Add(new(instance, user, room, handle, stays));
+    }
+
+    /// <summary>R28.5: the newest data counts. Of two values that are set before either has spread, the machines' clocks choose, so there are none.</summary>
+    private string? DrawData(string user)
+    {
+        var last = _dataSetAt.GetValueOrDefault(user, double.NegativeInfinity);
+
+        if (
+            Random.Next(2) == 0
+            || Run.Excuses(
+                Exemptions.PresenceDataAtOnce,
+                Now < last + 3 || Timeline.Has(Harm.WrongClock, 0, Now)
+            )
+        )
+        {
+            return null;
+        }
+
+        _dataSetAt[user] = Now;
+        return $"since {Now:0.000}";
+    }
+
+    private void Disconnect(Client client)
+    {
+        Timeline.TellDetail($"{client.User} disconnects from {client.Instance}");
+        _clients.Remove(client);
+        client.Stays.ForEach(stay => stay.EndedAt = Now);
+
+        if (client.Instance.Process.IsRunning)
+        {
+            client.Handle.Dispose();
+        }
+    }
+
+    private void MoveClients(VirtualProcess from)
+    {
+        foreach (var client in _clients.FindAll(client => client.Instance.Process == from))
+        {
+            Disconnect(client);
+            Cluster.After(0.01 + (Random.NextDouble() * 2.5), () => Connect(client.User, client.Room));
+        }
+    }
+
+    private sealed record Client(
+        VirtualPresence Instance,
+        string User,
+        string? Room,
+        ISwimPresenceHandle Handle,
+        List<PresenceHistory.Stay> Stays
+    );
+}

@@ -1,0 +1,18 @@
+namespace Swim.Web.Tests.Simulated;
+
+/// <summary>R27.1, R27.3, R27.4, R27.5: rate limits in the fault simulation.</summary>
+public sealed class LimitSimulationTests
+{
+    private static readonly Simulator Simulator = new(run => new LimitWorkload(run));
+
+    [Fact]
+    public void A_key_is_granted_its_limit_and_no_more_than_the_bound_under_faults() => Simulator.Play(1, 6);
+
+    [Fact, Trait("Tier", "Long")]
+    public void A_key_is_granted_its_limit_and_no_more_than_the_bound_under_many_faults() =>
+        Simulator.Play(7, 60);
+
+    [Fact]
+    public void R27_4_An_instance_that_a_firewall_made_look_crashed_is_an_owner_again_when_it_is_heard() =>
+        Assert.Null(Simulator.Try(Scenario.Of(1958).With([1, 2, 3])).Failure);
+}

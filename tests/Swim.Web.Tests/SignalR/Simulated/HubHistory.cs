@@ -1,0 +1,245 @@
+namespace Swim.Web.Tests.Simulated;
+
+/// <summary>
+/// Judges what the clients of a simulation receive by the promises of <c>docs/signalr.md</c>. A client gets only messages that are for it, once each,
+/// and in their sender's order. It gets every message that was sent after its connection or its join had completed, unless the page's limits
+/// allow the loss.
+/// </summary>
+internal sealed class HubHistory(FaultRun run)
+{
+    /// <summary>The instances have exchanged their routes and kept messages this long after they have found each other again.</summary>
+    public const double RecoverySeconds = 10;
+
+    // Without a fault, a message arrives within this time, even if a newcomer holds it back.
+    private const double DeliverySeconds = 6;
+
+    // A loss that recurs is logged once in this time.
+    private const double LogSeconds = 10;
+
+    private const int MessagesUnconfirmed = 91;
+
+    private readonly List<Message> _messages = [];
+    private readonly List<(VirtualHub Hub, double At, LogEntry Entry)> _reports = [];
+    private readonly HashSet<(VirtualHub Sender, VirtualHub Owner)> _met = [];
+    private readonly Dictionary<(VirtualClient, VirtualHub), int> _lastRead = [];
+    private readonly Dictionary<VirtualClient, Dictionary<int, Contact>> _owed = [];
+
+    /// <summary>What a sender knew of a client's instance when it sent.</summary>
+    private enum Contact
+    {
+        None,
+        Known,
+        Forgotten,
+    }
+
+    /// <summary>The first promise that was broken.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>How many messages have arrived that had to.</summary>
+    public int Kept { get; private set; }
+
+    private double Now => run.Cluster.Seconds;
+
+    public void Fail(string fault) => Fault ??= fault;
+
+    public bool IsCalm(double from, double to) => !run.Timeline.Has(Harm.Outage, from - RecoverySeconds, to);
+
+    public void Logged(VirtualHub hub, LogEntry entry)
+    {
+        if (
+            entry.Id is VirtualHub.NotSent or VirtualHub.Missed or VirtualHub.NotJoined or MessagesUnconfirmed
+        )
+        {
+            _reports.Add((hub, Now, entry));
+        }
+        else if (entry.Id is > VirtualHub.NotJoined and < 210)
+        {
+            Fail($"An error was logged at {hub}: {entry.Message} {entry.Exception}");
+        }
+    }
+
+    /// <summary>Notes a message that is about to be sent, and returns its text.</summary>
+    /// <param name="sender">Its sender.</param>
+    /// <param name="group">Its group, if it has one.</param>
+    /// <param name="mayGet">Whether a client may get it at the moment of the question.</param>
+    /// <param name="mustGet">The clients that are promised it.</param>
+    public string Send(
+        VirtualHub sender,
+        string? group,
+        Func<VirtualClient, bool> mayGet,
+        IEnumerable<VirtualClient> mustGet
+    )
+    {
+        var id = _messages.Count;
+        _messages.Add(new Message(sender, Now, group, mayGet));
+
+        foreach (var client in mustGet)
+        {
+            _owed.TryAdd(client, []);
+            _owed[client][id] = ContactOf(sender, client.Hub);
+        }
+
+        return $"{id}";
+    }
+
+    public void Read(VirtualClient client, string text)
+    {
+        var id = int.Parse(text, null);
+        var message = _messages[id];
+        var last = _lastRead.GetValueOrDefault((client, message.Sender), -1);
+        _lastRead[(client, message.Sender)] = id;
+        Kept += _owed.GetValueOrDefault(client)?.Remove(id) == true ? 1 : 0;
+
+        if (id <= last)
+        {
+            Fail($"The order is wrong: {client} got message {id} of {message.Sender} after message {last}.");
+        }
+        else if (!message.MayGet(client))
+        {
+            Fail(
+                $"The receiver is wrong: {client} got message {id} of {message.Sender}, which was not for it."
+            );
+        }
+    }
+
+    /// <summary>A client is owed nothing more, or nothing more of a group. What should have arrived by now needs an excuse.</summary>
+    public void Settle(VirtualClient client, string? group = null)
+    {
+        var owed = _owed.GetValueOrDefault(client) ?? [];
+
+        foreach (
+            var (id, contact) in owed.Where(one => group is null || _messages[one.Key].Group == group)
+                .ToList()
+        )
+        {
+            owed.Remove(id);
+            var message = _messages[id];
+            var wasOvertaken = _lastRead.GetValueOrDefault((client, message.Sender), -1) > id;
+
+            if (
+                (wasOvertaken || Now > DueAt(message, client.Hub)) && !IsExcused(message, client.Hub, contact)
+            )
+            {
+                Fail(
+                    $"A message is lost: {client} never got message {id}, which {message.Sender} sent at {message.At:0.000} to '{message.Group}'."
+                );
+            }
+        }
+    }
+
+    private Contact ContactOf(VirtualHub sender, VirtualHub owner)
+    {
+        if (!sender.Knows(owner))
+        {
+            return _met.Contains((sender, owner)) ? Contact.Forgotten : Contact.None;
+        }
+
+        _met.Add((sender, owner));
+        return Contact.Known;
+    }
+
+    private double DueAt(Message message, VirtualHub owner)
+    {
+        var dueAt = message.At + DeliverySeconds;
+
+        foreach (
+            var fault in run.Timeline.During(
+                Harm.Outage | Harm.BrokenTcp | Harm.Starvation,
+                message.At - RecoverySeconds,
+                Now
+            )
+        )
+        {
+            var delay =
+                (fault.Harm & Harm.Outage) != 0 ? fault.RecoveredAt + RecoverySeconds
+                : fault.Harm == Harm.Starvation ? owner.Process.Scheduler.HeldUpUntil + 1
+                : Math.Max(fault.From, message.At) + (2 * DeliverySeconds);
+            dueAt = fault.From <= dueAt ? Math.Max(dueAt, delay) : dueAt;
+        }
+
+        return dueAt;
+    }
+
+    private bool IsExcused(Message message, VirtualHub owner, Contact contact)
+    {
+        var sender = message.Sender;
+
+        // An instance that has left learns of no newcomer, and gossip may not have told it of one that came just before.
+        if (
+            run.Excuses(
+                Exemptions.HubLateNewcomer,
+                owner.Process.StartedAt > sender.Process.StoppingSince - 2
+            )
+        )
+        {
+            return true;
+        }
+
+        if (sender == owner)
+        {
+            return false;
+        }
+
+        if (
+            run.Excuses(Exemptions.StartsTogether, run.Fleet.HaveStartedTogether(message.At, 3))
+            || run.Excuses(
+                Exemptions.ForgedEnd,
+                run.Timeline.Has(Harm.ForgedEnd, message.At - RecoverySeconds, message.At + DeliverySeconds)
+            )
+        )
+        {
+            return true;
+        }
+
+        if (IsCalm(message.At, message.At + DeliverySeconds))
+        {
+            var isSlow = run.Timeline.Has(
+                Harm.BrokenTcp,
+                message.At - DeliverySeconds,
+                message.At + DeliverySeconds
+            );
+            return run.Excuses(
+                Exemptions.SlowFallback,
+                isSlow && sender.Process.IsStopping && IsReported(message, owner)
+            );
+        }
+
+        return run.Excuses(Exemptions.HubSenderCrash, sender.Process.EndedAt <= DueAt(message, owner))
+            || run.Excuses(Exemptions.HubReportedLoss, IsReported(message, owner))
+            || run.Excuses(
+                Exemptions.HubPartition,
+                contact != Contact.Known && IsOutOfReach(message, owner, contact)
+            );
+    }
+
+    /// <summary>The report that an instance has vanished is not enough, because its messages follow if it returns.</summary>
+    private bool IsReported(Message message, VirtualHub owner) =>
+        _reports.Exists(report =>
+            report.At >= message.At - LogSeconds
+            && (
+                report.Entry.Id == VirtualHub.Missed
+                    ? report.Hub == owner && report.Entry.Message.Contains("a gap")
+                    : report.Hub == message.Sender
+            )
+        );
+
+    /// <summary>Whether a fault has kept the two from meeting, or the sender has reported the other as gone for longer than ResumeTime.</summary>
+    private bool IsOutOfReach(Message message, VirtualHub owner, Contact contact)
+    {
+        var laterStart = Math.Max(message.Sender.Process.StartedAt, owner.Process.StartedAt);
+        return (contact == Contact.None && !IsCalm(laterStart, laterStart + DeliverySeconds))
+            || _reports.Exists(report =>
+                report.Hub == message.Sender
+                && report.Entry.Id == VirtualHub.Missed
+                && report.At <= message.At - run.Scenario.ResumeSeconds + 0.1
+                && report.Entry.Message.Contains($"{owner.Machine.EndPoint}")
+            );
+    }
+
+    private sealed record Message(
+        VirtualHub Sender,
+        double At,
+        string? Group,
+        Func<VirtualClient, bool> MayGet
+    );
+}
