@@ -180,7 +180,7 @@ public sealed class RoomTests
             ["RateLimiting"] = [],
             ["SignalR"] = [],
             ["Presence"] = ["SignalR"],
-            ["Checks"] = ["Presence"],
+            ["Checks"] = ["Presence", "RateLimiting"],
         },
         ["Swim.Yarp"] = new() { ["."] = [] },
     };

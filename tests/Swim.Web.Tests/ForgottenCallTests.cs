@@ -21,6 +21,7 @@ public sealed class ForgottenCallTests
     [InlineData("form", "login-keys-local")]
     [InlineData("cookies ephemeral", "login-keys-local")]
     [InlineData("cookies folder", "")]
+    [InlineData("own-cookies", "")]
     [InlineData("hub", "no-affinity")]
     [InlineData("unmapped", "")]
     [InlineData("session", "login-keys-local no-affinity")]
@@ -45,12 +46,17 @@ public sealed class ForgottenCallTests
                 EnvironmentName = has.Contains("Development") ? "Development" : "Production",
             }
         );
+
         var swim = host.AddMember(has.Contains("alone") ? null : seed.Cluster);
 
         // The keys of the test must not reach the folder of the user.
         host.Builder.Services.AddDataProtection().DisableAutomaticKeyGeneration();
         Array.ForEach(has, feature => Add(feature, swim, folder));
         Array.ForEach(has, feature => Map(feature, host.App));
+        host.Services.GetRequiredService<IHostEnvironment>().ApplicationName = LoadAssemblyThatUses(
+            typeof(HubEndpointRouteBuilderExtensions),
+            has.Contains("hub") ? "MapHub" : null
+        );
 
         var warnings = await WarningsOfAsync(host);
 
@@ -67,24 +73,42 @@ public sealed class ForgottenCallTests
     }
 
     [Theory]
-    [InlineData(true, typeof(ISwimPresence))]
-    [InlineData(true, typeof(SwimCircuitPresence))]
-    [InlineData(false, typeof(ISwimPresence), typeof(SwimPresenceBuilderExtensions))]
-    [InlineData(false, typeof(SwimRateLimit))]
-    public async Task An_application_that_uses_presence_without_adding_it_is_told_the_call(
-        bool isWarned,
-        params Type[] used
+    [InlineData("AddClusterPresence()", typeof(ISwimPresence), null)]
+    [InlineData("AddClusterPresence()", typeof(SwimCircuitPresence), null)]
+    [InlineData(null, typeof(ISwimPresence), "AddClusterPresence")]
+    [InlineData(null, typeof(SwimRateLimit), null)]
+    [InlineData("AddClusterRateLimits()", typeof(SwimRateLimitExtensions), "AddSwimFixedWindowLimiter")]
+    [InlineData(null, typeof(SwimRateLimitExtensions), "AddClusterRateLimits")]
+    public async Task An_application_that_uses_a_feature_without_adding_it_is_told_the_call(
+        string? advice,
+        Type used,
+        string? called
     )
     {
         await using var host = new TestHost();
         host.Builder.Environment.EnvironmentName = Environments.Development;
-        host.Builder.Environment.ApplicationName = LoadAssemblyThatUses(used);
+        host.Builder.Environment.ApplicationName = LoadAssemblyThatUses(used, called);
         host.AddMember();
 
         var warnings = await WarningsOfAsync(host);
 
-        Assert.Equal(isWarned ? [true] : [], warnings.Select(text => text.Contains("AddClusterPresence()")));
+        Assert.Equal(advice is null ? [] : [true], warnings.Select(text => text.Contains(advice!)));
         Assert.Null(host.Services.GetService<ISwimPresence>());
+    }
+
+    [Fact]
+    public async Task The_checks_build_no_endpoints_so_a_convention_can_still_be_added_after_the_start()
+    {
+        await using var seed = await TestHost.StartMemberAsync();
+        await using var host = new TestWebHost(new WebApplicationOptions { EnvironmentName = "Production" });
+        host.AddMember(seed.Cluster)
+            .Services.AddAntiforgery()
+            .AddDataProtection()
+            .DisableAutomaticKeyGeneration();
+        var endpoint = host.App.MapGet("/", () => "hello");
+
+        Assert.Single(await WarningsOfAsync(host));
+        Assert.Null(Record.Exception(() => endpoint.WithName("late")));
     }
 
     private static async Task<List<string>> WarningsOfAsync(TestHost host)
@@ -94,16 +118,27 @@ public sealed class ForgottenCallTests
         return host.Log.Of("Swim.Host.SwimNode", Advice).ConvertAll(entry => entry.Message);
     }
 
-    private static string LoadAssemblyThatUses(Type[] types)
+    private static string LoadAssemblyThatUses(Type used, string? called)
     {
-        var name = $"ShopWith{string.Concat(types.Select(type => type.Name))}";
+        var name = $"Shop{Guid.NewGuid():N}";
         var assembly = new PersistedAssemblyBuilder(new(name), typeof(object).Assembly);
         var program = assembly.DefineDynamicModule(name).DefineType("Program");
-        Array.ForEach(types, type => program.DefineField(type.Name, type, FieldAttributes.Public));
+        var code = program.DefineMethod("Main", MethodAttributes.Static).GetILGenerator();
+        code.Emit(OpCodes.Ldtoken, used);
+
+        if (called is not null)
+        {
+            Type[] owners = [used, typeof(SwimPresenceBuilderExtensions)];
+            code.Emit(
+                OpCodes.Ldtoken,
+                owners.SelectMany(type => type.GetMethods()).First(method => method.Name == called)
+            );
+        }
+
         program.CreateType();
 
-        // Windows cannot delete a loaded file, so it stays beside the binaries until the next run replaces it.
-        var file = Path.Combine(AppContext.BaseDirectory, $"{name}.generated");
+        // Windows cannot delete a loaded file, so it stays in the folder for temporary files.
+        var file = Path.Combine(Path.GetTempPath(), $"{name}.dll");
         assembly.Save(file);
         return Assembly.LoadFile(file).GetName().Name!;
     }
@@ -113,8 +148,15 @@ public sealed class ForgottenCallTests
         var services = swim.Services;
         _ = feature switch
         {
-            "api" => services.AddAntiforgery().AddAuthentication().AddPolicyScheme("tokens", null, _ => { }),
+            "api" => services.AddAuthentication().AddPolicyScheme("tokens", null, _ => { }),
             "cookies" => (object)services.AddAuthentication().AddCookie(),
+            "own-cookies" => services
+                .AddAuthentication()
+                .AddCookie(cookie =>
+                    cookie.DataProtectionProvider = DataProtectionProvider.Create(
+                        new DirectoryInfo(folder["keys"])
+                    )
+                ),
             "bearer" => services.AddAuthentication().AddBearerToken(),
             "form" => services.AddAntiforgery(),
             "session" => services.AddDistributedMemoryCache().AddSession(),

@@ -28,6 +28,7 @@ internal sealed record ProductionCheck(string Id, bool IsAdvice)
     public static ProductionCheck LoginKeysLocal { get; } = Define("login-keys-local", isAdvice: true);
     public static ProductionCheck NoAffinity { get; } = Define("no-affinity", isAdvice: true);
     public static ProductionCheck NoPresence { get; } = Define("no-presence", isAdvice: true);
+    public static ProductionCheck NoRateLimits { get; } = Define("no-rate-limits", isAdvice: true);
 
     private static ProductionCheck Define(string id, bool isAdvice = false)
     {

@@ -120,6 +120,11 @@ internal sealed class ArrivalFilter(
             return CorsPreflight.AddHeadersAsync(context);
         }
 
+        return _affinity.SendAsync(context, () => ForwardHomeAsync(context, next, home));
+    }
+
+    private Task ForwardHomeAsync(HttpContext context, RequestDelegate next, Destination home)
+    {
         if (options.Value.ForwardAfterMiddleware == true)
         {
             return new Diversion(context, next) { Home = home }.RunAsync();

@@ -49,8 +49,6 @@ internal static class ForwardingServices
                 "Address must be http://HOST:PORT or https://HOST:PORT, where HOST can be * for the address of the member."
             )
             .ValidateOnStart();
-
-        // HopClient has a forwarder of its own, but programs that call MapForwarder may rely on this registration.
         services.AddMetrics().AddHttpForwarder();
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton(provider => new ForwardingTelemetry(

@@ -40,6 +40,7 @@ internal sealed class HopClient : IDisposable
     private readonly HttpMessageInvoker _invoker;
 
     public HopClient(
+        IHttpForwarder registered,
         TimeProvider clock,
         IHostApplicationLifetime lifetime,
         IOptions<OwnerForwardingOptions> options,
@@ -47,7 +48,9 @@ internal sealed class HopClient : IDisposable
     )
     {
         var handler = CreateHandler(options.Value, server.Value);
-        (_forwarder, _lifetime, _options) = (CreateForwarder(clock), lifetime, options.Value);
+        var isReplaced = registered.GetType().Assembly != typeof(IHttpForwarder).Assembly;
+        _forwarder = isReplaced ? registered : CreateForwarder(clock);
+        (_lifetime, _options) = (lifetime, options.Value);
         _tls = handler.SslOptions;
         _invoker = new(new FlushingHandler(handler));
     }
@@ -88,7 +91,7 @@ internal sealed class HopClient : IDisposable
     {
         var request = attempt.Request;
         using var ending = request.IsEndless
-            ? CancellationTokenSource.CreateLinkedTokenSource(gone, _lifetime.ApplicationStopping)
+            ? CancellationTokenSource.CreateLinkedTokenSource(gone, request.StopOf(_lifetime))
             : null;
 
         if (request.Body is { } body)
@@ -141,7 +144,7 @@ internal sealed class HopClient : IDisposable
     }
 
     /// <summary>
-    /// The application's forwarder would log each URL, with the tokens of connections and logins in its query. This one has no log provider.
+    /// YARP's usual forwarder would log each URL, with the tokens of connections and logins in its query. This one has no log provider.
     /// YARP's class is internal, and a container is the public way to get it.
     /// </summary>
     private static IHttpForwarder CreateForwarder(TimeProvider clock)

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Hosting;
 
 namespace Swim.Yarp;
 
@@ -26,6 +27,10 @@ internal sealed record HopRequest(
 
     /// <summary>Whether it would keep this instance from stopping, because only the application at its other end closes it.</summary>
     public bool IsEndless => IsWebSocket || IsOfHub;
+
+    /// <summary>Returns the token that ends it if it <see cref="IsEndless"/>.</summary>
+    public CancellationToken StopOf(IHostApplicationLifetime lifetime) =>
+        Context.Features.Get<LateStop>()?.Token ?? lifetime.ApplicationStopping;
 
     /// <summary>Makes the body ready for the first attempt.</summary>
     /// <exception cref="InvalidOperationException">The application has consumed the body.</exception>

@@ -32,6 +32,8 @@ internal sealed class InstanceAffinity(
     // From .NET 11 on, a client names its connection here when it refreshes its login.
     private const string RefreshHeader = "X-SignalR-Connection-Token";
 
+    private readonly PassedConnections _passed = new(directory);
+
     // It is null unless sessions are in memory, because every instance can read those of a shared store.
     private readonly CookieBuilder? _session =
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(ISessionStore)) == true
@@ -42,7 +44,7 @@ internal sealed class InstanceAffinity(
     /// <summary>What this instance puts before the token of a connection.</summary>
     public string ConnectionPrefix => $"{ConnectionMark}{own.Text}.";
 
-    public bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
+    private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 
     private string SessionCookie => field ??= _session!.Name + SessionSuffix;
 
@@ -82,8 +84,9 @@ internal sealed class InstanceAffinity(
 
         if (
             !IsStopping
-            || !HttpMethods.IsGet(request.Method)
             || ConnectionTokenIn(request, out _) is null
+            || _passed.TryAdmit(context)
+            || !HttpMethods.IsGet(request.Method)
             || request.Headers.Upgrade.Count > 0
             || $"{request.Headers.Accept}".Contains("text/event-stream", StringComparison.OrdinalIgnoreCase)
         )
@@ -96,6 +99,18 @@ internal sealed class InstanceAffinity(
         context.Response.Headers.CacheControl = "no-cache, no-store";
         context.Response.ContentLength = 0;
         return true;
+    }
+
+    /// <summary>Has a request forwarded to its instance. The client of a stopping instance should then send its next request to another.</summary>
+    public Task SendAsync(HttpContext context, Func<Task> forward)
+    {
+        if (!IsStopping || !IsNegotiation(context.Request))
+        {
+            return forward();
+        }
+
+        context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        return _passed.PassAsync(context, forward);
     }
 
     /// <summary>Whether a request negotiates a connection to a hub, or belongs to one.</summary>

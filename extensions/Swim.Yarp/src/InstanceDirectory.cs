@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Swim.Host;
 
 namespace Swim.Yarp;
 
 /// <summary>Knows the active member behind each <see cref="InstanceToken"/>. Requests use it without the lock.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A source without a timer has nothing to dispose.")]
 internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(effects)
 {
     // A new instance can answer a client before gossip has brought its token here.
@@ -15,7 +17,11 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
 
     private readonly ConcurrentDictionary<string, NodeIdentity> _members = [];
     private readonly Dictionary<NodeIdentity, string> _tokens = [];
+    private readonly CancellationTokenSource _leaving = new();
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Is cancelled when the member is about to leave, which is after its <c>DrainTime</c>.</summary>
+    public CancellationToken Leaving => _leaving.Token;
 
     public bool Knows(string token) => _members.TryGetValue(token, out var member) && !HasEnded(member);
 
@@ -84,6 +90,10 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Pool.Complete(ended);
     }
+
+    public override void Finish(Ending ending) => Effects.Cancel(_leaving);
+
+    public override void Stop() => Effects.Cancel(_leaving);
 
     /// <summary>A crash is known seconds before the member is declared down. Presence counts LeaveDelay from then, so clients must not wait longer.</summary>
     private bool HasEnded(NodeIdentity member) => Member.StateOf(member).HasEnded;

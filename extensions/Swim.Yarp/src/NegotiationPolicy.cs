@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Yarp;
 
-/// <summary>Replaces each endpoint at which a SignalR client negotiates by one that also tells the client this instance, or refuses it while this instance stops.</summary>
+/// <summary>Replaces each endpoint at which a SignalR client negotiates by one that also tells the client this instance.</summary>
 internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPolicy, IEndpointSelectorPolicy
 {
     // The class is not public.
@@ -19,8 +19,6 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
     // A negotiation may be forwarded, so HomePolicy and ForwardingPolicy come after this one.
     public override int Order => int.MaxValue - 2;
-
-    private static ReadOnlySpan<byte> TokenField => "\"connectionToken\":\""u8;
 
     private InstanceAffinity Affinity => field ??= services.GetRequiredService<InstanceAffinity>();
 
@@ -49,26 +47,9 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
     private async Task NegotiateAsync(HttpContext context, Endpoint endpoint)
     {
-        // No other instance could take the negotiation.
-        if (Affinity.IsStopping)
-        {
-            await OwnAnswer.Unavailable.WriteAsync(context).ConfigureAwait(false);
-            return;
-        }
-
-        var response = context.Response;
-        var body = response.Body;
-        using var written = new MemoryStream();
-        response.Body = written;
-
-        try
-        {
-            await endpoint.RequestDelegate!(context).ConfigureAwait(false);
-        }
-        finally
-        {
-            response.Body = body;
-        }
+        var written = await NegotiationAnswer
+            .CaptureAsync(context, () => endpoint.RequestDelegate!(context))
+            .ConfigureAwait(false);
 
         if (endpoint.Metadata.GetMetadata<HubMetadata>()?.HubType.FullName == BlazorHub)
         {
@@ -77,19 +58,14 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
         if (written.Length > 0)
         {
-            var answer = WithPrefix(written.ToArray());
-            response.ContentLength = answer.Length;
-            await body.WriteAsync(answer, context.RequestAborted).ConfigureAwait(false);
+            var answer = WithPrefix(written);
+            context.Response.ContentLength = answer.Length;
+            await context.Response.Body.WriteAsync(answer, context.RequestAborted).ConfigureAwait(false);
         }
     }
 
-    /// <summary>An error has no token, and neither has the answer to a client of ASP.NET Core 2.</summary>
-    private byte[] WithPrefix(byte[] answer)
-    {
-        var at = answer.AsSpan().IndexOf(TokenField);
-        var end = at + TokenField.Length;
-        return at < 0
-            ? answer
-            : [.. answer[..end], .. Encoding.ASCII.GetBytes(Affinity.ConnectionPrefix), .. answer[end..]];
-    }
+    private byte[] WithPrefix(byte[] answer) =>
+        NegotiationAnswer.StartOfToken(answer) is { } start
+            ? [.. answer[..start], .. Encoding.ASCII.GetBytes(Affinity.ConnectionPrefix), .. answer[start..]]
+            : answer;
 }

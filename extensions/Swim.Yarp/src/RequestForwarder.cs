@@ -333,7 +333,7 @@ internal sealed class RequestForwarder(
         new(reason, $"the owner {directory.Describe(owner)} {text}");
 
     private bool IsEndedByStop(HopRequest request) =>
-        request.IsEndless && lifetime.ApplicationStopping.IsCancellationRequested;
+        request.IsEndless && request.StopOf(lifetime).IsCancellationRequested;
 
     private Task FinishAsync(HopRequest request, NodeIdentity owner, ForwarderError error, Exception? cause)
     {

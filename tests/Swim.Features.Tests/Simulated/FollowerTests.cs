@@ -68,6 +68,23 @@ public sealed class FollowerTests
         Assert.Equal(table.Members, late.Members);
     }
 
+    [Fact]
+    public void An_address_that_cannot_be_called_is_named_once_however_often_other_tags_change()
+    {
+        var all = _cluster.Form(
+            2,
+            prepare: machine => machine.Attach = process => VirtualDiscovery.Attach(process)
+        );
+
+        foreach (var load in "12345")
+        {
+            all[1].Tag(("service.shop", "http://localhost:5000"), ("load", $"{load}"));
+            _cluster.Run(3);
+        }
+
+        Assert.Single(all[0].Process.Log.Entries(), entry => entry.Message.Contains("cannot be called"));
+    }
+
     [Theory]
     [InlineData("a b", false, PlacementKey.Name, true)]
     [InlineData("a b", true, PlacementKey.Name, false)]

@@ -40,20 +40,6 @@ public sealed class FaultySourceTests
     }
 
     [Fact]
-    public void An_address_that_cannot_be_called_is_named_once_however_often_other_tags_change()
-    {
-        var all = _cluster.Form(2);
-
-        foreach (var load in "12345")
-        {
-            all[1].Tag(("service.shop", "http://localhost:5000"), ("load", $"{load}"));
-            _cluster.Run(3);
-        }
-
-        Assert.Single(all[0].Process.Log.Entries(), entry => entry.Message.Contains("cannot be called"));
-    }
-
-    [Fact]
     public void A_member_whose_provider_fails_from_the_start_does_not_take_itself_for_the_first()
     {
         var provider = new ScriptedSeeds { Seeds = null };

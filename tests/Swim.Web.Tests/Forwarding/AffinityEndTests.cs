@@ -1,9 +1,13 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Logging;
 using Swim.Web.Tests.Forwarding.Support;
+using Yarp.ReverseProxy.Forwarder;
 
 namespace Swim.Web.Tests.Forwarding;
 
@@ -88,14 +92,46 @@ public sealed class AffinityEndTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_stopping_instance_without_another_refuses_a_negotiation()
+    public async Task A_stopping_instance_without_another_takes_a_negotiation()
     {
         var only = await _shards.StartAsync(forwards: false);
         only.App.Lifetime.StopApplication();
 
-        using var response = await SendAsync(HttpMethod.Post, only, Negotiation, ("Origin", Origin));
+        Assert.Contains(TokenOf(only), await NegotiateAsync(only));
+    }
 
-        AssertRefused(response);
+    [Theory]
+    [InlineData(HttpTransportType.WebSockets)]
+    [InlineData(HttpTransportType.ServerSentEvents)]
+    [InlineData(HttpTransportType.LongPolling)]
+    public async Task A_client_whose_requests_all_reach_a_stopping_instance_is_connected_until_that_leaves(
+        HttpTransportType transport
+    )
+    {
+        var (_, stopping) = await StartPairAsync();
+        stopping.App.Lifetime.StopApplication();
+        await using var client = new HubConnectionBuilder()
+            .WithUrl(stopping.Url + Negotiation.Split("/negotiate")[0], transport)
+            .Build();
+        var closed = new TaskCompletionSource();
+        client.Closed += _ => Task.FromResult(closed.TrySetResult());
+
+        await client.StartAsync(Deadline.Token).Within("the client connects");
+        await stopping.StopAsync(Deadline.Token).Within("the instance stops", TimeSpan.FromSeconds(20));
+        await closed.Task.Within("the connection ends");
+    }
+
+    [Fact]
+    public async Task A_forwarder_that_the_application_has_registered_is_used()
+    {
+        var forwarder = new CountingForwarder();
+        var (home, entry) = await StartPairAsync(swim =>
+            swim.Services.AddSingleton<IHttpForwarder>(forwarder)
+        );
+
+        await NegotiateAsync(entry, ("Cookie", $"swim-circuit={TokenOf(home)}"));
+
+        Assert.Equal(1, forwarder.Calls);
     }
 
     [Fact]
@@ -198,4 +234,51 @@ public sealed class AffinityEndTests : IAsyncDisposable
     }
 
     private sealed class EmptyHub : Hub;
+
+    private sealed class CountingForwarder : IHttpForwarder
+    {
+        private readonly IHttpForwarder _inner = new ServiceCollection()
+            .AddLogging()
+            .AddHttpForwarder()
+            .BuildServiceProvider()
+            .GetRequiredService<IHttpForwarder>();
+
+        public int Calls { get; private set; }
+
+        public ValueTask<ForwarderError> SendAsync(
+            HttpContext context,
+            string destinationPrefix,
+            HttpMessageInvoker httpClient,
+            ForwarderRequestConfig requestConfig,
+            HttpTransformer transformer
+        ) =>
+            SendAsync(
+                context,
+                destinationPrefix,
+                httpClient,
+                requestConfig,
+                transformer,
+                CancellationToken.None
+            );
+
+        public ValueTask<ForwarderError> SendAsync(
+            HttpContext context,
+            string destinationPrefix,
+            HttpMessageInvoker httpClient,
+            ForwarderRequestConfig requestConfig,
+            HttpTransformer transformer,
+            CancellationToken cancellationToken
+        )
+        {
+            Calls++;
+            return _inner.SendAsync(
+                context,
+                destinationPrefix,
+                httpClient,
+                requestConfig,
+                transformer,
+                cancellationToken
+            );
+        }
+    }
 }

@@ -164,9 +164,69 @@ public sealed class ConvertedLimiterTests
         var shared = members.Limits[0].CreateFixedWindowLimiter(Three);
         members.Run(11);
         Assert.Equal(11, shared.IdleDuration!.Value.TotalSeconds);
+
+        // A request comes while the partitioned limiter looks at its partitions, and before it disposes the idle ones.
+        Assert.True(shared.AttemptAcquire().IsAcquired);
+        Assert.Null(shared.IdleDuration);
         shared.Dispose();
 
         Assert.True(shared.AttemptAcquire().IsAcquired);
+    }
+
+    [Fact]
+    public async Task A_cancelled_request_keeps_no_permit_of_concurrency()
+    {
+        var members = new VirtualLimiters(2);
+        var shape = new LimitShape(LimiterKind.Concurrency, 1);
+        var key = members.KeyOfFirstMember(shape);
+        using var cancellation = new CancellationTokenSource();
+        var cancelled = shape.Create(members.Limits[1], key).AcquireAsync(1, cancellation.Token).AsTask();
+        cancellation.Cancel();
+        members.Run(0.05);
+
+        await Assert.ThrowsAsync<TaskCanceledException>(() => cancelled.Within("the request is cancelled"));
+        Assert.True((await members.AcquireAsync(shape.Create(members.Limits[0], key))).IsAcquired);
+    }
+
+    [Theory, InlineData(1_000, 200), InlineData(3, 2)]
+    public async Task A_burst_of_requests_of_different_sizes_needs_no_round_trip_for_each(
+        int limit,
+        int granted
+    )
+    {
+        var members = new VirtualLimiters(2);
+        var shape = new LimitShape(LimiterKind.Concurrency, limit) { QueueLimit = 2 };
+        var limiter = shape.Create(members.Limits[1], members.KeyOfFirstMember(shape));
+        var requests = Enumerable
+            .Range(0, 200)
+            .Select(i => limiter.AcquireAsync(1 + (i % 2), Deadline.Token).AsTask())
+            .ToList();
+        members.Run(0.05);
+        limiter.Dispose();
+
+        var leases = await Task.WhenAll(requests).Within("all requests end");
+        Assert.Equal(granted, leases.Count(lease => lease.IsAcquired));
+    }
+
+    [Fact]
+    public async Task A_bucket_without_a_key_refills_once_in_each_period_whatever_its_AutoReplenishment()
+    {
+        var members = new VirtualLimiters(1);
+        var limiter = members
+            .Limits[0]
+            .CreateTokenBucketLimiter(
+                new()
+                {
+                    TokenLimit = 10,
+                    TokensPerPeriod = 10,
+                    ReplenishmentPeriod = TimeSpan.FromSeconds(10),
+                    AutoReplenishment = false,
+                }
+            );
+        await members.AcquireAsync(limiter, 10);
+        members.Run(9);
+
+        Assert.False(limiter.AttemptAcquire().IsAcquired);
     }
 
     [Fact]

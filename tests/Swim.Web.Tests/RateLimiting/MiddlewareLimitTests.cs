@@ -130,6 +130,30 @@ public sealed class MiddlewareLimitTests
     }
 
     [Fact]
+    public async Task The_attempts_of_a_handler_are_no_repetitions_of_the_middleware()
+    {
+        await using var sites = new LimitedSites
+        {
+            Map = app => app.MapGet("/{user}", AttemptAndAcquireAsync),
+        };
+        await sites.StartAsync(2);
+
+        for (var user = 0; user < 20; user++)
+        {
+            await sites.GrantedAsync($"/{user}", 1);
+        }
+
+        Assert.All(sites.All, site => Assert.DoesNotContain(405, site.Log.Ids));
+
+        static async Task AttemptAndAcquireAsync(HttpContext context, string user)
+        {
+            using var limiter = context.GetSwimRateLimit("own").CreateFixedWindowLimiter(user, Window(5));
+            limiter.AttemptAcquire();
+            await limiter.AcquireAsync(1, context.RequestAborted);
+        }
+    }
+
+    [Fact]
     public async Task A_concurrency_limiter_holds_its_permits_until_the_requests_end()
     {
         using var entered = new SemaphoreSlim(0);

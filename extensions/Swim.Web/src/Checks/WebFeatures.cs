@@ -1,10 +1,9 @@
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Components.Server;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Mvc;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Session;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Distributed;
@@ -13,22 +12,13 @@ using Microsoft.Extensions.Options;
 
 namespace Swim.Web.Checks;
 
-/// <summary>Finds the features of a started application that need more than a load balancer to work on several instances.</summary>
+/// <summary>
+/// Finds the features of an application that need more than a load balancer to work on several instances. It reads only services, because building
+/// the endpoints takes seconds in a large application, and would keep that from adding routes and conventions later.
+/// </summary>
 internal sealed class WebFeatures(IServiceProvider services)
 {
-    // The class is not public.
-    private const string BlazorHub = "Microsoft.AspNetCore.Components.Server.ComponentHub";
-
-    // Building the endpoints takes time, so they are read only if the application has the service that a question is about.
-    private IReadOnlyList<Endpoint> Endpoints =>
-        field ??= services.GetService<EndpointDataSource>()?.Endpoints ?? [];
-
-    private IEnumerable<Type> Hubs =>
-        Has<IHubProtocolResolver>()
-            ? Endpoints
-                .Select(endpoint => endpoint.Metadata.GetMetadata<HubMetadata>()?.HubType)
-                .OfType<Type>()
-            : [];
+    private bool HasBlazorServer => Has<IConfigureOptions<CircuitOptions>>();
 
     public bool Has<TService>() =>
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(TService)) == true;
@@ -41,7 +31,7 @@ internal sealed class WebFeatures(IServiceProvider services)
             yield return "logins";
         }
 
-        if (Has<IAntiforgery>() && Endpoints.Any(ValidatesForms))
+        if (Has<IAntiforgery>())
         {
             yield return "forms";
         }
@@ -51,7 +41,7 @@ internal sealed class WebFeatures(IServiceProvider services)
             yield return "sessions";
         }
 
-        if (Hubs.Any(hub => hub.FullName == BlazorHub))
+        if (HasBlazorServer)
         {
             yield return "Blazor pages";
         }
@@ -64,14 +54,13 @@ internal sealed class WebFeatures(IServiceProvider services)
         || services.GetService<IDataProtectionProvider>()?.GetType().Assembly
             != typeof(XmlKeyManager).Assembly;
 
-    public IEnumerable<string> StatesInMemory()
+    public IEnumerable<string> StatesInMemory(ApplicationUses uses)
     {
-        if (Hubs.Any(hub => hub.FullName == BlazorHub))
+        if (HasBlazorServer)
         {
             yield return "Blazor Server circuits";
         }
-
-        if (Hubs.Any(hub => hub.FullName != BlazorHub))
+        else if ((Has<IHubProtocolResolver>() && uses.Calls("MapHub")) || uses.Calls("MapConnectionHandler"))
         {
             yield return "SignalR connections";
         }
@@ -83,13 +72,15 @@ internal sealed class WebFeatures(IServiceProvider services)
     }
 
     /// <summary>These are cookies and Identity's bearer tokens. A policy scheme has the same interface, but only chooses another scheme.</summary>
-    private static bool IssuesTickets(AuthenticationSchemeBuilder scheme) =>
+    private bool IssuesTickets(AuthenticationSchemeBuilder scheme) =>
         typeof(IAuthenticationSignInHandler).IsAssignableFrom(scheme.HandlerType)
-        && scheme.HandlerType != typeof(PolicySchemeHandler);
+        && scheme.HandlerType != typeof(PolicySchemeHandler)
+        && !HasOwnProtection(scheme);
 
-    private static bool ValidatesForms(Endpoint endpoint) =>
-        endpoint.Metadata.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: true }
-        || endpoint.Metadata.Any(item =>
-            item is ValidateAntiForgeryTokenAttribute or AutoValidateAntiforgeryTokenAttribute
-        );
+    private bool HasOwnProtection(AuthenticationSchemeBuilder scheme) =>
+        scheme.HandlerType == typeof(CookieAuthenticationHandler)
+        && services
+            .GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>()
+            .Get(scheme.Name)
+            .DataProtectionProvider != services.GetService<IDataProtectionProvider>();
 }

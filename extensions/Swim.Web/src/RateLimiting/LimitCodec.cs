@@ -14,6 +14,7 @@ internal static class LimitCodec
     // These are the flags of a take. The first release reads any flag as the first, which only makes it keep a place for the instance.
     private const byte WillRepeat = 1;
     private const byte RefillsEvenly = 2;
+    private const byte KeepsOrder = 4;
 
     private const int KeyAndRuleSize = 8 + 16 + 1 + 4 + 8 + 4 + 4;
     private const int UsageSize = KeyAndRuleSize + 4 + 8 + 8;
@@ -87,9 +88,11 @@ internal static class LimitCodec
         WriteKeyAndRule(ref writer, take.Key, take.Rule);
         writer.WriteNumber(take.Permits);
         writer.WriteNumber(take.Prefetch);
-        writer.WriteNumber(
-            (byte)((take.WillRepeat ? WillRepeat : 0) | (take.Rule.RefillsEvenly ? RefillsEvenly : 0))
-        );
+        var flags =
+            (take.WillRepeat ? WillRepeat : 0)
+            | (take.Rule.RefillsEvenly ? RefillsEvenly : 0)
+            | (take.KeepsOrder ? KeepsOrder : 0);
+        writer.WriteNumber((byte)flags);
     }
 
     private static void WriteAnswer(ref FieldWriter writer, Answer answer)
@@ -146,7 +149,10 @@ internal static class LimitCodec
         var flags = reader.ReadNumber<byte>();
         reader.Require(permits <= rule.Limit);
         rule = rule with { RefillsEvenly = (flags & RefillsEvenly) != 0 };
-        return new Take(key, rule, permits, prefetch, (flags & WillRepeat) != 0);
+        return new Take(key, rule, permits, prefetch, (flags & WillRepeat) != 0)
+        {
+            KeepsOrder = (flags & KeepsOrder) != 0,
+        };
     }
 
     private static Answer ReadAnswer(ref FieldReader reader)

@@ -6,13 +6,11 @@ namespace Swim.Web.RateLimiting;
 /// <param name="Permits">They are granted together or not at all. Zero only asks whether a permit is free.</param>
 /// <param name="Prefetch">The permits that the instance would like to have beyond these, for its next requests.</param>
 /// <param name="WillRepeat">Whether a refused request waits in a queue, so that the owner should keep its place.</param>
-internal readonly record struct Take(
-    LimitKey Key,
-    LimitRule Rule,
-    int Permits,
-    int Prefetch,
-    bool WillRepeat
-);
+internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, int Prefetch, bool WillRepeat)
+{
+    /// <summary>R27.7: whether its refusal also refuses the later takes of its key in the same call, because these must wait behind it.</summary>
+    public bool KeepsOrder { get; init; }
+}
 
 /// <summary>Permits that are in use already, and that the owner of their key must count.</summary>
 /// <param name="Key">The count.</param>

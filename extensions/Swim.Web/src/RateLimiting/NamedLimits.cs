@@ -10,6 +10,8 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The member of an application that has its rate limits, and their options.</summary>
 internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Options)
 {
+    private SinglePassUse SinglePass { get; } = new();
+
     /// <summary>Registers the rate limits, unless an earlier call has.</summary>
     public static LimitRegistration Of(ISwimBuilder builder)
     {
@@ -31,7 +33,10 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
         services.AddSingleton(registration.Attach);
         builder.AddExtension((provider, _) => provider.GetRequiredService<NamedLimits>());
         services.PostConfigure<RateLimiterOptions>(middleware =>
-            middleware.GlobalLimiter = new SinglePassLimiter(middleware.GlobalLimiter)
+            middleware.GlobalLimiter = new SinglePassLimiter(
+                middleware.GlobalLimiter,
+                registration.SinglePass
+            )
         );
         return registration;
     }
@@ -46,7 +51,10 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
             member.Started,
             _ => member.FindCluster()?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
         );
-        return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>(), logger);
+        return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>(), logger)
+        {
+            SinglePass = SinglePass,
+        };
 
         LimitsReport Report()
         {
@@ -73,6 +81,8 @@ internal sealed class NamedLimits(
 
     public ExtensionDriver<RateLimitExtension> Driver => driver;
 
+    public SinglePassUse? SinglePass { get; init; }
+
     public static NamedLimits In(IServiceProvider services) =>
         services.GetService<NamedLimits>()
         ?? throw new InvalidOperationException(
@@ -95,6 +105,7 @@ internal sealed class NamedLimits(
         var source = new LimitSource(driver, scope.Extension.LimitOf(name), new UseWarnings(name, logger))
         {
             BlocksForOwner = options.BlockForOwner,
+            SinglePass = SinglePass,
         };
         return (new(source with { Requests = requests }), new(source));
     }

@@ -102,6 +102,12 @@ internal sealed class RateLimitExtension : Extension
     {
         limit.Rule = rule;
         var request = new PermitRequest(LocalKeyOf(limit, key, rule), permits, queue, canWait);
+
+        if (canWait && limit.UnclaimedAttempt?.Key == request.Key)
+        {
+            limit.UnclaimedAttempt = null;
+        }
+
         Client.Acquire(request);
         return request;
     }
@@ -211,7 +217,7 @@ internal sealed class RateLimitExtension : Extension
         _counts.IsEmpty
         && IsSettled
         && Client.Reports.IsIdle
-        && _limits.Values.All(limit => limit.Keys.Count == 0)
+        && _limits.Values.All(limit => limit is { Keys.Count: 0, UnclaimedAttempt: null })
         && _roster.Peers.All.All(peer => peer.Link?.HasFailed != true);
 
     /// <summary>
@@ -260,13 +266,25 @@ internal sealed class RateLimitExtension : Extension
     {
         _handover.Add(batch.Reports.Select(report => report with { Holder = asker }));
         var answers = new Answer[batch.Takes.Count];
+        Dictionary<LimitKey, Answer>? blocking = null;
 
         for (var i = 0; i < answers.Length; i++)
         {
             var take = batch.Takes[i];
+
+            if (take.Permits > 0 && blocking?.TryGetValue(take.Key, out answers[i]) == true)
+            {
+                continue;
+            }
+
             answers[i] = _roster.Counts(take.Key)
                 ? _counts.Decide(take, asker, Now.Ticks)
                 : new Answer(Verdict.NotOwner, 0, 0, 0);
+
+            if (take.KeepsOrder && answers[i].Verdict == Verdict.Refused)
+            {
+                (blocking ??= [])[take.Key] = answers[i];
+            }
         }
 
         return answers;
@@ -294,6 +312,12 @@ internal sealed class RateLimitExtension : Extension
         foreach (var limit in _limits.Values)
         {
             limit.Keys.Sweep(SweptEntries, Now.Ticks);
+
+            if (Now.Ticks >= limit.UnclaimedAttempt?.At + UpkeepTime)
+            {
+                limit.UnclaimedAttempt = null;
+                _telemetry.AttemptFailedEarly(limit);
+            }
         }
 
         foreach (var peer in _roster.Peers.All.Where(peer => peer.Link?.HasFailed == true))

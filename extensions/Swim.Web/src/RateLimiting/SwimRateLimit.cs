@@ -118,7 +118,13 @@ public sealed class SwimRateLimit
     /// <returns>The limiter, which shares its count with those of the same key at all instances.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public RateLimiter CreateTokenBucketLimiter<TKey>(TKey key, TokenBucketRateLimiterOptions options) =>
-        new CreatedLimiter(_source, TextOf(key), LimiterOptions.Of(options));
+        new CreatedLimiter(
+            _source,
+            TextOf(key),
+            options is { AutoReplenishment: false }
+                ? LimiterOptions.OfPartition(options)
+                : LimiterOptions.Of(options)
+        );
 
     /// <summary>Creates a limiter with a limit on concurrent requests that all instances share, for example for a Polly pipeline.</summary>
     /// <param name="options">The options, which should be the same at all instances.</param>

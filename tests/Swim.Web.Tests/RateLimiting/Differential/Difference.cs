@@ -9,6 +9,8 @@ internal static class Difference
     public const string Keys = "Keys";
     public const string Queues = "Queues";
     public const string Cancellation = "A cancelled request at the front of a queue";
+    public const string CancelledQuestion = "A request that is cancelled while it waits for the owner";
+    public const string IdleTime = "`IdleDuration`";
     public const string ZeroPermits = "`AcquireAsync(0)` without a free permit";
     public const string WindowStart = "The start of a window";
     public const string ManualRefills = "`AutoReplenishment = false`";

@@ -30,6 +30,8 @@ public sealed class ListedDifferenceTests
         [Difference.Keys] = (SecondSpellingAsync, false, true),
         [Difference.Queues] = (Plain(QueuedAtTwoInstances), 1L, 2L),
         [Difference.Cancellation] = (Plain(QueuedBehindCancelled), 1L, 0L),
+        [Difference.CancelledQuestion] = (Plain(CancelledRequestHasCounted), false, true),
+        [Difference.IdleTime] = (Plain(IsIdleWhileAnotherInstanceHasUsedIt), false, true),
         [Difference.ZeroPermits] = (Plain(ZeroPermitsEndAtOnce), false, true),
         [Difference.WindowStart] = (Plain(GrantedAMinuteAfterCreation), true, false),
         [Difference.ManualRefills] = (Plain(RefillsWithoutBeingAsked), false, true),
@@ -121,6 +123,23 @@ public sealed class ListedDifferenceTests
         cancellation.Cancel();
         side.Members.Run(0.01);
         return limiter.GetStatistics()!.CurrentQueuedCount;
+    }
+
+    private static bool CancelledRequestHasCounted(Side side)
+    {
+        var (owner, other) = side.Pair(Window);
+        using var cancellation = new CancellationTokenSource();
+        var request = other.AcquireAsync(1, cancellation.Token).AsTask();
+        cancellation.Cancel();
+        side.Members.Run(0.1);
+        return !request.IsCompletedSuccessfully && Free(owner) < Window.Limit;
+    }
+
+    private static bool IsIdleWhileAnotherInstanceHasUsedIt(Side side)
+    {
+        var (owner, other) = side.Pair(Window);
+        owner.AttemptAcquire(3);
+        return other.IdleDuration.HasValue;
     }
 
     private static bool ZeroPermitsEndAtOnce(Side side)

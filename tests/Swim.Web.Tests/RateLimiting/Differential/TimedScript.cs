@@ -67,13 +67,13 @@ internal sealed class TimedScript
 
         Compare("too many permits", limiter => limiter.AttemptAcquire(_shape.Limit + 1));
         _story.Add("dispose");
-        var isLongIdle = _limiters[0].IdleDuration > TimeSpan.FromSeconds(10);
+
         _original.Dispose();
         _limiters.ForEach(limiter => limiter.Dispose());
         await CompareCallsAsync();
 
         // A partitioned limiter refuses calls after its disposal by itself.
-        if (!_isPartition && !(isLongIdle && Difference.Excuses(Difference.Disposal)))
+        if (!_isPartition)
         {
             Compare("an attempt after the disposal", limiter => limiter.AttemptAcquire());
         }

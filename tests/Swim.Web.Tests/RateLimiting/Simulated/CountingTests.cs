@@ -81,6 +81,18 @@ public sealed class CountingTests : LimitedCluster
     }
 
     [Fact]
+    public void An_instance_that_cannot_ask_for_an_even_refill_gets_it_beside_one_that_does()
+    {
+        var released = LimitRule.OfBucket(10, 10 * Second, 10);
+        var key = All[0].OwnedKey(released, All);
+        Assert.True(IsGranted(All[0].Acquire(released with { RefillsEvenly = true }, key, permits: 10)));
+        Assert.Equal(0, Granted(1, released, key, All[1]));
+        Cluster.Run(2.5);
+
+        Assert.Equal(2, Granted(5, released, key, All[1]));
+    }
+
+    [Fact]
     public void Permits_are_granted_together_or_not_at_all_and_zero_only_looks()
     {
         Assert.True(IsGranted(All[0].Acquire(Five, "key", permits: 3)));

@@ -103,7 +103,11 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
                 return PermitCount.Create(key, rule);
             }
 
-            known.Rule = rule;
+            // R27.10: members of the first release cannot ask for an even refill, and would otherwise wait while the others take all tokens.
+            known.Rule = rule with
+            {
+                RefillsEvenly = rule.RefillsEvenly || known.Rule.RefillsEvenly,
+            };
             return known;
         }
 

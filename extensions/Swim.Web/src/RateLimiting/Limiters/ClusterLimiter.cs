@@ -21,31 +21,25 @@ internal sealed record LimitSource(
     public bool BlocksForOwner { get; init; }
 
     public bool IgnoresCase { get; init; }
+
+    /// <summary>Tells whether the middleware makes no attempts, so that those of a request are the application's own.</summary>
+    public SinglePassUse? SinglePass { get; init; }
 }
 
 /// <summary>The <see cref="RateLimiter"/> of one key. Its count and its queue are in the extension, so they outlast this object.</summary>
 internal abstract class ClusterLimiter(LimitSource source, string keyText, LimiterOptions options)
     : RateLimiter
 {
-    // Microsoft's partitioned limiter drops and disposes a partition that has been idle for longer.
-    private static readonly TimeSpan DropTime = TimeSpan.FromSeconds(10);
-
     // The extension ends each wait for an owner much sooner, unless the application has given it a clock that stands still.
     private static readonly TimeSpan LongestBlock = TimeSpan.FromSeconds(5);
 
     private CancellationTokenSource? _disposed;
     private int _queued;
-    private volatile bool _isBeingDropped;
 
-    public sealed override TimeSpan? IdleDuration
-    {
-        get
-        {
-            var idle = Volatile.Read(ref _queued) > 0 ? null : ReadIdleTime();
-            _isBeingDropped = idle > DropTime;
-            return idle;
-        }
-    }
+    protected bool HasQueuedRequests => Volatile.Read(ref _queued) > 0;
+
+    /// <summary>Whether a disposal only means that a partitioned limiter has dropped it as idle, while it may still be in use.</summary>
+    protected bool IsDropped { get; set; }
 
     protected LimitSource Source => source;
 
@@ -75,9 +69,6 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         };
     }
 
-    /// <summary>Returns how long the limiter has not been needed, given that no request waits in its queue.</summary>
-    protected abstract TimeSpan? ReadIdleTime();
-
     protected virtual void Require(int permitCount) =>
         ArgumentOutOfRangeException.ThrowIfGreaterThan(permitCount, options.Rule.Limit);
 
@@ -98,7 +89,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 
         var request = Block(Begin(permitCount, options.Queue with { Limit = 0 }, source.BlocksForOwner));
 
-        if (context is not null)
+        if (context is not null && source.SinglePass?.IsSeen != true)
         {
             RequestAttempts.Of(context).Note(request);
         }
@@ -129,13 +120,10 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
             : WaitAsync(request, ended, context, cancellationToken);
     }
 
-    /// <summary>
-    /// A partitioned limiter disposes an idle partition while another thread may have just begun to use it, and an application may return one
-    /// limiter for several partitions. So that disposal ends nothing. <c>DisposeAsync</c> calls this too, with false.
-    /// </summary>
+    // DisposeAsync calls this too, with false.
     protected override void Dispose(bool disposing)
     {
-        if (!_isBeingDropped)
+        if (!IsDropped)
         {
             // All its waits end under one hold of the lock, so that none of them is granted the permits that an earlier one has waited for.
             using var scope = source.Driver.Enter();
@@ -258,5 +246,13 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 internal sealed class PartitionLimiter(LimitSource source, string keyText, LimiterOptions options)
     : ClusterLimiter(source, keyText, options)
 {
-    protected override TimeSpan? ReadIdleTime() => TimeSpan.MaxValue;
+    /// <summary>The partitioned limiter disposes it right after this call, while another thread may have just begun to use it.</summary>
+    public override TimeSpan? IdleDuration
+    {
+        get
+        {
+            IsDropped = !HasQueuedRequests;
+            return IsDropped ? TimeSpan.MaxValue : null;
+        }
+    }
 }

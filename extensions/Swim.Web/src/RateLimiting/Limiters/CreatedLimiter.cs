@@ -8,12 +8,15 @@ internal class CreatedLimiter(LimitSource source, string keyText, LimiterOptions
     private long _idleFrom = source.Driver.ReadTicks();
     private int _heldLeases;
 
-    protected override TimeSpan? ReadIdleTime()
+    public override TimeSpan? IdleDuration
     {
-        lock (_lock)
+        get
         {
-            var idle = Source.Driver.ReadTicks() - _idleFrom;
-            return _heldLeases > 0 || idle < 0 ? null : TimeSpan.FromTicks(idle);
+            lock (_lock)
+            {
+                var idle = Source.Driver.ReadTicks() - _idleFrom;
+                return HasQueuedRequests || _heldLeases > 0 || idle < 0 ? null : TimeSpan.FromTicks(idle);
+            }
         }
     }
 
@@ -49,13 +52,27 @@ internal class CreatedLimiter(LimitSource source, string keyText, LimiterOptions
 /// </summary>
 internal sealed class KeylessLimiter : CreatedLimiter
 {
+    // Microsoft's partitioned limiter drops and disposes a partition that has been idle for longer.
+    private static readonly TimeSpan DropTime = TimeSpan.FromSeconds(10);
+
     public KeylessLimiter(LimitSource source, LimiterOptions options)
         : base(source, "", options) => source.Warnings.NoteKeyless(this, Key, isPartition: false);
 
-    protected override TimeSpan? ReadIdleTime()
+    /// <summary>An application may return one such limiter for several partitions, so it must outlast the drop of each.</summary>
+    public override TimeSpan? IdleDuration
     {
-        Source.Warnings.NoteKeyless(this, Key, isPartition: true);
-        return base.ReadIdleTime();
+        get
+        {
+            Source.Warnings.NoteKeyless(this, Key, isPartition: true);
+            var idle = base.IdleDuration;
+
+            if (idle > DropTime)
+            {
+                IsDropped = true;
+            }
+
+            return idle;
+        }
     }
 
     protected override void Dispose(bool disposing)

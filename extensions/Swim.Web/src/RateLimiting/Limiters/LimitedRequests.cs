@@ -35,18 +35,36 @@ internal static class LimitedRequests
     }
 }
 
+/// <summary>Knows whether the application's middleware has a <see cref="SinglePassLimiter"/>, which shows only when a request passes it.</summary>
+internal sealed class SinglePassUse
+{
+    public bool IsSeen { get; private set; }
+
+    // Each request calls this, and a write would take the cache line from the other processors.
+    public void Note()
+    {
+        if (!IsSeen)
+        {
+            IsSeen = true;
+        }
+    }
+}
+
 /// <summary>
 /// R27.8: stands in for the global limiter of the middleware, which may be null. The middleware first attempts all limiters of a request, and if one
 /// needs a round trip, it acquires them all again. Those before that one would count the request twice, so this lets no attempt through.
 /// </summary>
-internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? global)
+internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? global, SinglePassUse use)
     : PartitionedRateLimiter<HttpContext>
 {
     public override RateLimiterStatistics? GetStatistics(HttpContext resource) =>
         global?.GetStatistics(resource);
 
-    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) =>
-        PermitLeases.Undecided;
+    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount)
+    {
+        use.Note();
+        return PermitLeases.Undecided;
+    }
 
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(
         HttpContext resource,

@@ -37,11 +37,10 @@ internal readonly record struct LimiterOptions(LimitRule Rule, QueueRule Queue)
         );
     }
 
-    /// <summary>R27.10: Microsoft's bucket refills evenly unless it has its own timer.</summary>
     public static LimiterOptions Of(TokenBucketRateLimiterOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return OfBucket(options, refillsEvenly: !options.AutoReplenishment);
+        return OfBucket(options, refillsEvenly: false);
     }
 
     /// <summary>R27.10: Microsoft's partitions and policies give no bucket its own timer.</summary>

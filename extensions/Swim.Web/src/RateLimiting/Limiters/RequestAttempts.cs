@@ -4,12 +4,12 @@ namespace Swim.Web.RateLimiting;
 
 /// <summary>
 /// R27.8: the attempts of one HTTP request. A middleware whose options did not come from the services has no <see cref="SinglePassLimiter"/>. When
-/// one of its attempts fails, it acquires all limiters of the request again, up to that one. Those that have granted the attempt must not count again.
+/// one of its attempts needs the owner, it acquires all limiters of the request again, up to that one. Those that have granted the attempt must not count again.
 /// </summary>
 internal sealed class RequestAttempts
 {
     private readonly List<(LimitKey Key, int Permits)> _granted = [];
-    private PermitRequest? _failed;
+    private LimitKey? _undecided;
 
     public static RequestAttempts Of(HttpContext context)
     {
@@ -28,10 +28,10 @@ internal sealed class RequestAttempts
         {
             // An earlier grant of the same key was for another use, such as an earlier round of the application's loop.
             _granted.RemoveAll(one => one.Key == attempt.Key.Key);
-            _failed = attempt.Result == PermitResult.Granted ? null : attempt;
+            _undecided = attempt.Result == PermitResult.Undecided ? attempt.Key.Key : null;
 
             // The middleware releases the permits of a concurrency limiter before it repeats.
-            if (_failed is null && !attempt.NeedsRelease)
+            if (attempt is { Result: PermitResult.Granted, NeedsRelease: false })
             {
                 _granted.Add((attempt.Key.Key, attempt.Permits));
             }
@@ -43,23 +43,20 @@ internal sealed class RequestAttempts
     {
         lock (_granted)
         {
-            if (_failed is not { } failed)
+            if (_undecided is null)
             {
                 return false;
             }
 
-            if (failed.Key.Key != key)
+            if (_undecided != key)
             {
                 return _granted.Remove((key, permits));
             }
 
-            if (failed.Result == PermitResult.Undecided)
-            {
-                warnings.NoteRepetition();
-            }
+            warnings.NoteRepetition();
 
             _granted.Clear();
-            _failed = null;
+            _undecided = null;
             return false;
         }
     }

@@ -52,7 +52,7 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
     [LoggerMessage(
         405,
         LogLevel.Warning,
-        "A request had to repeat its attempt at the rate limit {Name}, so a limiter of Microsoft's that comes before it has counted that request twice. If you pass options to UseRateLimiter, set them in AddRateLimiter instead"
+        "A request had to repeat its attempt at the rate limit {Name}, so any limiter of Microsoft's that comes before it has counted that request twice. If you pass options to UseRateLimiter, set them in AddRateLimiter instead"
     )]
     private static partial void RequestWasRepeated(ILogger logger, string name);
 

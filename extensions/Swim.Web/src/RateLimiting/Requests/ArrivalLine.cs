@@ -1,12 +1,15 @@
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.7: keeps the requests of a key in their order while the owner has not answered. A request that the owner refuses
-/// enters the queue, which changes what happens to the later ones. So later requests wait here until that answer has come. Then all of the same size
-/// ask together, because the owner decides those in their order.
+/// R27.7: keeps the requests of a key in their order while the owner has not answered. A request that the owner refuses enters the queue,
+/// which changes what happens to the later ones. So later requests wait here until that answer has come. Then they ask together in one call,
+/// within which the owner keeps their order.
 /// </summary>
 internal sealed class ArrivalLine
 {
+    // This leaves room in the call for the requests of other keys.
+    private const int MaxTogether = LimitCodec.MaxItems / 2;
+
     private readonly Queue<PermitRequest> _waiting = [];
     private PermitRequest? _lastAsking;
 
@@ -18,8 +21,10 @@ internal sealed class ArrivalLine
 
     public void Add(PermitRequest request) => _waiting.Enqueue(request);
 
-    /// <summary>Passes on the waiting requests that may be decided now. <paramref name="admit"/> blocks the line again for one that asks the owner.</summary>
-    public void Advance(Action<PermitRequest> admit)
+    /// <summary>Passes on the waiting requests, unless an earlier one still lacks its answer.</summary>
+    /// <param name="admit">Decides a request in the usual way, and blocks the line if that request asks the owner.</param>
+    /// <param name="ask">Asks the owner. What this instance knows must not decide a request before the earlier ones.</param>
+    public void Advance(Action<PermitRequest> admit, Action<PermitRequest> ask)
     {
         if (IsBlocked)
         {
@@ -28,9 +33,20 @@ internal sealed class ArrivalLine
 
         _lastAsking = null;
 
-        while (_waiting.TryPeek(out var next) && (!IsBlocked || next.Permits == _lastAsking!.Permits))
+        for (var together = 0; together < MaxTogether && _waiting.TryDequeue(out var next); )
         {
-            if (_waiting.Dequeue().Result is null)
+            if (next.Result is not null)
+            {
+                continue;
+            }
+
+            if (IsBlocked)
+            {
+                together++;
+                BlockFor(next);
+                ask(next);
+            }
+            else
             {
                 admit(next);
             }

@@ -15,6 +15,9 @@ internal sealed class LocalLimit(string name, int maxKeys)
     /// <summary>The rule of the latest request, for the dashboard.</summary>
     public LimitRule Rule { get; set; }
 
+    /// <summary>The key of an attempt that has failed although the owner has granted it, and the time of that grant; null once a request has followed.</summary>
+    public (LocalKey Key, long At)? UnclaimedAttempt { get; set; }
+
     public long Granted => Volatile.Read(ref _granted);
 
     public long Refused => Volatile.Read(ref _refused);
@@ -141,7 +144,10 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     {
         _free = FreePermits.Of(answer, Rule, now);
 
-        if (answer.Verdict == Verdict.Refused && Rule.Kind != LimitKind.Concurrency)
+        // A request that is refused although its permits are free waits behind another, whose refusal says more.
+        var isNews = answer.Remaining < Math.Max(permits, 1) || now >= _refusal.Until;
+
+        if (answer.Verdict == Verdict.Refused && Rule.Kind != LimitKind.Concurrency && isNews)
         {
             _refusal = (Math.Max(permits, 1), now + answer.Wait);
         }

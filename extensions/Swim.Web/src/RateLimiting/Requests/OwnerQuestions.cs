@@ -130,6 +130,7 @@ internal sealed class OwnerQuestions : ILinkUser
         var key = question.Key;
         var permits = question.Take.Permits;
         var wasOpen = Close(question);
+        var isUnwanted = false;
         key.Note(answer, permits, Now);
 
         if (answer.Verdict == Verdict.Granted)
@@ -137,6 +138,10 @@ internal sealed class OwnerQuestions : ILinkUser
             // The period is measured from the call's start, so prefetched permits expire here no later than at the owner.
             var isAwaited = wasOpen && question.Request is { Result: null };
             var isSpare = !isAwaited && !question.HasUsedShare;
+
+            // Permits of concurrency that a cancelled request has won would otherwise block the other instances until the next report.
+            isUnwanted = isSpare && question.Request is { NeedsRelease: true };
+            isSpare &= !isUnwanted;
             key.AddPrefetched((long)answer.Prefetch + (isSpare ? permits : 0), sentAt + answer.Wait, Now);
 
             if (key.Rule.Kind == LimitKind.Concurrency)
@@ -147,6 +152,11 @@ internal sealed class OwnerQuestions : ILinkUser
             {
                 key.Unreported = (Math.Max(0, key.Unreported.Permits - permits), key.Unreported.At);
             }
+        }
+
+        if (isUnwanted)
+        {
+            Reports.Report(key);
         }
 
         if (wasOpen)

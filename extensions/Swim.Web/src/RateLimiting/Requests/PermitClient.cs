@@ -136,7 +136,7 @@ internal sealed class PermitClient
 
         Decide(request);
 
-        if (request is { IsAsking: true, Permits: > 0, Queue.Limit: > 0 })
+        if (request is { IsAsking: true, Permits: > 0, FitsQueue: true })
         {
             (key.Arrivals ??= new()).BlockFor(request);
         }
@@ -200,10 +200,10 @@ internal sealed class PermitClient
         }
         else if (question.Request is null && answer?.Verdict == Verdict.Granted)
         {
-            _telemetry.AttemptFailedEarly(question.Key.Limit);
+            question.Key.Limit.UnclaimedAttempt ??= (question.Key, Now);
         }
 
-        question.Key.Arrivals?.Advance(Admit);
+        question.Key.Arrivals?.Advance(Admit, Questions.Ask);
     }
 
     private void DecideByShare(PermitRequest request)

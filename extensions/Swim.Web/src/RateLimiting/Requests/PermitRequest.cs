@@ -41,6 +41,9 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     /// <summary>Whether the application must release its permits, if they are granted.</summary>
     public bool NeedsRelease { get; } = key.Rule.Kind == LimitKind.Concurrency && permits > 0;
 
+    /// <summary>Whether an empty queue has room for it.</summary>
+    public bool FitsQueue => Math.Max(permits, 1) <= queue.Limit;
+
     /// <summary>Whether it is decided only after those that came before it. A request for no permits takes nothing from them.</summary>
     public bool KeepsOrder => queue.Order == QueueProcessingOrder.OldestFirst && permits > 0;
 
@@ -51,7 +54,8 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     public bool MayAwaitRelease =>
         NeedsRelease
         && canWait
-        && permits > queue.Limit
+        && !FitsQueue
+        && key.Queue?.IsEmpty != false
         && key.Held + key.PermitsAskedAgain + permits <= key.Rule.Limit;
 
     /// <summary>Null while it waits.</summary>
@@ -73,7 +77,10 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     public Task Ended => (_ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     public Take TakeWith(int prefetch) =>
-        new(key.Key, key.Rule, permits, prefetch, WillRepeat: queue.Limit > 0);
+        new(key.Key, key.Rule, permits, prefetch, WillRepeat: FitsQueue)
+        {
+            KeepsOrder = FitsQueue && KeepsOrder,
+        };
 
     public void End(PermitResult result, long retryAfter = 0)
     {

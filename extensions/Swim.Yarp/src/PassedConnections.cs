@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+
+namespace Swim.Yarp;
+
+/// <summary>Replaces the stop of the application as the end of a forwarded request that would otherwise never end.</summary>
+internal sealed record LateStop(CancellationToken Token);
+
+/// <summary>
+/// The connections whose negotiation a stopping instance has passed to another. A load balancer with sticky sessions sends their transports to the
+/// stopping instance too, so it forwards those until its member leaves, although it ends all other connections of hubs at once.
+/// </summary>
+internal sealed class PassedConnections(InstanceDirectory directory)
+{
+    private const int MaxConnections = 100_000;
+
+    private readonly ConcurrentDictionary<string, bool> _tokens = [];
+
+    /// <summary>Has a negotiation forwarded, and notes the token in its answer.</summary>
+    public async Task PassAsync(HttpContext context, Func<Task> forward)
+    {
+        // A compressed answer would hide the token.
+        context.Request.Headers.AcceptEncoding = default;
+        var answer = await NegotiationAnswer.CaptureAsync(context, forward).ConfigureAwait(false);
+
+        if (NegotiationAnswer.StartOfToken(answer) is { } start && _tokens.Count < MaxConnections)
+        {
+            var rest = answer.AsSpan(start);
+            _tokens[Encoding.ASCII.GetString(rest[..Math.Max(0, rest.IndexOf((byte)'"'))])] = true;
+        }
+
+        if (answer.Length > 0)
+        {
+            await context.Response.Body.WriteAsync(answer, context.RequestAborted).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns true if the request belongs to such a connection, and lets it last until the member leaves.</summary>
+    public bool TryAdmit(HttpContext context)
+    {
+        var isPassed =
+            !directory.Leaving.IsCancellationRequested
+            && _tokens.ContainsKey($"{context.Request.Query["id"]}");
+
+        if (isPassed)
+        {
+            context.Features.Set(new LateStop(directory.Leaving));
+        }
+
+        return isPassed;
+    }
+}
+
+/// <summary>Reads the answer to a negotiation of SignalR before its client does.</summary>
+internal static class NegotiationAnswer
+{
+    private static ReadOnlySpan<byte> TokenField => "\"connectionToken\":\""u8;
+
+    /// <summary>Returns the body that some work writes, which the client does not get.</summary>
+    public static async Task<byte[]> CaptureAsync(HttpContext context, Func<Task> write)
+    {
+        var body = context.Response.Body;
+        using var written = new MemoryStream();
+        context.Response.Body = written;
+
+        try
+        {
+            await write().ConfigureAwait(false);
+        }
+        finally
+        {
+            context.Response.Body = body;
+        }
+
+        return written.ToArray();
+    }
+
+    /// <summary>Returns null for an error, and for the answer to a client of ASP.NET Core 2, which have no token.</summary>
+    public static int? StartOfToken(byte[] answer) =>
+        answer.AsSpan().IndexOf(TokenField) is >= 0 and var at ? at + TokenField.Length : null;
+}
