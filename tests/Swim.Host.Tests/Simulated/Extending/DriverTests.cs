@@ -90,6 +90,7 @@ public sealed class DriverTests
     {
         var all = Form(2);
         all[1].Process.Log.OnLog = _ => { };
+        LoadBoard.Attach(all[0].Process.Context, () => 7);
         var other = LoadBoard.Attach(all[1].Process.Context, () => 1).Shared;
         _drivers[2].Post(() => throw new InvalidOperationException());
         _cluster.Run(5);
@@ -97,7 +98,7 @@ public sealed class DriverTests
         Assert.Equal(["Stop"], Of(all[1]).Story);
         Assert.Contains(Name, Assert.Single(all[1].Process.Log.Entries(88)).Message);
         Assert.Empty(_drivers[1].Topic.Receivers);
-        Assert.Single(other.Loads);
+        Assert.Equal(7, other.Total);
     }
 
     [Fact]
