@@ -187,7 +187,7 @@ let work (queue: ConcurrentQueue<Trial>) : int =
             (worker :> IDisposable).Dispose()
 
 if trials.IsEmpty then
-    failwith $"No mistake of {options.List} contains one of these words: {String.Join(' ', options.Words)}"
+    failwith $"No mistake contains one of these words: {String.Join(' ', options.Words)}"
 
 build ()
 trials |> List.map _.Suite |> List.distinct |> List.iter copySuite
