@@ -47,7 +47,7 @@ public sealed class ExtensionApiTests
         "PageOrder",
         "PageQuery",
         "PrintableText",
-        "ProductionCheck",
+        "TableLayout`1",
         // They check arguments, and read or write bytes.
         "Bounds",
         "FieldReader",

@@ -9,37 +9,37 @@ internal sealed class ServicesPage : IDashboardPage
 {
     public const string PageName = "services";
 
-    private static readonly PageColumn Status = new("status", "Status", PageColumnKind.Status)
+    private static readonly Dictionary<string, PageTone> Tones = new()
     {
-        Tones = new Dictionary<string, PageTone>
-        {
-            ["ready"] = PageTone.Good,
-            ["degraded"] = PageTone.Warning,
-            ["suspect"] = PageTone.Warning,
-            ["not-ready"] = PageTone.Warning,
-            ["unreachable"] = PageTone.Bad,
-            ["down"] = PageTone.Bad,
-            ["unavailable"] = PageTone.Bad,
-        },
+        ["ready"] = PageTone.Good,
+        ["degraded"] = PageTone.Warning,
+        ["suspect"] = PageTone.Warning,
+        ["not-ready"] = PageTone.Warning,
+        ["unreachable"] = PageTone.Bad,
+        ["down"] = PageTone.Bad,
+        ["unavailable"] = PageTone.Bad,
     };
 
-    private static readonly PageColumn[] ServiceColumns =
-    [
-        new("name", "Service"),
-        Status,
-        new("ready", "Ready", PageColumnKind.Number),
-        new("instances", "Instances", PageColumnKind.Number),
-        new("servedBy", "Served by", PageColumnKind.Member),
-    ];
+    private static readonly TableLayout<IGrouping<string, Instance>> Services = new TableLayout<
+        IGrouping<string, Instance>
+    >()
+        .Text("name", "Service", service => service.Key)
+        .Status(Tones, StatusOf)
+        .Number("ready", "Ready", service => ReadyOf(service).Count())
+        .Number("instances", "Instances", service => service.Count())
+        .Members("servedBy", "Served by", ReadyOf);
 
-    private static readonly PageColumn[] InstanceColumns =
-    [
-        new("service", "Service"),
-        new("member", "Member", PageColumnKind.Member),
-        Status,
-        new("endpoints", "Endpoints"),
-        new("failingChecks", "Failing checks", PageColumnKind.Detail),
-    ];
+    // A user name and a password cannot be part of an address, so every reader may see it.
+    private static readonly TableLayout<Instance> Instances = new TableLayout<Instance>()
+        .Text("service", "Service", one => one.Service)
+        .Member("member", "Member", one => one.Member)
+        .Status(Tones, one => WordOf(one.Condition))
+        .Text(
+            "endpoints",
+            "Endpoints",
+            one => ArrayOf(one.Addresses.Select(address => (JsonNode?)address.OriginalString))
+        )
+        .Detail("failingChecks", "Failing checks", one => one.FailingChecks);
 
     // In rising order of concern.
     private enum Condition
@@ -78,11 +78,13 @@ internal sealed class ServicesPage : IDashboardPage
             new PageContent(
                 "Services",
                 [
-                    new("services", "Services", ServiceColumns, [.. services.Select(ServiceRow)])
-                    {
-                        EmptyText = "No service has this text in its name.",
-                    },
-                    new("instances", "Instances", InstanceColumns, [.. instances.Select(InstanceRow)]),
+                    Services.ToTable(
+                        "services",
+                        "Services",
+                        services,
+                        "No service has this text in its name."
+                    ),
+                    Instances.ToTable("instances", "Instances", instances),
                 ]
             )
             {
@@ -165,30 +167,8 @@ internal sealed class ServicesPage : IDashboardPage
         );
     }
 
-    private static JsonObject ServiceRow(IGrouping<string, Instance> instances)
-    {
-        var ready = instances.Where(one => one.Condition == Condition.Ready).ToList();
-
-        return new()
-        {
-            ["name"] = instances.Key,
-            ["status"] = StatusOf(instances),
-            ["ready"] = ready.Count,
-            ["instances"] = instances.Count(),
-            ["servedBy"] = ArrayOf(ready.Select(one => one.Member)),
-        };
-    }
-
-    // A user name and a password cannot be part of an address, so every reader may see it.
-    private static JsonObject InstanceRow(Instance instance) =>
-        new()
-        {
-            ["service"] = instance.Service,
-            ["member"] = instance.Member.ToJson(),
-            ["status"] = WordOf(instance.Condition),
-            ["endpoints"] = ArrayOf(instance.Addresses.Select(address => (JsonNode?)address.OriginalString)),
-            ["failingChecks"] = instance.FailingChecks,
-        };
+    private static IEnumerable<PageMember> ReadyOf(IEnumerable<Instance> instances) =>
+        instances.Where(one => one.Condition == Condition.Ready).Select(one => one.Member);
 
     private sealed record Instance(
         string Service,

@@ -23,35 +23,38 @@ internal sealed class MessagesPage(NodeMessenger? messenger) : IDashboardPage
 
     private const int MaxBacklogs = 32;
 
-    private static readonly PageColumn[] TopicColumns =
-    [
-        new("name", "Name"),
-        new("receivers", "Receivers", PageColumnKind.Member),
-        new("publishers", "Publishers", PageColumnKind.Member),
-        new("sentPerSecond", "Sent/s", PageColumnKind.Number),
-        new("receivedPerSecond", "Received/s", PageColumnKind.Number),
-        new("sent", "Sent", PageColumnKind.Number),
-        new("failed", "Failed", PageColumnKind.Number),
-        new("dropped", "Dropped", PageColumnKind.Number),
-    ];
+    private static readonly Dictionary<string, PageTone> Tones = new()
+    {
+        ["flowing"] = PageTone.Good,
+        ["connecting"] = PageTone.Warning,
+        ["full"] = PageTone.Warning,
+    };
 
-    private static readonly PageColumn[] BacklogColumns =
-    [
-        new("from", "From", PageColumnKind.Member),
-        new("to", "To", PageColumnKind.Member),
-        new("status", "Status", PageColumnKind.Status)
-        {
-            Tones = new Dictionary<string, PageTone>
-            {
-                ["flowing"] = PageTone.Good,
-                ["connecting"] = PageTone.Warning,
-                ["full"] = PageTone.Warning,
-            },
-        },
-        new("messages", "Messages", PageColumnKind.Number),
-        new("bytes", "Buffered", PageColumnKind.Bytes),
-        new("blockedNames", "No room for"),
-    ];
+    private static readonly TableLayout<TopicRow> Topics = new TableLayout<TopicRow>()
+        .Text("name", "Name", topic => topic.Name)
+        .Members("receivers", "Receivers", topic => topic.Receivers)
+        .Members("publishers", "Publishers", topic => topic.Publishers)
+        .Number("sentPerSecond", "Sent/s", topic => topic.SumOfKnown(one => one.SentPerSecond))
+        .Number("receivedPerSecond", "Received/s", topic => topic.SumOfKnown(one => one.ReceivedPerSecond))
+        .Number("sent", "Sent", topic => topic.Counts.Sum(one => one.Sent))
+        .Hidden("received", topic => topic.Counts.Sum(one => one.Received))
+        .Number("failed", "Failed", topic => topic.Counts.Sum(one => one.Failed))
+        .Number("dropped", "Dropped", topic => topic.Counts.Sum(one => one.Dropped));
+
+    private static readonly TableLayout<BacklogRow> Backlogs = new TableLayout<BacklogRow>()
+        .Member("from", "From", one => one.Member)
+        .Column(
+            new("to", "To", PageColumnKind.Member),
+            one => new JsonObject { ["name"] = one.Backlog.Name, ["endpoint"] = one.Backlog.EndPoint }
+        )
+        .Status(Tones, one => one.Status)
+        .Number("messages", "Messages", one => one.Backlog.Messages)
+        .Column(new("bytes", "Buffered", PageColumnKind.Bytes), one => one.Backlog.Bytes)
+        .Text(
+            "blockedNames",
+            "No room for",
+            one => ArrayOf(one.Backlog.BlockedNames.Select(name => (JsonNode?)name))
+        );
 
     public string Name => PageName;
 
@@ -82,18 +85,15 @@ internal sealed class MessagesPage(NodeMessenger? messenger) : IDashboardPage
             from report in reports
             from backlog in report.Content.Backlogs
             orderby backlog.IsFull descending, backlog.Bytes descending
-            select (report.Member, Backlog: backlog)
+            select new BacklogRow(report.Member, backlog)
         ).ToList();
 
         return new(
             new PageContent(
                 "Messages",
                 [
-                    new("topics", "Topics and calls", TopicColumns, topics),
-                    new("backlogs", "Backlog per peer", BacklogColumns, backlogs.ConvertAll(BacklogRow))
-                    {
-                        EmptyText = "No message is waiting.",
-                    },
+                    Topics.ToTable("topics", "Topics and calls", topics),
+                    Backlogs.ToTable("backlogs", "Backlog per peer", backlogs, "No message is waiting."),
                 ]
             )
             {
@@ -113,7 +113,7 @@ internal sealed class MessagesPage(NodeMessenger? messenger) : IDashboardPage
         );
     }
 
-    private static List<JsonObject> TopicRows(
+    private static List<TopicRow> TopicRows(
         SwimSnapshot<NodeIdentity> snapshot,
         IEnumerable<TopicCount> counts
     )
@@ -140,35 +140,26 @@ internal sealed class MessagesPage(NodeMessenger? messenger) : IDashboardPage
                 .Union(byName.Select(group => group.Key))
                 .Where(name => !name.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal))
                 .Order(StringComparer.Ordinal)
-                .Select(name => new JsonObject
-                {
-                    ["name"] = name,
-                    ["receivers"] = ArrayOf(receivers[name]),
-                    ["publishers"] = ArrayOf(publishers[name]),
-                    ["sentPerSecond"] = SumOfKnown(byName[name].Select(count => count.SentPerSecond)),
-                    ["receivedPerSecond"] = SumOfKnown(byName[name].Select(count => count.ReceivedPerSecond)),
-                    ["sent"] = byName[name].Sum(count => count.Sent),
-                    ["received"] = byName[name].Sum(count => count.Received),
-                    ["failed"] = byName[name].Sum(count => count.Failed),
-                    ["dropped"] = byName[name].Sum(count => count.Dropped),
-                }),
+                .Select(name => new TopicRow(name, receivers[name], publishers[name], byName[name])),
         ];
     }
 
-    private static double? SumOfKnown(IEnumerable<double?> rates) =>
-        rates.OfType<double>().ToList() is { Count: > 0 } known ? known.Sum() : null;
+    private sealed record TopicRow(
+        string Name,
+        IEnumerable<PageMember> Receivers,
+        IEnumerable<PageMember> Publishers,
+        IEnumerable<TopicCount> Counts
+    )
+    {
+        public double? SumOfKnown(Func<TopicCount, double?> rate) =>
+            Counts.Select(rate).OfType<double>().ToList() is { Count: > 0 } known ? known.Sum() : null;
+    }
 
-    private static JsonObject BacklogRow((PageMember Member, PeerBacklog Backlog) one) =>
-        new()
-        {
-            ["from"] = one.Member.ToJson(),
-            ["to"] = new JsonObject { ["name"] = one.Backlog.Name, ["endpoint"] = one.Backlog.EndPoint },
-            ["status"] =
-                one.Backlog.IsFull ? "full"
-                : one.Backlog.IsConnected ? "flowing"
-                : "connecting",
-            ["messages"] = one.Backlog.Messages,
-            ["bytes"] = one.Backlog.Bytes,
-            ["blockedNames"] = ArrayOf(one.Backlog.BlockedNames.Select(name => (JsonNode?)name)),
-        };
+    private sealed record BacklogRow(PageMember Member, PeerBacklog Backlog)
+    {
+        public string Status =>
+            Backlog.IsFull ? "full"
+            : Backlog.IsConnected ? "flowing"
+            : "connecting";
+    }
 }

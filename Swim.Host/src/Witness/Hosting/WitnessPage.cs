@@ -7,25 +7,22 @@ namespace Swim.Host;
 /// <summary>The dashboard page of the witness: whether each member can use it, and what it shows of the silent ones.</summary>
 internal sealed class WitnessPage : IDashboardPage
 {
-    private static readonly PageColumn[] Columns =
-    [
-        new("member", "Member", PageColumnKind.Member),
-        new("status", "Status", PageColumnKind.Status)
-        {
-            Tones = new Dictionary<string, PageTone>
-            {
-                ["ok"] = PageTone.Good,
-                ["none"] = PageTone.Warning,
-                ["failing"] = PageTone.Bad,
-                ["cut-off"] = PageTone.Bad,
-                ["gone"] = PageTone.Warning,
-            },
-        },
-        new("table", "Table"),
-        new("renewedAt", "Renewed", PageColumnKind.Time),
-        new("statementSeconds", "Took", PageColumnKind.Seconds),
-        new("because", "Because", PageColumnKind.Detail),
-    ];
+    private static readonly Dictionary<string, PageTone> Tones = new()
+    {
+        ["ok"] = PageTone.Good,
+        ["none"] = PageTone.Warning,
+        ["failing"] = PageTone.Bad,
+        ["cut-off"] = PageTone.Bad,
+        ["gone"] = PageTone.Warning,
+    };
+
+    private static readonly TableLayout<Row> Members = new TableLayout<Row>()
+        .Member("member", "Member", row => row.Member)
+        .Status(Tones, row => row.Status)
+        .Text("table", "Table", row => row.Report?.Table)
+        .Time("renewedAt", "Renewed", row => row.Report?.RenewedAt)
+        .Seconds("statementSeconds", "Took", row => row.Report?.StatementSeconds)
+        .Detail("because", "Because", row => row.Because);
 
     public string Name => "witness";
 
@@ -63,7 +60,7 @@ internal sealed class WitnessPage : IDashboardPage
                 ? null
                 : new PageContent(
                     "Witness",
-                    [new("members", "Members", Columns, [.. all.Select(RowOf), .. SilentRows(snapshot)])]
+                    [Members.ToTable("members", "Members", [.. all.Select(RowOf), .. SilentRows(snapshot)])]
                 )
                 {
                     Summary =
@@ -74,7 +71,7 @@ internal sealed class WitnessPage : IDashboardPage
     }
 
     /// <summary>The rows are read only on request, so the first look may not have them yet.</summary>
-    private IEnumerable<JsonObject> SilentRows(SwimSnapshot<NodeIdentity> snapshot)
+    private IEnumerable<Row> SilentRows(SwimSnapshot<NodeIdentity> snapshot)
     {
         var member = Keeper!.Member;
         var witness = MemberWitness.Of(member);
@@ -105,12 +102,7 @@ internal sealed class WitnessPage : IDashboardPage
                     "It does not answer. If it has a row, that shows within ten seconds whether it runs."
                 ),
             };
-            yield return new()
-            {
-                ["member"] = PageMember.Of(snapshot, identity).ToJson(),
-                ["status"] = status,
-                ["because"] = because,
-            };
+            yield return new(PageMember.Of(snapshot, identity), status, because);
         }
     }
 
@@ -124,22 +116,21 @@ internal sealed class WitnessPage : IDashboardPage
         );
     }
 
-    private static JsonObject RowOf((PageMember Member, WitnessReport? State) one) =>
-        new()
+    private static Row RowOf((PageMember Member, WitnessReport? State) one) =>
+        one.State switch
         {
-            ["member"] = one.Member.ToJson(),
-            ["status"] = one.State switch
-            {
-                null => "none",
-                { Trouble: not null } => "failing",
-                { RenewedAt: null } => "starting",
-                _ => "ok",
-            },
-            ["table"] = one.State?.Table,
-            ["renewedAt"] = one.State?.RenewedAt,
-            ["statementSeconds"] = one.State?.StatementSeconds,
-            ["because"] = one.State is null ? "It does not call AddDatabaseWitness." : one.State.Trouble,
+            null => new(one.Member, "none", "It does not call AddDatabaseWitness."),
+            { Trouble: { } problem } => new(one.Member, "failing", problem, one.State),
+            { RenewedAt: null } => new(one.Member, "starting", null, one.State),
+            _ => new(one.Member, "ok", null, one.State),
         };
+
+    private sealed record Row(
+        PageMember Member,
+        string Status,
+        string? Because,
+        WitnessReport? Report = null
+    );
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

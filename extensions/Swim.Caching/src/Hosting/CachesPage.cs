@@ -13,50 +13,44 @@ internal sealed class CachesPage : IDashboardPage
 
     private const string TopicPrefix = "cache.";
 
-    // After a clearing every read goes to the database until the memory has filled again, so it stays a trouble for this long.
+    // After a clearing every read goes to the database until the memory has filled again, so it is reported as a problem for this long.
     private static readonly TimeSpan RefillTime = TimeSpan.FromMinutes(5);
 
-    private static readonly PageColumn Status = new("status", "Status", PageColumnKind.Status)
+    private static readonly Dictionary<string, PageTone> Tones = new()
     {
-        Tones = new Dictionary<string, PageTone>
-        {
-            ["ok"] = PageTone.Good,
-            ["cleared"] = PageTone.Warning,
-            ["degraded"] = PageTone.Bad,
-        },
+        ["ok"] = PageTone.Good,
+        ["cleared"] = PageTone.Warning,
+        ["degraded"] = PageTone.Bad,
     };
 
-    private static readonly PageColumn[] CacheColumns =
-    [
-        new("name", "Cache"),
-        Status,
-        new("instances", "Instances", PageColumnKind.Number),
-        new("removals", "Removals", PageColumnKind.Number),
-        new("medianDelaySeconds", "Delay", PageColumnKind.Seconds),
-        new("maxDelaySeconds", "Longest", PageColumnKind.Seconds),
-        new("clearings", "Clearings", PageColumnKind.Number),
-    ];
+    private static readonly TableLayout<IGrouping<string, Instance>> Caches = new TableLayout<
+        IGrouping<string, Instance>
+    >()
+        .Text("name", "Cache", all => all.Key)
+        .Status(Tones, all => WordOf(all.Max(one => one.Condition)))
+        .Number("instances", "Instances", all => all.Count())
+        .Number("removals", "Removals", all => all.Sum(one => one.Cache.Sent))
+        .Seconds("medianDelaySeconds", "Delay", all => MedianDelayOf(all))
+        .Seconds("maxDelaySeconds", "Longest", all => all.Max(one => one.Cache.MaxDelay))
+        .Number("clearings", "Clearings", all => all.Sum(one => one.Cache.Clearings));
 
-    private static readonly PageColumn[] ClearingColumns =
-    [
-        new("cache", "Cache"),
-        new("member", "Member", PageColumnKind.Member),
-        new("at", "Cleared", PageColumnKind.Time),
-        new("reason", "Reason"),
-        new("because", "Because", PageColumnKind.Detail),
-    ];
+    private static readonly TableLayout<ClearedInstance> Clearings = new TableLayout<ClearedInstance>()
+        .Text("cache", "Cache", one => one.Instance.Name)
+        .Member("member", "Member", one => one.Instance.Member)
+        .Time("at", "Cleared", one => one.Clearing.At)
+        .Text("reason", "Reason", one => one.Clearing.Reason)
+        .Detail("because", "Because", one => one.Clearing.Why);
 
-    private static readonly PageColumn[] InstanceColumns =
-    [
-        new("cache", "Cache"),
-        new("member", "Member", PageColumnKind.Member),
-        Status,
-        new("sent", "Sent", PageColumnKind.Number),
-        new("applied", "Applied", PageColumnKind.Number),
-        new("medianDelaySeconds", "Delay", PageColumnKind.Seconds),
-        new("clearings", "Clearings", PageColumnKind.Number),
-        new("because", "Because", PageColumnKind.Detail),
-    ];
+    private static readonly TableLayout<Instance> Instances = new TableLayout<Instance>()
+        .Text("cache", "Cache", one => one.Name)
+        .Member("member", "Member", one => one.Member)
+        .Status(Tones, one => WordOf(one.Condition))
+        .Number("sent", "Sent", one => one.Cache.Sent)
+        .Number("applied", "Applied", one => one.Cache.Applied)
+        .Seconds("medianDelaySeconds", "Delay", one => one.Cache.MedianDelay)
+        .Hidden("maxDelaySeconds", one => one.Cache.MaxDelay)
+        .Number("clearings", "Clearings", one => one.Cache.Clearings)
+        .Detail("because", "Because", one => one.Cache.Doubt);
 
     private ImmutableList<Backplane> _backplanes = [];
 
@@ -98,26 +92,25 @@ internal sealed class CachesPage : IDashboardPage
             from instance in chosen
             from clearing in instance.Cache.RecentClearings
             orderby clearing.At descending
-            select ClearingRow(instance, clearing);
+            select new ClearedInstance(instance, clearing);
 
         return new(
             new PageContent(
                 "Caches",
                 [
-                    new(
+                    Caches.ToTable(
                         "caches",
                         "Caches",
-                        CacheColumns,
-                        [.. chosen.GroupBy(one => one.Name).Select(CacheRow)]
-                    )
-                    {
-                        EmptyText = "No cache has this text in its name.",
-                    },
-                    new("clearings", "Recent clearings", ClearingColumns, [.. clearings])
-                    {
-                        EmptyText = chosen.Count > 0 ? "No instance has had to clear its memory." : null,
-                    },
-                    new("instances", "Instances", InstanceColumns, chosen.ConvertAll(InstanceRow)),
+                        chosen.GroupBy(one => one.Name),
+                        "No cache has this text in its name."
+                    ),
+                    Clearings.ToTable(
+                        "clearings",
+                        "Recent clearings",
+                        clearings,
+                        chosen.Count > 0 ? "No instance has had to clear its memory." : null
+                    ),
+                    Instances.ToTable("instances", "Instances", chosen),
                 ]
             )
             {
@@ -161,45 +154,13 @@ internal sealed class CachesPage : IDashboardPage
             );
     }
 
-    private static JsonObject CacheRow(IGrouping<string, Instance> instances)
+    private static double? MedianDelayOf(IEnumerable<Instance> instances)
     {
         var medians = instances.Select(one => one.Cache.MedianDelay).OfType<double>().Order().ToList();
-
-        return new()
-        {
-            ["name"] = instances.Key,
-            ["status"] = WordOf(instances.Max(one => one.Condition)),
-            ["instances"] = instances.Count(),
-            ["removals"] = instances.Sum(one => one.Cache.Sent),
-            ["medianDelaySeconds"] = medians.Count == 0 ? null : medians[medians.Count / 2],
-            ["maxDelaySeconds"] = instances.Max(one => one.Cache.MaxDelay),
-            ["clearings"] = instances.Sum(one => one.Cache.Clearings),
-        };
+        return medians.Count == 0 ? null : medians[medians.Count / 2];
     }
 
-    private static JsonObject ClearingRow(Instance instance, Clearing clearing) =>
-        new()
-        {
-            ["cache"] = instance.Name,
-            ["member"] = instance.Member.ToJson(),
-            ["at"] = clearing.At,
-            ["reason"] = clearing.Reason,
-            ["because"] = clearing.Why,
-        };
-
-    private static JsonObject InstanceRow(Instance instance) =>
-        new()
-        {
-            ["cache"] = instance.Name,
-            ["member"] = instance.Member.ToJson(),
-            ["status"] = WordOf(instance.Condition),
-            ["sent"] = instance.Cache.Sent,
-            ["applied"] = instance.Cache.Applied,
-            ["medianDelaySeconds"] = instance.Cache.MedianDelay,
-            ["maxDelaySeconds"] = instance.Cache.MaxDelay,
-            ["clearings"] = instance.Cache.Clearings,
-            ["because"] = instance.Cache.Doubt,
-        };
+    private sealed record ClearedInstance(Instance Instance, Clearing Clearing);
 
     private sealed record Instance(PageMember Member, CacheReport Cache, Condition Condition)
     {

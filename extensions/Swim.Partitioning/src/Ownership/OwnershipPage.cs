@@ -17,24 +17,24 @@ internal sealed class OwnershipPage : IDashboardPage
     // Counting reads two million slots, so it is done once for each map.
     private static readonly ConditionalWeakTable<OwnershipMap, int[]> SlotCounts = [];
 
-    private static readonly PageColumn[] KeyColumns =
-    [
-        new("key", "Key"),
-        new("owner", "Owner", PageColumnKind.Member),
-        new("next", "Next in line", PageColumnKind.Member),
-    ];
+    private static readonly TableLayout<KeyOwners> Keys = new TableLayout<KeyOwners>()
+        .Text("key", "Key", one => one.Key)
+        .Member("owner", "Owner", one => one.Owners.FirstOrDefault())
+        .Members("next", "Next in line", one => one.Owners.Skip(1))
+        .Hidden("fingerprint", one => FingerprintOf(one.Map));
 
-    private static readonly PageColumn[] ShareColumns =
-    [
-        new("member", "Member", PageColumnKind.Member),
-        new("share", "Share of the keys", PageColumnKind.Share),
-    ];
+    private static readonly TableLayout<MemberSlots> Shares = new TableLayout<MemberSlots>()
+        .Member("member", "Member", one => one.Member)
+        .Column(
+            new("share", "Share of the keys", PageColumnKind.Share),
+            one => (double)one.Count / Slots.Count
+        );
 
-    private static readonly PageColumn[] MapColumns =
-    [
-        new("fingerprint", "Fingerprint"),
-        new("usedBy", "Used by", PageColumnKind.Member),
-    ];
+    private static readonly TableLayout<IGrouping<string, PageMember>> Maps = new TableLayout<
+        IGrouping<string, PageMember>
+    >()
+        .Text("fingerprint", "Fingerprint", users => users.Key)
+        .Members("usedBy", "Used by", users => users.Order(PageOrder.OfMembers));
 
     private ImmutableList<ClusterOwnership> _ownerships = [];
 
@@ -86,17 +86,13 @@ internal sealed class OwnershipPage : IDashboardPage
             new PageContent(
                 "Ownership",
                 [
-                    new(
+                    Keys.ToTable(
                         "keys",
                         "Owner of the key",
-                        KeyColumns,
-                        request.LookUp is { } key ? [KeyRow(key, map, request)] : []
+                        request.LookUp is { } key ? [OwnersOf(key, map, request)] : []
                     ),
-                    new("otherMaps", "Other maps", MapColumns, otherMaps.ConvertAll(MapRow)),
-                    new("shares", "Shares", ShareColumns, ShareRows(map, request))
-                    {
-                        EmptyText = "No member owns keys.",
-                    },
+                    Maps.ToTable("otherMaps", "Other maps", otherMaps),
+                    Shares.ToTable("shares", "Shares", SlotsOf(map, request), "No member owns keys."),
                 ]
             )
             {
@@ -134,35 +130,19 @@ internal sealed class OwnershipPage : IDashboardPage
     private static string FingerprintOf(OwnershipMap map) =>
         map.Fingerprint.ToString("x16", CultureInfo.InvariantCulture);
 
-    private static JsonObject KeyRow(string key, OwnershipMap map, PageRequest request)
+    private static KeyOwners OwnersOf(string key, OwnershipMap map, PageRequest request)
     {
         var owners = map.Members.Count == 0 ? [] : map.OwnersOf(key, OwnersOfKey);
-        var members = owners.Select(owner => PageMember.Of(request.Snapshot, owner)).ToList();
-
-        return new()
-        {
-            ["key"] = key,
-            ["owner"] = members.FirstOrDefault()?.ToJson(),
-            ["next"] = ArrayOf(members.Skip(1)),
-            ["fingerprint"] = FingerprintOf(map),
-        };
+        return new(key, [.. owners.Select(owner => PageMember.Of(request.Snapshot, owner))], map);
     }
 
-    private static JsonObject MapRow(IGrouping<string, PageMember> users) =>
-        new() { ["fingerprint"] = users.Key, ["usedBy"] = ArrayOf(users.Order(PageOrder.OfMembers)) };
-
-    private static List<JsonObject> ShareRows(OwnershipMap map, PageRequest request) =>
-        [
-            .. map
-                .Members.Select(member => PageMember.Of(request.Snapshot, member))
-                .Zip(map.Members.Count == 0 ? [] : SlotCounts.GetValue(map, CountSlots))
-                .OrderBy(one => one.First, PageOrder.OfMembers)
-                .Select(one => new JsonObject
-                {
-                    ["member"] = one.First.ToJson(),
-                    ["share"] = (double)one.Second / Slots.Count,
-                }),
-        ];
+    private static IEnumerable<MemberSlots> SlotsOf(OwnershipMap map, PageRequest request) =>
+        map
+            .Members.Zip(
+                map.Members.Count == 0 ? [] : SlotCounts.GetValue(map, CountSlots),
+                (member, count) => new MemberSlots(PageMember.Of(request.Snapshot, member), count)
+            )
+            .OrderBy(one => one.Member, PageOrder.OfMembers);
 
     private static int[] CountSlots(OwnershipMap map)
     {
@@ -175,4 +155,8 @@ internal sealed class OwnershipPage : IDashboardPage
 
         return counts;
     }
+
+    private sealed record KeyOwners(string Key, PageMember[] Owners, OwnershipMap Map);
+
+    private sealed record MemberSlots(PageMember Member, int Count);
 }

@@ -25,20 +25,32 @@ internal sealed class WorkersPage : IDashboardPage
         [KeyNote.Stuck] = PageTone.Bad,
     };
 
-    private static readonly PageColumn Kind = new("name", "Workers");
-    private static readonly PageColumn Status = new("status", "Status", PageColumnKind.Status)
-    {
-        Tones = Tones,
-    };
-    private static readonly PageColumn Holder = new("member", "Member", PageColumnKind.Member);
+    private static readonly TableLayout<IGrouping<string, Share>> Totals = new TableLayout<
+        IGrouping<string, Share>
+    >()
+        .Text("name", "Workers", kind => kind.Key)
+        .Status(Tones, StatusOf)
+        .Number("keys", "Keys", kind => KeyCountOf(kind))
+        .Number("running", "Running", kind => kind.Sum(share => share.Report.Running))
+        .Number("failing", "Failing", kind => kind.Sum(share => share.Report.Failing))
+        .Number("finished", "Finished", kind => kind.Sum(share => share.Report.Finished));
 
-    private static readonly PageColumn[] Counts =
-    [
-        new("keys", "Keys", PageColumnKind.Number),
-        new("running", "Running", PageColumnKind.Number),
-        new("failing", "Failing", PageColumnKind.Number),
-        new("finished", "Finished", PageColumnKind.Number),
-    ];
+    private static readonly TableLayout<Share> Members = new TableLayout<Share>()
+        .Text("name", "Workers", share => share.Report.Name)
+        .Member("member", "Member", share => share.Member)
+        .Number("keys", "Keys", share => share.Report.Held)
+        .Number("running", "Running", share => share.Report.Running)
+        .Number("failing", "Failing", share => share.Report.Failing)
+        .Number("finished", "Finished", share => share.Report.Finished);
+
+    private static readonly TableLayout<KeyRow> Keys = new TableLayout<KeyRow>()
+        .Hidden("key", row => row.Key)
+        .Text("keyText", "Key", row => KeyList.TextOf(row.Key))
+        .Text("name", "Workers", row => row.Name)
+        .Status(Tones, row => row.State)
+        .Member("member", "Member", row => row.Member)
+        .Hidden("failures", row => row.Note?.Failures)
+        .Detail("error", "Last error", row => row.Note?.Error);
 
     private ImmutableList<WorkerRunner> _runners = [];
 
@@ -76,8 +88,8 @@ internal sealed class WorkersPage : IDashboardPage
         var keys = KeysOf(shares, request);
         PageTable[] counts =
         [
-            new("workers", "Workers", [Kind, Status, .. Counts], kinds.ConvertAll(KindRow)),
-            new("members", "Workers by member", [Kind, Holder, .. Counts], shares.ConvertAll(ShareRow)),
+            Totals.ToTable("workers", "Workers", kinds),
+            Members.ToTable("members", "Workers by member", shares),
         ];
 
         return new(
@@ -97,24 +109,13 @@ internal sealed class WorkersPage : IDashboardPage
         where own?.Notes.Contains(null) == false
         select new Share(report.Member, own);
 
-    private static JsonObject KindRow(IGrouping<string, Share> kind)
+    private static string StatusOf(IGrouping<string, Share> kind)
     {
-        var reports = kind.Select(share => share.Report).ToList();
-        var failing = reports.Sum(report => report.Failing);
-
-        return new()
-        {
-            ["name"] = kind.Key,
-            ["status"] =
-                failing > 0 ? KeyNote.Failing
-                : UnassignedOf(kind) > 0 ? Unassigned
-                : reports.Exists(report => report.Trouble is not null) ? "degraded"
-                : "ok",
-            ["keys"] = KeyCountOf(kind),
-            ["running"] = reports.Sum(report => report.Running),
-            ["failing"] = failing,
-            ["finished"] = reports.Sum(report => report.Finished),
-        };
+        var failing = kind.Sum(share => share.Report.Failing);
+        return failing > 0 ? KeyNote.Failing
+            : UnassignedOf(kind) > 0 ? Unassigned
+            : kind.Any(share => share.Report.Trouble is not null) ? "degraded"
+            : "ok";
     }
 
     /// <summary>A member without groups may have an old list.</summary>
@@ -126,17 +127,6 @@ internal sealed class WorkersPage : IDashboardPage
         kind.Sum(share => share.Report.Groups) < KeyList.Groups
             ? KeyCountOf(kind) - kind.Sum(share => share.Report.Held)
             : 0;
-
-    private static JsonObject ShareRow(Share share) =>
-        new()
-        {
-            ["name"] = share.Report.Name,
-            ["member"] = share.Member.ToJson(),
-            ["keys"] = share.Report.Held,
-            ["running"] = share.Report.Running,
-            ["failing"] = share.Report.Failing,
-            ["finished"] = share.Report.Finished,
-        };
 
     private static IEnumerable<PageTrouble> TroublesOf(IGrouping<string, Share> kind)
     {
@@ -174,7 +164,7 @@ internal sealed class WorkersPage : IDashboardPage
         }
     }
 
-    /// <summary>The key that was typed comes first, because <c>tenant-1</c> is a part of many others. Those with a trouble follow.</summary>
+    /// <summary>The key that was typed comes first, because <c>tenant-1</c> is a part of many others. The keys with a problem follow.</summary>
     private PageTable KeysOf(List<Share> shares, PageRequest request)
     {
         var text = request.LookUp ?? "";
@@ -198,17 +188,11 @@ internal sealed class WorkersPage : IDashboardPage
             )
             .OrderBy(row => row.Key != text)
             .Take(MaxRows)
-            .Select(row => row.ToJson())
             .ToList();
+        var emptyText = text.Length > 0 ? "No key has this text." : "There are no keys.";
 
-        return new(
-            "keys",
-            "Keys",
-            [new("keyText", "Key"), Kind, Status, Holder, new("error", "Last error", PageColumnKind.Detail)],
-            rows
-        )
+        return Keys.ToTable("keys", "Keys", rows, emptyText) with
         {
-            EmptyText = text.Length > 0 ? "No key has this text." : "There are no keys.",
             Omitted = noted.Count + others.Count - rows.Count,
         };
 
@@ -229,18 +213,5 @@ internal sealed class WorkersPage : IDashboardPage
 
     private sealed record Share(PageMember Member, WorkerReport Report);
 
-    private sealed record KeyRow(string Name, string Key, PageMember? Member, string State, KeyNote? Note)
-    {
-        public JsonObject ToJson() =>
-            new()
-            {
-                ["key"] = Key,
-                ["keyText"] = KeyList.TextOf(Key),
-                ["name"] = Name,
-                ["status"] = State,
-                ["member"] = Member?.ToJson(),
-                ["failures"] = Note?.Failures,
-                ["error"] = Note?.Error,
-            };
-    }
+    private sealed record KeyRow(string Name, string Key, PageMember? Member, string State, KeyNote? Note);
 }

@@ -9,55 +9,37 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
 {
     private const int MaxRows = 50;
 
-    private static readonly PageColumn[] Counts =
-    [
-        Count(
-            "users",
-            "Users in the cluster",
+    private static readonly TableLayout<PageReport> Instances = new TableLayout<PageReport>()
+        .Member("member", "Member", report => report.Member)
+        .Text("name", "Application", report => NameIn(report))
+        .Explain("The instances of one application share their users.")
+        .Number("users", "Users in the cluster", report => CountIn(report, "users"))
+        .Explain(
             "The users who are online at any instance, as this instance sees them. Every row counts the same users, so do not add them up."
-        ),
-        Count(
-            "groups",
-            "Groups in the cluster",
-            "The groups that have a user at any instance. Every row counts the same groups."
-        ),
-        Count(
-            "entries",
-            "Entries here",
+        )
+        .Number("groups", "Groups in the cluster", report => CountIn(report, "groups"))
+        .Explain("The groups that have a user at any instance. Every row counts the same groups.")
+        .Number("entries", "Entries here", report => CountIn(report, "entries"))
+        .Explain(
             "One for each user who is connected to this instance, and one for each group of such a user. MaxEntries limits them."
-        ),
-        Count(
-            "incomplete",
-            "Instances not yet synced",
+        )
+        .Number("incomplete", "Instances not yet synced", report => CountIn(report, "incomplete"))
+        .Explain(
             "The other instances whose users this one is still loading. It is 0, except just after a start or a network failure."
-        ),
-        Count(
-            "untracked",
-            "Missed connections",
+        )
+        .Number("untracked", "Missed connections", report => CountIn(report, "untracked"))
+        .Explain(
             "The connections that presence has left out since this instance started, because they exceeded a limit."
-        ),
-    ];
+        );
 
-    private static readonly PageColumn[] InstanceColumns =
-    [
-        new("member", "Member", PageColumnKind.Member),
-        new("name", "Application") { Explanation = "The instances of one application share their users." },
-        .. Counts,
-    ];
-
-    private static readonly PageColumn[] UserColumns =
-    [
-        new("user", "User"),
-        Count(
-            "connections",
-            "Connections",
+    private static readonly TableLayout<SwimPresentUser> Users = new TableLayout<SwimPresentUser>()
+        .Text("user", "User", user => user.UserId)
+        .Number("connections", "Connections", user => user.Connections)
+        .Explain(
             "The user's connections at all instances. A user with 0 has just disconnected, and stays for LeaveDelay."
-        ),
-        new("data", "Data", PageColumnKind.Detail)
-        {
-            Explanation = "What the application has set for the user, such as a display name.",
-        },
-    ];
+        )
+        .Detail("data", "Data", user => user.Data)
+        .Explain("What the application has set for the user, such as a display name.");
 
     public string Name => "presence";
 
@@ -78,7 +60,7 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
             .Reports.Where(report => report.Content.ValueKind == JsonValueKind.Object)
             .OrderBy(report => report.Member, PageOrder.OfMembers)
             .ToList();
-        var instances = new PageTable("instances", "Instances", InstanceColumns, reports.ConvertAll(RowOf));
+        var instances = Instances.ToTable("instances", "Instances", reports);
         var troubles =
             from report in reports
             let untracked = CountIn(report, "untracked")
@@ -102,9 +84,6 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
         );
     }
 
-    private static PageColumn Count(string field, string title, string explanation) =>
-        new(field, title, PageColumnKind.Number) { Explanation = explanation };
-
     /// <summary>Each application has one number of users. Its instances differ only for a moment or in a partition, so the highest is shown.</summary>
     private static string SummaryOf(List<PageReport> reports) =>
         string.Join(
@@ -126,13 +105,6 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
             ? count
             : null;
 
-    private static JsonObject RowOf(PageReport report)
-    {
-        var row = new JsonObject { ["member"] = report.Member.ToJson(), ["name"] = NameIn(report) };
-        Array.ForEach(Counts, column => row[column.Field] = CountIn(report, column.Field));
-        return row;
-    }
-
     private PageTable UsersFrom(string prefix)
     {
         var (exact, following, all) = presence.Read(parts =>
@@ -146,17 +118,11 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
             .Prepend(exact)
             .OfType<SwimPresentUser>()
             .Where(user => user.UserId.StartsWith(prefix, StringComparison.Ordinal))
-            .Select(user => new JsonObject
-            {
-                ["user"] = user.UserId,
-                ["connections"] = user.Connections,
-                ["data"] = user.Data,
-            })
             .ToList();
+        var emptyText = prefix.Length > 0 ? "No user with such an id is online." : "No user is online.";
 
-        return new("users", "Users online", UserColumns, rows)
+        return Users.ToTable("users", "Users online", rows, emptyText) with
         {
-            EmptyText = prefix.Length > 0 ? "No user with such an id is online." : "No user is online.",
             Omitted = prefix.Length > 0 ? 0 : all - rows.Count,
         };
     }

@@ -41,26 +41,19 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
 {
     public const string PageName = "limits";
 
-    private static readonly PageColumn Limit = new("name", "Limit");
+    private static readonly TableLayout<MemberLimit[]> Named = new TableLayout<MemberLimit[]>().Text(
+        "name",
+        "Limit",
+        parts => parts[0].Limit.Name
+    );
 
-    private static readonly PageColumn[] Counts =
-    [
-        new("granted", "Granted", PageColumnKind.Number),
-        new("refused", "Refused", PageColumnKind.Number),
-        new("shared", "Decided locally", PageColumnKind.Number),
-        new("keys", "Active keys", PageColumnKind.Number),
-        new("forgotten", "Evicted keys", PageColumnKind.Number),
-        new("since", "Counting since", PageColumnKind.Time),
-    ];
+    private static readonly TableLayout<MemberLimit[]> Totals = WithCounts(
+        Named.Text("rule", "Latest rule", parts => RulesOf(parts))
+    );
 
-    private static readonly Dictionary<string, string> Explanations = new()
-    {
-        ["shared"] =
-            "Requests that a member decided by its share of the limit, because the member that counts the key did not answer in time, or before it had joined.",
-        ["keys"] = "Users, addresses or other keys that have permits in use now.",
-        ["forgotten"] = "Keys whose count was lost, because the limit had more keys than MaxKeys.",
-        ["since"] = "The start of the member that has run longest. A member's numbers end when it stops.",
-    };
+    private static readonly TableLayout<MemberLimit[]> Members = WithCounts(
+        Named.Member("member", "Member", parts => parts[0].Member)
+    );
 
     public string Name => PageName;
 
@@ -94,21 +87,17 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
         var byName = limits.GroupBy(one => one.Limit.Name).ToList();
         PageTable[] tables =
         [
-            new(
+            Totals.ToTable(
                 "limits",
                 "Rate limits",
-                [Limit, new("rule", "Latest rule"), .. Counts.Select(Explained)],
-                byName.ConvertAll(TotalRow)
-            )
-            {
-                EmptyText = "No rate limit has had a request yet.",
-            },
-            new(
-                "members",
-                "Rate limits by member",
-                [Limit, new("member", "Member", PageColumnKind.Member), .. Counts],
-                limits.ConvertAll(MemberRow)
+                byName.Select(limit => limit.ToArray()),
+                "No rate limit has had a request yet."
             ),
+            // The table above explains the columns already.
+            Members.ToTable("members", "Rate limits by member", limits.Chunk(1)) with
+            {
+                Columns = [.. Members.Columns.Select(column => column with { Explanation = null })],
+            },
         ];
         var silent = reports
             .Where(one => one.Report.SilentOwners > 0)
@@ -132,41 +121,24 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
     private static string Duration(long ticks) =>
         FormattableString.Invariant($"{TimeSpan.FromTicks(ticks).TotalSeconds:0.###} s");
 
-    private static PageColumn Explained(PageColumn column) =>
-        column with
-        {
-            Explanation = Explanations.GetValueOrDefault(column.Field),
-        };
-
-    private static JsonObject TotalRow(IGrouping<string, MemberLimit> limit)
-    {
-        var row = Row([.. limit]);
-        row["rule"] = string.Join(
-            "; ",
-            limit.Select(one => one.Limit.Rule).Where(rule => rule.Length > 0).Distinct()
-        );
-        return row;
-    }
-
-    private static JsonObject MemberRow(MemberLimit limit)
-    {
-        var row = Row([limit]);
-        row["member"] = limit.Member.ToJson();
-        return row;
-    }
+    private static string RulesOf(MemberLimit[] parts) =>
+        string.Join("; ", parts.Select(part => part.Limit.Rule).Where(rule => rule.Length > 0).Distinct());
 
     // The sums are doubles, because those of other members' numbers must not overflow.
-    private static JsonObject Row(MemberLimit[] parts) =>
-        new()
-        {
-            ["name"] = parts[0].Limit.Name,
-            ["granted"] = parts.Sum(part => (double)part.Limit.Granted),
-            ["refused"] = parts.Sum(part => (double)part.Limit.Refused),
-            ["shared"] = parts.Sum(part => (double)part.Limit.Shared),
-            ["keys"] = parts.Sum(part => (double)part.Limit.Keys),
-            ["forgotten"] = parts.Sum(part => (double)part.Limit.Forgotten),
-            ["since"] = parts.Min(part => part.Since),
-        };
+    private static TableLayout<MemberLimit[]> WithCounts(TableLayout<MemberLimit[]> layout) =>
+        layout
+            .Number("granted", "Granted", parts => parts.Sum(part => (double)part.Limit.Granted))
+            .Number("refused", "Refused", parts => parts.Sum(part => (double)part.Limit.Refused))
+            .Number("shared", "Decided locally", parts => parts.Sum(part => (double)part.Limit.Shared))
+            .Explain(
+                "Requests that a member decided by its share of the limit, because the member that counts the key did not answer in time, or before it had joined."
+            )
+            .Number("keys", "Active keys", parts => parts.Sum(part => (double)part.Limit.Keys))
+            .Explain("Users, addresses or other keys that have permits in use now.")
+            .Number("forgotten", "Evicted keys", parts => parts.Sum(part => (double)part.Limit.Forgotten))
+            .Explain("Keys whose count was lost, because the limit had more keys than MaxKeys.")
+            .Time("since", "Counting since", parts => parts.Min(part => part.Since))
+            .Explain("The start of the member that has run longest. A member's numbers end when it stops.");
 
     private sealed record MemberLimit(PageMember Member, LimitReport Limit, DateTimeOffset? Since);
 }

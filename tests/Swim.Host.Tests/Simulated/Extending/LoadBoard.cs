@@ -131,17 +131,11 @@ internal sealed class LoadBoard : Extension
 
         public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)
         {
-            PageColumn[] columns =
-            [
-                new("member", "Member", PageColumnKind.Member),
-                new("load", "Load", PageColumnKind.Number),
-            ];
-            var rows = request.Reports.Select(one => new JsonObject
-            {
-                ["member"] = one.Member.ToJson(),
-                ["load"] = JsonValue.Create(one.Content),
-            });
-            return new(new PageContent("Load", [new PageTable("load", "Load", columns, [.. rows])]));
+            var table = new TableLayout<PageReport>()
+                .Member("member", "Member", report => report.Member)
+                .Number("load", "Load", report => JsonValue.Create(report.Content))
+                .ToTable("load", "Load", request.Reports);
+            return new(new PageContent("Load", [table]));
         }
     }
 }

@@ -22,58 +22,68 @@ internal static class JobTables
         ["unknown"] = PageTone.Warning,
     };
 
-    private static readonly PageColumn Status = new("status", "Status", PageColumnKind.Status)
-    {
-        Tones = JobStatus.Tones,
-    };
+    private static readonly TableLayout<JobRunRecord> Runs = new TableLayout<JobRunRecord>()
+        .Text("job", "Job", run => run.Run.Name)
+        .Column(
+            new("outcome", "Outcome", PageColumnKind.Status) { Tones = OutcomeTones },
+            run => WordOf(run.Outcome)
+        )
+        .Member("member", "Member", JobStatus.MemberOf)
+        .Time("startedAt", "Started", run => run.StartedAt)
+        .Seconds("seconds", "Took", run => run.Duration?.TotalSeconds)
+        .Hidden("scheduledAt", run => run.Run.ScheduledAt)
+        .Text("trigger", "Trigger", run => TriggerOf(run))
+        .Number("attempt", "Attempt", run => run.Run.Attempt)
+        .Hidden("error", run => run.Error);
 
-    private static readonly PageColumn[] JobColumns =
-    [
-        new("name", "Job"),
-        Status,
-        new("holder", "Holder", PageColumnKind.Member),
-        new("lastRunAt", "Last run", PageColumnKind.Time),
-        new("nextRunAt", "Next run", PageColumnKind.Time),
-        new("scheduleText", "Schedule"),
-        new("recentRuns", "Recent runs", PageColumnKind.Timeline) { Tones = OutcomeTones },
-        new(JobsPage.RunAction, "Run now", PageColumnKind.Action),
-        new(JobsPage.CancelAction, "Cancel run", PageColumnKind.Action),
-        new(JobsPage.TraceAction, "Stack trace", PageColumnKind.Action) { OnlyReads = true },
-        new("lastError", "Last error", PageColumnKind.Detail),
-    ];
+    private static readonly PageColumn OtherError = new("otherError", "Error", PageColumnKind.Detail);
 
-    private static readonly PageColumn[] LeaderColumns =
-    [
-        new("name", "Leader"),
-        Status,
-        new("holder", "Holder", PageColumnKind.Member),
-        new("since", "Since", PageColumnKind.Time),
-        new("members", "Candidates", PageColumnKind.Number),
-    ];
+    private static readonly TableLayout<JobRow> Jobs = new TableLayout<JobRow>()
+        .Text("name", "Job", row => row.Job.Name)
+        .Status(JobStatus.Tones, row => row.Status)
+        .Member("holder", "Holder", row => row.Job.Holder)
+        .Hidden("members", row => row.Job.Members)
+        .Time("lastRunAt", "Last run", row => row.LastRun?.StartedAt)
+        .Hidden("lastOutcome", row => row.LastRun is { } last ? WordOf(last.Outcome) : null)
+        .Time("nextRunAt", "Next run", row => row.NextRunAt)
+        .Hidden("schedule", row => row.Job.Report?.Schedule)
+        .Hidden("timeZone", row => row.Job.Report?.TimeZone)
+        .Text("scheduleText", "Schedule", row => ScheduleTextOf(row.Job.Report))
+        .Column(
+            new("recentRuns", "Recent runs", PageColumnKind.Timeline) { Tones = OutcomeTones },
+            row => ArrayOf(row.Runs.Select(RunRow))
+        )
+        .Column(
+            new(JobsPage.RunAction, "Run now", PageColumnKind.Action),
+            row => row.Job.Report is null ? null : row.Job.Name
+        )
+        .Column(
+            new(JobsPage.CancelAction, "Cancel run", PageColumnKind.Action),
+            row => row.Job.Running is not null || row.Status == "overdue" ? row.Job.Name : null
+        )
+        .Column(
+            new(JobsPage.TraceAction, "Stack trace", PageColumnKind.Action) { OnlyReads = true },
+            row => row.LastFailure is null ? null : row.Job.Name
+        )
+        .Detail("lastError", "Last error", row => row.LastFailure?.Error)
+        .Hidden("lastErrorAt", row => row.LastFailure?.StartedAt);
 
-    private static readonly PageColumn[] RunColumns =
-    [
-        new("job", "Job"),
-        new("outcome", "Outcome", PageColumnKind.Status) { Tones = OutcomeTones },
-        new("member", "Member", PageColumnKind.Member),
-        new("startedAt", "Started", PageColumnKind.Time),
-        new("seconds", "Took", PageColumnKind.Seconds),
-        new("trigger", "Trigger"),
-        new("attempt", "Attempt", PageColumnKind.Number),
-        new("otherError", "Error", PageColumnKind.Detail),
-    ];
-
-    private static readonly PageColumn Count = new("count", "Jobs", PageColumnKind.Number);
+    private static readonly TableLayout<JudgedJob> Leaders = new TableLayout<JudgedJob>()
+        .Text("name", "Leader", one => one.Job.Name)
+        .Status(JobStatus.Tones, one => one.Status)
+        .Member("holder", "Holder", one => one.Job.Holder)
+        .Time("since", "Since", one => one.Job.Running?.StartedAt)
+        .Number("members", "Candidates", one => one.Job.Members);
 
     /// <summary>The tables of the jobs and of their runs.</summary>
     public static (PageTable Jobs, PageTable Runs) Of(List<JudgedJob> jobs, PageRequest request)
     {
-        var runs = jobs.ConvertAll(one => ClusterJob.RunsIn(request.Snapshot, one.Job.KeyName));
-        var latest = runs.SelectMany(RunRows).OrderByDescending(one => one.StartedAt);
+        var rows = jobs.ConvertAll(one => RowOf(one, request));
+        var latest = rows.SelectMany(row => RunRows(row.Runs)).OrderByDescending(one => one.StartedAt);
 
         return (
-            new("jobs", "Jobs", JobColumns, [.. jobs.Zip(runs, (one, own) => JobRow(one, own, request.Now))]),
-            new("runs", "Recent runs", RunColumns, [.. latest.Select(one => one.Row)])
+            Jobs.ToTable("jobs", "Jobs", rows),
+            new("runs", "Recent runs", [.. Runs.Columns, OtherError], [.. latest.Select(one => one.Row)])
             {
                 EmptyText = jobs.Count > 0 ? "No job has run yet." : null,
             }
@@ -81,50 +91,36 @@ internal static class JobTables
     }
 
     public static PageTable OfLeaders(List<JudgedJob> leaders) =>
-        new("leaders", "Leaders", LeaderColumns, leaders.ConvertAll(one => LeaderRow(one.Job, one.Status)));
+        Leaders.ToTable("leaders", "Leaders", leaders);
 
     /// <summary>How many of the jobs have each status, in the order of the jobs, and how many each member holds.</summary>
     public static PageTable[] CountsOf(List<JudgedJob> jobs)
     {
-        var statuses =
-            from same in jobs.CountBy(one => one.Status)
-            select new JsonObject { ["status"] = same.Key, ["count"] = same.Value };
-        var holders =
-            from same in jobs.Select(one => one.Job.Holder).OfType<PageMember>().CountBy(holder => holder)
-            orderby same.Value descending
-            select new JsonObject { ["holder"] = same.Key.ToJson(), ["count"] = same.Value };
+        var holders = jobs.Select(one => one.Job.Holder).OfType<PageMember>().CountBy(holder => holder);
 
         return
         [
-            new("statuses", "Jobs by status", [Status, Count], [.. statuses]),
-            new(
-                "holders",
-                "Jobs by holder",
-                [new("holder", "Holder", PageColumnKind.Member), Count],
-                [.. holders]
-            ),
+            new TableLayout<KeyValuePair<string, int>>()
+                .Status(JobStatus.Tones, same => same.Key)
+                .Number("count", "Jobs", same => same.Value)
+                .ToTable("statuses", "Jobs by status", jobs.CountBy(one => one.Status)),
+            new TableLayout<KeyValuePair<PageMember, int>>()
+                .Member("holder", "Holder", same => same.Key)
+                .Number("count", "Jobs", same => same.Value)
+                .ToTable("holders", "Jobs by holder", holders.OrderByDescending(same => same.Value)),
         ];
     }
 
-    public static JsonObject RunRow(JobRunRecord run) =>
-        new()
+    public static JsonObject RunRow(JobRunRecord run) => Runs.ToJson(run);
+
+    private static string TriggerOf(JobRunRecord run) =>
+        run.Run switch
         {
-            ["job"] = run.Run.Name,
-            ["outcome"] = WordOf(run.Outcome),
-            ["member"] = JobStatus.MemberOf(run).ToJson(),
-            ["startedAt"] = run.StartedAt,
-            ["seconds"] = run.Duration?.TotalSeconds,
-            ["scheduledAt"] = run.Run.ScheduledAt,
-            ["trigger"] = run.Run switch
-            {
-                { IsRequested: true } => "request",
-                { Attempt: > 1 } => "retry",
-                { IsCatchUp: true } => "catch-up",
-                { ScheduledAt: null } => "turn",
-                _ => "schedule",
-            },
-            ["attempt"] = run.Run.Attempt,
-            ["error"] = run.Error,
+            { IsRequested: true } => "request",
+            { Attempt: > 1 } => "retry",
+            { IsCatchUp: true } => "catch-up",
+            { ScheduledAt: null } => "turn",
+            _ => "schedule",
         };
 
     /// <summary>The row of the job shows its last error. Each other error is shown at the latest run that had it.</summary>
@@ -135,42 +131,21 @@ internal static class JobTables
         for (var index = runs.Length - 1; index >= 0; index--)
         {
             var row = RunRow(runs[index]);
-            row["otherError"] = shown.Add(runs[index].Error) ? runs[index].Error : null;
+            row[OtherError.Field] = shown.Add(runs[index].Error) ? runs[index].Error : null;
             yield return (runs[index].StartedAt, row);
         }
     }
 
-    private static JsonObject JobRow(JudgedJob judged, JobRunRecord[] runs, DateTimeOffset now)
+    private static JobRow RowOf(JudgedJob judged, PageRequest request)
     {
-        var job = judged.Job;
-        var report = job.Report;
-        var last = runs.LastOrDefault();
-
-        // It is shown even if a success has followed.
-        var failure = runs.LastOrDefault(run => run.Error is not null);
-
-        return new()
-        {
-            ["name"] = job.Name,
-            ["status"] = judged.Status,
-            ["holder"] = job.Holder?.ToJson(),
-            ["members"] = job.Members,
-            ["schedule"] = report?.Schedule,
-            ["timeZone"] = report?.TimeZone,
-            ["scheduleText"] = report?.TimeZone is null or "UTC"
-                ? report?.Schedule
-                : $"{report.Schedule} {report.TimeZone}",
-            ["nextRunAt"] = (report?.NextRunAt ?? NextRunOf(report, now))?.ToUniversalTime(),
-            ["lastRunAt"] = last?.StartedAt,
-            ["lastOutcome"] = last is null ? null : WordOf(last.Outcome),
-            ["lastError"] = failure?.Error,
-            ["lastErrorAt"] = failure?.StartedAt,
-            ["recentRuns"] = ArrayOf(runs.Select(RunRow)),
-            [JobsPage.RunAction] = report is null ? null : job.Name,
-            [JobsPage.TraceAction] = failure is null ? null : job.Name,
-            [JobsPage.CancelAction] = job.Running is not null || judged.Status == "overdue" ? job.Name : null,
-        };
+        var report = judged.Job.Report;
+        var next = report?.NextRunAt ?? NextRunOf(report, request.Now);
+        var runs = ClusterJob.RunsIn(request.Snapshot, judged.Job.KeyName);
+        return new(judged.Job, judged.Status, runs, next?.ToUniversalTime());
     }
+
+    private static string? ScheduleTextOf(JobReport? report) =>
+        report?.TimeZone is null or "UTC" ? report?.Schedule : $"{report.Schedule} {report.TimeZone}";
 
     /// <summary>A packed report has no times, because they would change its list with every run.</summary>
     private static DateTimeOffset? NextRunOf(JobReport? report, DateTimeOffset now)
@@ -189,13 +164,11 @@ internal static class JobTables
         }
     }
 
-    private static JsonObject LeaderRow(JobStatus leader, string status) =>
-        new()
-        {
-            ["name"] = leader.Name,
-            ["status"] = status,
-            ["holder"] = leader.Holder?.ToJson(),
-            ["since"] = leader.Running?.StartedAt,
-            ["members"] = leader.Members,
-        };
+    private sealed record JobRow(JobStatus Job, string Status, JobRunRecord[] Runs, DateTimeOffset? NextRunAt)
+    {
+        public JobRunRecord? LastRun => Runs.LastOrDefault();
+
+        /// <summary>The page shows the last failure even if a success has followed.</summary>
+        public JobRunRecord? LastFailure => Runs.LastOrDefault(run => run.Error is not null);
+    }
 }
