@@ -31,10 +31,10 @@ let ticks (scale: Scale<'Id>) (duration: int64) : Value =
 let number (scale: Scale<'Id>) (value: int64) : Value =
     Number(if value = 0L then 0L else value - scale.FirstNumber)
 
-/// Seats are random numbers, so their last digits tell them apart. 0 is none.
-let seat (value: int64 option) : Value = Number(defaultArg value 0L % 1_000_000_007L)
+/// Witness votes are random numbers, so their last digits tell them apart. 0 is none.
+let witnessVote (value: int64 option) : Value = Number(defaultArg value 0L % 1_000_000_007L)
 
-let seats (values: int64[]) : Value = many (Seq.map (Some >> seat) values)
+let witnessVotes (values: int64[]) : Value = many (Seq.map (Some >> witnessVote) values)
 
 let private version (scale: Scale<'Id>) (holder: int64) (count: int64) : Value =
     record [ "number", number scale holder; "count", Number count ]
@@ -54,7 +54,7 @@ let private side (scale: Scale<'Id>) (voters: LeaseVoters<'Id> option) : Value =
         [
             "voters", ids scale (voters |> Option.map _.Members |> Option.defaultValue [||])
             "tiebreaker", idOrNone scale (voters |> Option.bind _.Tiebreaker)
-            "seat", seat (voters |> Option.bind _.Seat)
+            "witnessVote", witnessVote (voters |> Option.bind _.WitnessVote)
         ]
 
 let private electorate (scale: Scale<'Id>) (known: LeaseElectorate<'Id> option) : Value =
@@ -178,7 +178,7 @@ let state (scale: Scale<'Id>) (lease: LeaseState<'Id>) : (string * Value) list =
         "released", number scale lease.Vote.Released
         "longestPromise", ticks scale lease.Vote.LongestPromise
         "electorate", electorate scale lease.Electorate
-        "wonSeats", seats lease.WonSeats
+        "wonWitnessVotes", witnessVotes lease.WonWitnessVotes
         "progress", progress scale lease.Progress
         "left", marks scale lease.Roster.Left
         "ended", marks scale lease.Roster.Ended

@@ -25,7 +25,7 @@ type internal Concretion(transition: Value) =
             {
                 Members = ids value?voters
                 Tiebreaker = idOrNone value?tiebreaker
-                Seat = idOrNone value?seat
+                WitnessVote = idOrNone value?witnessVote
             }
         |> Option.filter (fun voters -> voters.Members.Length > 0)
 
@@ -46,7 +46,7 @@ type internal Concretion(transition: Value) =
         electorates.TryAdd(version, Some made) |> ignore
         if made.Number = 0L then None else electorates[version]
 
-    let noVoters: LeaseVoters<int64> = { Members = [||]; Tiebreaker = None; Seat = None }
+    let noVoters: LeaseVoters<int64> = { Members = [||]; Tiebreaker = None; WitnessVote = None }
 
     let electorate (value: Value) : LeaseElectorate<int64> option =
         ofVersion value?version (defaultArg (side value?``new``) noVoters) (side value?old)
@@ -217,7 +217,7 @@ type internal Concretion(transition: Value) =
                     LongestPromise = ticks before?longestPromise
                 }
             Electorate = electorate before?electorate
-            WonSeats = ids before?wonSeats
+            WonWitnessVotes = ids before?wonWitnessVotes
             Progress = progress before?progress
             Roster =
                 { fresh.Roster with
@@ -264,8 +264,8 @@ type internal Concretion(transition: Value) =
                     IsAlone = false
                     Strangers = [||]
                     HasOlderStranger = false
-                    OpenSeat = idOrNone view?openSeat
-                    WonSeats = ids view?wonSeats
+                    OpenWitnessVote = idOrNone view?openWitnessVote
+                    WonWitnessVotes = ids view?wonWitnessVotes
                     OlderOutOfReach = [||]
                     FactsOf = Func<int64, Facts> factsOf
                 }

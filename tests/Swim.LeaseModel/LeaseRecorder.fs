@@ -110,8 +110,8 @@ module private Inputs =
                 "replaceable", having Facts.Replaceable
                 "strict", having Facts.Strict
                 "superseded", having Facts.Superseded
-                "openSeat", seat around.OpenSeat
-                "wonSeats", seats around.WonSeats
+                "openWitnessVote", witnessVote around.OpenWitnessVote
+                "wonWitnessVotes", witnessVotes around.WonWitnessVotes
             ]
 
     /// `claimOf` gives the number of the claim to which a ticket belongs, or 0.

@@ -26,7 +26,7 @@ public sealed class ExtensionApiTests
         "MemberWitness",
         "ProcessEnds",
         "WatchedRow",
-        "WitnessSeats",
+        "WitnessVotes",
         // They are the production checks, and what the doctor asks of them.
         "BeliefsFormat",
         "Checkup",

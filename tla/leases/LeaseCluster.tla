@@ -38,7 +38,7 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
      heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}, superseded |-> {},
-     isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openSeat |-> 0, wonSeats |-> {}]
+     isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openWitnessVote |-> 0, wonWitnessVotes |-> {}]
 
 Init ==
     /\ members = [m \in Members |-> [NewMember(m) EXCEPT !.jobs = 1]]
@@ -151,17 +151,17 @@ Leave(m) == m \in Strict \cap Mortal /\ lastNumber > 0 /\ See(m, Without(views[m
 (* The filter no longer chooses a member. *)
 Filter(m) == \E other \in views[m].candidates : See(m, [views[m] EXCEPT !.candidates = @ \ {other}])
 
-(* R24.2: the witness gives each seat once, which LeaseWitness shows.  The seats of a member are 100 times its number, and those that follow. *)
-Decided == UNION {views[other].wonSeats : other \in Members}
+(* R24.2: the witness gives each vote once, which LeaseWitness shows.  The votes of a member are 100 times its number, and those that follow. *)
+Decided == UNION {views[other].wonWitnessVotes : other \in Members}
 
-NextSeat(m) == 100 * m + Cardinality({seat \in Decided : seat \div 100 = m})
+NextWitnessVote(m) == 100 * m + Cardinality({witnessVote \in Decided : witnessVote \div 100 = m})
 
 Consult(m) ==
     /\ m \in Witnessed
-    /\ \/ \E seat \in {NextSeat(m), 0} : See(m, [views[m] EXCEPT !.openSeat = seat])
+    /\ \/ \E witnessVote \in {NextWitnessVote(m), 0} : See(m, [views[m] EXCEPT !.openWitnessVote = witnessVote])
        \/ \E side \in Sides(members[m]) :
-            /\ side.seat \notin Decided \cup {0} /\ \E other \in side.voters : ~Reaches(m, other)
-            /\ See(m, [views[m] EXCEPT !.wonSeats = @ \cup {side.seat}])
+            /\ side.witnessVote \notin Decided \cup {0} /\ \E other \in side.voters : ~Reaches(m, other)
+            /\ See(m, [views[m] EXCEPT !.wonWitnessVotes = @ \cup {side.witnessVote}])
 
 (* R20.11: a firewall forges the signs of an end, and later lets a packet of that process through. *)
 Err(m) ==

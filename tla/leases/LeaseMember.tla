@@ -13,7 +13,7 @@ Sides(s) == {s.electorate.new, s.electorate.old}
 (* A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them. *)
 HolderHasQuorum(s, supporters) ==
     \A side \in Sides(s) :
-        IF s.me \in side.voters THEN IsQuorumWith(s.wonSeats, side, Gone(s), supporters) ELSE (side.voters \ Gone(s)) \subseteq supporters
+        IF s.me \in side.voters THEN IsQuorumWith(s.wonWitnessVotes, side, Gone(s), supporters) ELSE (side.voters \ Gone(s)) \subseteq supporters
 
 Granters(some) == {g.from : g \in some}
 
@@ -65,7 +65,7 @@ IsOutvoted(s, e, list, makers, absentee) ==
         goneBefore == Named({mark \in s.left \cup s.ended : mark.age + grace >= Silence(s, absentee)})
     IN  /\ isDown \/ Silence(s, absentee) >= grace
         /\ absentee \in e.replaceable
-        /\ absentee \in e.strict \/ IsQuorumWith(s.wonSeats, [list EXCEPT !.tiebreaker = 0], goneBefore, makers \cup Gone(s))
+        /\ absentee \in e.strict \/ IsQuorumWith(s.wonWitnessVotes, [list EXCEPT !.tiebreaker = 0], goneBefore, makers \cup Gone(s))
 
 Outvoted(s, e, roll, changers) == {one \in roll.voters : IsOutvoted(s, e, roll, changers, one)}
 
@@ -80,13 +80,13 @@ MustDropSilent(s, e) ==
 Fit(s, e) ==
     (Answering(s) \cap e.candidates) \ (Gone(s) \cup s.stopping \cup {s.me} \cup Granters({g \in s.tenure.grants : g.isOfStopping}))
 
-(* R24.2: the holder's own seat, if each other voter could win it. *)
-SeatFor(s, e, rivals) ==
-    IF rivals # {} /\ rivals \subseteq e.witnessed /\ (e.openSeat = s.electorate.new.seat \/ rivals \subseteq Fit(s, e)) THEN e.openSeat ELSE 0
+(* R24.2: the holder's own witness vote, if each other voter could win it. *)
+WitnessVoteFor(s, e, rivals) ==
+    IF rivals # {} /\ rivals \subseteq e.witnessed /\ (e.openWitnessVote = s.electorate.new.witnessVote \/ rivals \subseteq Fit(s, e)) THEN e.openWitnessVote ELSE 0
 
 SideWithout(s, e, dropped) ==
     LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (Jobless(s, e) \cup dropped))) \ {s.me}
-    IN  [Side({s.me} \cup staying, s.me) EXCEPT !.seat = SeatFor(s, e, staying)]
+    IN  [Side({s.me} \cup staying, s.me) EXCEPT !.witnessVote = WitnessVoteFor(s, e, staying)]
 
 (* A silent voter keeps its vote until another member comes or goes. *)
 WantedSide(s, e) ==
@@ -138,7 +138,7 @@ ReleaseEnded(s, e) ==
 MayMoveTo(s, e, successor) ==
     /\ s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0
     /\ successor \in Fit(s, e) \cap s.electorate.new.voters
-    /\ HolderHasQuorum([s EXCEPT !.wonSeats = {}], Answering(s))
+    /\ HolderHasQuorum([s EXCEPT !.wonWitnessVotes = {}], Answering(s))
 
 (* R22.6 *)
 IsReported(s) == s.role = "holding" /\ HolderHasQuorum(s, Granters({g \in s.tenure.grants : g.progress = s.progress}))
@@ -156,7 +156,7 @@ ClaimHasQuorum(s, supporters, age) ==
         /\ s.me \in s.electorate.new.voters
         /\ \A side \in Sides(s) :
             \/ (side.voters \ wereGone) \subseteq supporters
-            \/ s.me \in side.voters /\ IsQuorumWith(s.wonSeats, side, wereGone \cap longGone, supporters \ Gone(s))
+            \/ s.me \in side.voters /\ IsQuorumWith(s.wonWitnessVotes, side, wereGone \cap longGone, supporters \ Gone(s))
 
 IsWon(s) ==
     /\ IF s.claim.first # NoSide THEN s.claim.asked \subseteq s.claim.granted ELSE ClaimHasQuorum(s, s.claim.granted, s.claim.age)
@@ -275,7 +275,7 @@ CatchUp(s, input) ==
 Renamed(s, e) == IF s.me = e.me THEN s ELSE [Lose(s) EXCEPT !.me = e.me]
 
 Step(s, e, input, op, given) ==
-    LET present == Proceed(Renamed(CatchUp([s EXCEPT !.asks = {}, !.reply = NoReply, !.wonSeats = e.wonSeats], input), e), e, input.early)
+    LET present == Proceed(Renamed(CatchUp([s EXCEPT !.asks = {}, !.reply = NoReply, !.wonWitnessVotes = e.wonWitnessVotes], input), e), e, input.early)
     IN  IF op = "Tick" THEN present ELSE Proceed(Handle(present, e, op, given), e, input.late)
 
 (* What follows from the state for the job and the transport.  No member may be left with an outdated renewal. *)

@@ -3,14 +3,14 @@
 (* voters with a tiebreaker; a joint electorate has two.                   *)
 EXTENDS Naturals, FiniteSets
 
-Side(members, chosen) == [voters |-> members, tiebreaker |-> chosen, seat |-> 0]
+Side(members, chosen) == [voters |-> members, tiebreaker |-> chosen, witnessVote |-> 0]
 
-(* R24.2: a side with a seat gives a tie only to the member that has won the seat at the witness. *)
-IsQuorumWith(seats, side, discounted, granters) ==
+(* R24.2: a side with a witness vote gives a tie only to the member that has won that vote. *)
+IsQuorumWith(witnessVotes, side, discounted, granters) ==
     LET counted == side.voters \ discounted
         yes == granters \cap counted
     IN  \/ 2 * Cardinality(yes) > Cardinality(counted)
-        \/ 2 * Cardinality(yes) = Cardinality(counted) /\ (IF side.seat = 0 THEN side.tiebreaker \in yes ELSE side.seat \in seats)
+        \/ 2 * Cardinality(yes) = Cardinality(counted) /\ (IF side.witnessVote = 0 THEN side.tiebreaker \in yes ELSE side.witnessVote \in witnessVotes)
         \/ counted = {}
 
 IsQuorum(plain, absent, consenting) == IsQuorumWith({}, plain, absent, consenting)

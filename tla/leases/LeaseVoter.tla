@@ -45,7 +45,7 @@ NewMember(id) ==
     [me |-> id, role |-> "waiting", claim |-> NoClaim, tenure |-> NoTenure, jobs |-> 0, runs |-> 0,
      promise |-> NoPromise, cutShort |-> NoPromise, heard |-> 0, highest |-> 0, highestGranted |-> 0, released |-> 0, longestPromise |-> 0,
      electorate |-> NoElectorate, progress |-> Version(0, 0), left |-> {}, ended |-> {}, stopping |-> {}, seen |-> {}, strangers |-> {},
-     wonSeats |-> {}, asks |-> {}, reply |-> NoReply]
+     wonWitnessVotes |-> {}, asks |-> {}, reply |-> NoReply]
 
 (* `passed` is the time by the monotonic clock.  Sleep shortens only a claim and a lease. *)
 Aged(s, passed, slept) ==

@@ -1,5 +1,5 @@
 ---------------------------- MODULE LeaseWitness ----------------------------
-(* A witness decides a tie (R24.2).  The electorate has one seat, and any  *)
+(* A witness decides a tie (R24.2).  The electorate has one vote, and any  *)
 (* member may ask for it at any time.  A request reaches any set of voters *)
 (* and a statement may be late.  A voter is bound by its promise just      *)
 (* while a lease rests on it, which Lease justifies.                       *)
@@ -11,7 +11,7 @@ CONSTANTS
     Safeguards  \* the parts of R24.2 that are on: "condition", "repetition" and "half"
 
 VARIABLES
-    winner,     \* of the seat, in the database; 0 while it is open
+    winner,     \* of the witness vote, in the database; 0 while it is open
     replicated, \* the same at the replica, which is at most a second behind
     asking,     \* how far each member has come
     grants,     \* the voters on which each member's lease rests; none if it has no lease
@@ -20,8 +20,8 @@ VARIABLES
 vars == <<winner, replicated, asking, grants, failovers>>
 
 Voters == 1..Size
-Seat == 1
-Electorate == [Side(Voters, 1) EXCEPT !.seat = Seat]
+WitnessVote == 1
+Electorate == [Side(Voters, 1) EXCEPT !.witnessVote = WitnessVote]
 
 Init ==
     /\ winner = 0 /\ replicated = 0 /\ failovers = 0
@@ -57,7 +57,7 @@ FailOver ==
     /\ UNCHANGED <<replicated, asking, grants>>
 
 Counts(m, granters) ==
-    \/ IsQuorumWith(IF asking[m] = "won" THEN {Seat} ELSE {}, Electorate, {}, granters)
+    \/ IsQuorumWith(IF asking[m] = "won" THEN {WitnessVote} ELSE {}, Electorate, {}, granters)
     \/ "half" \notin Safeguards /\ asking[m] = "won"
 
 (* A claim or a renewal. *)

@@ -19,7 +19,7 @@ let private PollPatience = LeaseState.Second / 2L
 /// That is needless if all other voters grant, because such a holder would be one of them. Only those that were gone by `goneBy` are
 /// discounted, because a voter that has gone after a claim was sent may have held the lease meanwhile, with a higher number.
 let private hasQuorumWith
-    (wonSeats: int64[])
+    (wonWitnessVotes: int64[])
     (step: LeaseContext<'Id>)
     (round: Round<'Id>)
     (goneBy: int64)
@@ -33,7 +33,7 @@ let private hasQuorumWith
     let isWon (voters: LeaseVoters<'Id>) : bool =
         voters.Members |> Array.forall (fun voter -> wasGone voter || hasGranted round voter)
         || (Array.contains step.Self voters.Members
-            && Electorate.hasQuorum wonSeats grants counts voters)
+            && Electorate.hasQuorum wonWitnessVotes grants counts voters)
 
     match step.State.Electorate with
     | Some electorate when not (needsFirstElectorate step) ->
@@ -41,14 +41,14 @@ let private hasQuorumWith
     | _ -> false
 
 let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
-    hasQuorumWith step.State.WonSeats step round goneBy
+    hasQuorumWith step.State.WonWitnessVotes step round goneBy
 
 /// R22.2: whether a majority may have replaced this member as a voter, and have gone only afterwards.
 ///
 /// The member would then be a quorum of an outdated electorate. Voters that were gone when it still heard a holder cannot have done that,
 /// and neither can the rest if those that grant are at least half of them. A strict member needs no such care (R25.2). After the long
 /// wait it is given up, because the member may then continue alone anyway.
-let private mayBeOutdated (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+let private mayBeOutdated (wonWitnessVotes: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     match step.Vote.Heard, step.State.Electorate with
     | Some(struct (_, heardAt)), Some electorate when
         not step.Surroundings.IsStrict && step.Now - heardAt < Reconfiguring.longWait step
@@ -70,13 +70,14 @@ let private mayBeOutdated (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: R
 
         let hasHalf (voters: LeaseVoters<'Id>) : bool =
             let withTie = { voters with Tiebreaker = Array.tryFind grants voters.Members }
-            Electorate.hasQuorum wonSeats grants counts withTie
+            Electorate.hasQuorum wonWitnessVotes grants counts withTie
 
         not (Electorate.forBoth hasHalf electorate)
     | _ -> false
 
-let private mayClaim (wonSeats: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
-    hasQuorumWith wonSeats step poll step.Now && not (mayBeOutdated wonSeats step poll)
+let private mayClaim (wonWitnessVotes: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+    hasQuorumWith wonWitnessVotes step poll step.Now
+    && not (mayBeOutdated wonWitnessVotes step poll)
 
 let private beginRound
     (step: LeaseContext<'Id>)
@@ -216,13 +217,13 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 
     if running.IsSome || not step.IsCandidate || not (isFreeFor step step.Self) then
         step.State <- { step.State with Refusal = Option.map Verdict.StillRunning running }
-    elif mayClaim step.State.WonSeats step poll then
+    elif mayClaim step.State.WonWitnessVotes step poll then
         beginClaim step None (Voting.addressees step)
     else
         match Founder.after step poll with
         | Some _ as founding -> beginClaim step founding (Array.filter (hasGranted poll) poll.Asked)
         | None ->
-            step.AskForSeats(fun wonSeats -> mayClaim wonSeats step poll)
+            step.AskForWitnessVotes(fun wonWitnessVotes -> mayClaim wonWitnessVotes step poll)
             let refusal = whyRefused step poll
             step.State <- { step.State with Refusal = refusal }
 

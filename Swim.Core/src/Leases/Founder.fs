@@ -74,7 +74,7 @@ let private ledBySelf (step: LeaseContext<'Id>) (members: 'Id[]) : LeaseVoters<'
     {
         Members = Array.truncate Electorate.MaxVoters members
         Tiebreaker = Some step.Self
-        Seat = None
+        WitnessVote = None
     }
 
 let private firstVoters (step: LeaseContext<'Id>) : LeaseVoters<'Id> =

@@ -6,20 +6,20 @@ open Swim.Core.Leases.Departures
 let grantOf (tenure: Tenure<'Id>) (other: 'Id) : Grant<'Id> option =
     tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other) |> Option.bind _.Grant
 
-let hasQuorumWith (wonSeats: int64[]) (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
+let hasQuorumWith (wonWitnessVotes: int64[]) (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
     let counts (voter: 'Id) : bool = not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
 
     // A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them.
     let isWon (voters: LeaseVoters<'Id>) : bool =
         if Array.contains state.Self voters.Members then
-            Electorate.hasQuorum wonSeats hasGranted counts voters
+            Electorate.hasQuorum wonWitnessVotes hasGranted counts voters
         else
             voters.Members |> Array.forall (fun voter -> not (counts voter) || hasGranted voter)
 
     state.Electorate |> Option.exists (Electorate.forBoth isWon)
 
 let hasQuorum (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
-    hasQuorumWith state.WonSeats state hasGranted
+    hasQuorumWith state.WonWitnessVotes state hasGranted
 
 let hasGranted (tenure: Tenure<'Id>) (isWanted: Grant<'Id> -> bool) (voter: 'Id) : bool =
     grantOf tenure voter |> Option.exists isWanted

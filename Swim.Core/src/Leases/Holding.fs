@@ -42,7 +42,7 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
         step.Role <- Role.Holding { tenure with Peers = Array.map renewed addressees }
         takeGrant step step.Self renewal step.HolderNow (Voting.decide step step.Self renewal)
 
-/// R24.2: a holder asks for its seat when no quorum has granted a renewal for three seconds. The other half asks only after its promises
+/// R24.2: a holder asks for its witness vote when no quorum has granted a renewal for three seconds. The other half asks only after its promises
 /// have ended, so a holder that reaches the witness keeps its lease. An idle lease looks later, which saves thousands of leases their steps.
 let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let leaseTime = step.Times.LeaseTime
@@ -51,7 +51,7 @@ let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
 
     if waited >= patience then
         let isLater = hasGranted tenure (fun grant -> grant.Until > tenure.Until)
-        step.AskForSeats(fun wonSeats -> hasQuorumWith wonSeats step.State isLater)
+        step.AskForWitnessVotes(fun wonWitnessVotes -> hasQuorumWith wonWitnessVotes step.State isLater)
         step.WakeAt(step.Now + LeaseState.RenewalPeriod)
     elif isReported step.State tenure then
         step.WakeAt(step.Now - waited + leaseTime / 2L)
@@ -72,7 +72,7 @@ let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) :
             step.WakeAt(tenure.Until - step.HolderNow + step.Now)
             Reconfiguring.watchVoters step tenure
 
-            if not (Electorate.seats step.State.Electorate).IsEmpty then
+            if not (Electorate.witnessVotes step.State.Electorate).IsEmpty then
                 secureTie step tenure
     | _ -> ()
 
@@ -162,7 +162,7 @@ let handOver (step: LeaseContext<'Id>) : unit =
             step.Emit LeaseEffect.Accepted
     | _ -> ()
 
-/// R22.13: the successor needs a quorum of those that answer, and cannot use a seat that this member has won.
+/// R22.13: the successor needs a quorum of those that answer, and cannot use a witness vote that this member has won.
 let mayMoveTo (step: LeaseContext<'Id>) (successor: 'Id) : bool =
     match step.Role with
     | Role.Holding tenure ->

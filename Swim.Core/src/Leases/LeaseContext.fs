@@ -61,17 +61,19 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
     member step.Emit(effect: LeaseEffect<'Id>) : unit = step.Effects <- effect :: step.Effects
 
-    /// R24.2: asks for the seats that this member lacks, if a count needs nothing else to become a quorum.
-    member step.AskForSeats(isQuorumWith: int64[] -> bool) : unit =
+    /// R24.2: asks for the witness votes that this member lacks, if a count needs nothing else to become a quorum.
+    member step.AskForWitnessVotes(isQuorumWith: int64[] -> bool) : unit =
         let missing =
-            Electorate.seats state.Electorate
-            |> List.filter (fun (_, seat) -> not (Array.contains seat state.WonSeats))
+            Electorate.witnessVotes state.Electorate
+            |> List.filter (fun (_, witnessVote) -> not (Array.contains witnessVote state.WonWitnessVotes))
 
         if
             not missing.IsEmpty
-            && isQuorumWith (Array.append state.WonSeats [| for _, seat in missing -> seat |])
+            && isQuorumWith (
+                Array.append state.WonWitnessVotes [| for _, witnessVote in missing -> witnessVote |]
+            )
         then
-            List.iter (LeaseEffect.AskForSeat >> step.Emit) missing
+            List.iter (LeaseEffect.AskForWitnessVote >> step.Emit) missing
 
     member step.WakeAt(time: int64) : unit =
         if time > input.Now && time < step.DueAt then

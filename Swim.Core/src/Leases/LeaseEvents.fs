@@ -53,9 +53,9 @@ type internal Surroundings<'Id> =
         /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
         Strangers: 'Id[]
         HasOlderStranger: bool
-        /// R24.2: this member's seat that is still undecided, while it has a witness that works.
-        OpenSeat: int64 option
-        WonSeats: int64[]
+        /// R24.2: this member's vote that is still undecided, while it has a witness that works.
+        OpenWitnessVote: int64 option
+        WonWitnessVotes: int64[]
         /// R24.3: the processes that are older than this one and renew their rows, although they are not active.
         OlderOutOfReach: 'Id[]
         FactsOf: Func<'Id, Facts>
@@ -142,8 +142,8 @@ type internal LeaseEffect<'Id> =
     /// A poll is due, and waits for `MayPoll`.
     | WantsToPoll
     | Founded of founding: Founding<'Id>
-    /// R24.2: the witness is to be asked for this seat. If it is won, a later input says so.
-    | AskForSeat of tiebreaker: 'Id * seat: int64
+    /// R24.2: the witness is to be asked for this vote. If it is won, a later input says so.
+    | AskForWitnessVote of tiebreaker: 'Id * witnessVote: int64
     /// R24.3: the witness is to find out which members renew their rows.
     | AskWhoRuns
 

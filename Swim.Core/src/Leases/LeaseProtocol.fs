@@ -101,13 +101,13 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
             step.Emit LeaseEffect.Accepted
     | LeaseEvent.Reported progress -> Voting.takeProgress step progress
 
-/// Takes the seats that were won (R24.2) and the repetitions (R22.11) since the last step.
+/// Takes the witness votes that were won (R24.2) and the repetitions (R22.11) since the last step.
 let private catchUp (before: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseState<'Id> =
     let state =
-        if obj.ReferenceEquals(before.WonSeats, input.Surroundings.WonSeats) then
+        if obj.ReferenceEquals(before.WonWitnessVotes, input.Surroundings.WonWitnessVotes) then
             before
         else
-            { before with WonSeats = input.Surroundings.WonSeats }
+            { before with WonWitnessVotes = input.Surroundings.WonWitnessVotes }
 
     let promised =
         match input.Standing with

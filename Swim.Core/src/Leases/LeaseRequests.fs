@@ -7,8 +7,8 @@ type internal LeaseVoters<'Id> =
         Members: 'Id[]
         /// The voter whose half wins.
         Tiebreaker: 'Id option
-        /// R24.2: the tiebreaker's seat at the witness. With one, a half wins only for the member that has won this seat.
-        Seat: int64 option
+        /// R24.2: the tiebreaker's vote at the witness. With one, a half wins only for the member that has won this vote.
+        WitnessVote: int64 option
     }
 
 /// R22.3: one version of the list of voters. Only a holder changes it.
@@ -107,19 +107,19 @@ module internal Electorate =
         : bool =
         isWon electorate.Voters && Option.forall isWon electorate.Previous
 
-    /// The lists of voters that have a seat, each as its tiebreaker and that seat.
-    let seats (electorate: LeaseElectorate<'Id> option) : ('Id * int64) list =
+    /// The lists of voters that have a witness vote, each as its tiebreaker and that witness vote.
+    let witnessVotes (electorate: LeaseElectorate<'Id> option) : ('Id * int64) list =
         [
             for known in Option.toList electorate do
                 for voters in known.Voters :: Option.toList known.Previous do
-                    match voters.Tiebreaker, voters.Seat with
-                    | Some tiebreaker, Some seat -> tiebreaker, seat
+                    match voters.Tiebreaker, voters.WitnessVote with
+                    | Some tiebreaker, Some witnessVote -> tiebreaker, witnessVote
                     | _ -> ()
         ]
 
     /// R22.2: whether those that have granted are more than half of the voters that count, or half and have the tie.
     let hasQuorum
-        (wonSeats: int64[])
+        (wonWitnessVotes: int64[])
         (hasGranted: 'Id -> bool)
         (counts: 'Id -> bool)
         (voters: LeaseVoters<'Id>)
@@ -137,8 +137,8 @@ module internal Electorate =
                     hasTiebreaker <- hasTiebreaker || Option.contains voter voters.Tiebreaker
 
         let hasTie =
-            match voters.Seat with
-            | Some seat -> Array.contains seat wonSeats
+            match voters.WitnessVote with
+            | Some witnessVote -> Array.contains witnessVote wonWitnessVotes
             | None -> hasTiebreaker
 
         all = 0 || 2 * granting > all || (2 * granting = all && hasTie)
@@ -148,4 +148,6 @@ module internal Electorate =
         && other.Members |> Array.forall (fun voter -> Array.contains voter one.Members)
 
     let areSame (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
-        one.Tiebreaker = other.Tiebreaker && one.Seat = other.Seat && haveSameMembers one other
+        one.Tiebreaker = other.Tiebreaker
+        && one.WitnessVote = other.WitnessVote
+        && haveSameMembers one other

@@ -167,8 +167,8 @@ type internal LeaseState<'Id> =
         Role: Role<'Id>
         Vote: Vote<'Id>
         Electorate: LeaseElectorate<'Id> option
-        /// R24.2: the seats that the witness has given to this member.
-        WonSeats: int64[]
+        /// R24.2: the votes that the witness has given to this member.
+        WonWitnessVotes: int64[]
         Progress: ILeaseProgress option
         Roster: Roster<'Id>
         Pace: Pace<'Id>
@@ -211,7 +211,7 @@ module internal LeaseState =
                     LongestPromise = 0L
                 }
             Electorate = None
-            WonSeats = [||]
+            WonWitnessVotes = [||]
             Progress = None
             Roster =
                 {

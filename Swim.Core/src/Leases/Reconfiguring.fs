@@ -20,7 +20,7 @@ let private isWrittenOff (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter:
 /// Whether a change of a list may leave a silent voter behind, if these members make it.
 ///
 /// The voter must be Down or have missed eight renewals, and must allow for such a change. One that is not strict expects it only of a majority,
-/// or of a half that has won a seat (R22.2). It counts those that have gone since it fell silent as part of that majority, and so does the holder.
+/// or of a half that has won a witness vote (R22.2). It counts those that have gone since it fell silent as part of that majority, and so does the holder.
 let private isOutvoted
     (step: LeaseContext<'Id>)
     (tenure: Tenure<'Id>)
@@ -43,7 +43,7 @@ let private isOutvoted
     (isDown || step.Now >= outOfTouchAt)
     && step.Is(Facts.Replaceable, voter)
     && (step.Is(Facts.Strict, voter)
-        || Electorate.hasQuorum step.State.WonSeats outvotes counts { list with Tiebreaker = None })
+        || Electorate.hasQuorum step.State.WonWitnessVotes outvotes counts { list with Tiebreaker = None })
 
 /// Whether a holder that stops first has to take silent voters off the list. Without its vote, the rest might be no quorum beside them.
 let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
@@ -59,16 +59,17 @@ let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     && Array.forall (isOutvoted step tenure list isAnswering) silent
     && hasQuorum step.State isAnswering
 
-/// R24.2: a seat makes the holder depend on the witness in a tie. That pays only if each voter could win the seat in its place.
-/// Beside a silent voter the holder takes no new seat, because it would have to ask for that one at once.
-let private seatFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (others: 'Id[]) : int64 option =
-    let own = step.Surroundings.OpenSeat
+/// R24.2: a vote makes the holder depend on the witness in a tie. That pays only if each voter could win the vote in its place.
+/// Beside a silent voter the holder takes no new witness vote, because it would have to ask for that one at once.
+let private witnessVoteFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (others: 'Id[]) : int64 option =
+    let own = step.Surroundings.OpenWitnessVote
 
     if
         own.IsSome
         && others.Length > 0
         && others |> Array.forall (fun other -> step.Is(Facts.HasWitness, other))
-        && (own = step.State.Electorate.Value.Voters.Seat || Array.forall (isFit step tenure) others)
+        && (own = step.State.Electorate.Value.Voters.WitnessVote
+            || Array.forall (isFit step tenure) others)
     then
         own
     else
@@ -90,7 +91,7 @@ let private votersWith
     {
         Members = members.ToArray()
         Tiebreaker = Some step.Self
-        Seat = seatFor step tenure (Array.tail (members.ToArray()))
+        WitnessVote = witnessVoteFor step tenure (Array.tail (members.ToArray()))
     }
 
 /// A silent voter may come back and help after the next loss. So it keeps its vote until another member comes or goes.

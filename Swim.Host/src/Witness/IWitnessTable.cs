@@ -14,18 +14,18 @@ internal interface IWitnessTable
 {
     string Name { get; }
 
-    /// <summary>Inserts the row unless it exists, and returns its seat. It also creates the table, and deletes rows that are an hour old.</summary>
+    /// <summary>Inserts the row unless it exists, and returns its vote. It also creates the table, and deletes rows that are an hour old.</summary>
     /// <param name="cluster">The name of the cluster.</param>
     /// <param name="row">The row.</param>
-    /// <param name="seat">The seat of a new row.</param>
+    /// <param name="vote">The vote of a new row.</param>
     /// <param name="now">The time of day.</param>
-    Task<long> RegisterAsync(string cluster, WitnessRow row, long seat, DateTimeOffset now);
+    Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now);
 
-    /// <summary>Returns false if the row is missing, has another seat, or has a later renewal.</summary>
-    Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now);
+    /// <summary>Returns false if the row is missing, has another vote, or has a later renewal.</summary>
+    Task<bool> RenewAsync(WitnessRow row, long vote, DateTimeOffset now);
 
-    /// <summary>R24.2: gives a seat to the asker unless another has it, and opens the next one. Returns whether the asker has it.</summary>
-    Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker);
+    /// <summary>R24.2: gives a vote to the asker unless another has it, and opens the next one. Returns whether the asker has it.</summary>
+    Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker);
 
     Task<WitnessRow[]> ReadAsync(string cluster);
 

@@ -3,10 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
-/// <summary>R24.2: the seats of a member. A change makes a new object.</summary>
-/// <param name="Open">Its own seat that is still undecided; null while the witness does not work.</param>
-/// <param name="Won">The seats that the witness has given to it.</param>
-internal sealed record WitnessSeats(long? Open, long[] Won);
+/// <summary>R24.2: the votes of a member. A change makes a new object.</summary>
+/// <param name="Open">Its own vote that is still undecided; null while the witness does not work.</param>
+/// <param name="Won">The votes that the witness has given to it.</param>
+internal sealed record WitnessVotes(long? Open, long[] Won);
 
 /// <summary>R24.4: what the reads of one row have shown. The times are timestamps of the member's clock.</summary>
 /// <param name="IsRenewed">Whether the row has changed within <see cref="WatchedRows.Lifetime"/>.</param>
@@ -24,19 +24,19 @@ internal sealed class MemberWitness
     private const string Capability = "swim:witness";
 
     private volatile ExtensionDriver<WitnessKeeper>? _keeper;
-    private volatile WitnessSeats _seats = new(null, []);
+    private volatile WitnessVotes _votes = new(null, []);
     private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow>? _lastRead;
     private long _removals;
 
-    /// <summary>Is raised when the seats or the rows change. That happens under the lock of the witness, so a handler must only post.</summary>
+    /// <summary>Is raised when the votes or the rows change. That happens under the lock of the witness, so a handler must only post.</summary>
     public event Action? Changed;
 
     public bool IsPresent => _keeper is not null;
 
-    public WitnessSeats Seats => _seats;
+    public WitnessVotes Votes => _votes;
 
     /// <summary>Whether the member has a witness, and can use it.</summary>
-    public bool Works => _seats.Open is not null;
+    public bool Works => _votes.Open is not null;
 
     /// <summary>The rows of the other processes; null unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
     public IReadOnlyDictionary<NodeIdentity, WatchedRow>? LastRead => _lastRead;
@@ -77,14 +77,14 @@ internal sealed class MemberWitness
     /// <summary>Has the rows read for the next few seconds.</summary>
     public void Watch() => Post(keeper => keeper.Watch());
 
-    /// <summary>Has the witness asked for a seat. The caller repeats this while it needs the seat.</summary>
-    public void AskForSeat(NodeIdentity owner, long seat) => Post(keeper => keeper.AskForSeat(owner, seat));
+    /// <summary>Has the witness asked for a vote. The caller repeats this while it needs the vote.</summary>
+    public void AskForVote(NodeIdentity owner, long vote) => Post(keeper => keeper.AskForVote(owner, vote));
 
-    public void Publish(WitnessSeats seats, IReadOnlyDictionary<NodeIdentity, WatchedRow>? lastRead)
+    public void Publish(WitnessVotes votes, IReadOnlyDictionary<NodeIdentity, WatchedRow>? lastRead)
     {
-        if (seats != _seats || lastRead != _lastRead)
+        if (votes != _votes || lastRead != _lastRead)
         {
-            _seats = seats == _seats ? _seats : seats;
+            _votes = votes == _votes ? _votes : votes;
             _lastRead = lastRead;
             Changed?.Invoke();
         }

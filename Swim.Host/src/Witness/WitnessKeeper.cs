@@ -18,7 +18,7 @@ internal sealed record WitnessReport(
 );
 
 /// <summary>
-/// R24.1: renews this member's row, asks for seats, and reads the other rows on request. It sends one statement at a time, so a slow database
+/// R24.1: renews this member's row, asks for votes, and reads the other rows on request. It sends one statement at a time, so a slow database
 /// gets no more load.
 /// </summary>
 internal sealed class WitnessKeeper(
@@ -33,20 +33,20 @@ internal sealed class WitnessKeeper(
     // The witness counts as failed when statements have led to no renewal for this long.
     private const long FailureTime = 5 * TimeSpan.TicksPerSecond;
 
-    // A slower renewal does not count for that, because a holder needs up to four statements to win a seat before its lease ends.
+    // A slower renewal does not count for that, because a holder needs up to four statements to win a vote before its lease ends.
     private const long MaxRenewalTime = 1500 * TimeSpan.TicksPerMillisecond;
     private const long ReadPeriod = TimeSpan.TicksPerSecond;
     private const long RetryTime = TimeSpan.TicksPerSecond;
     private const long WatchTime = 5 * TimeSpan.TicksPerSecond;
 
-    private readonly SeatRequests _requests = new();
+    private readonly VoteRequests _requests = new();
     private readonly WatchedRows _rows = new(effects.Member.Clock);
 
-    // The identity that may have a row, and the seat of that row if it is known.
+    // The identity that may have a row, and the vote of that row if it is known.
     private NodeIdentity? _registered;
-    private long? _seat;
+    private long? _vote;
 
-    // The seat that leases may use. It stays while the row's is unknown, because each change makes all leases change their voters.
+    // The vote that leases may use. It stays while the row's is unknown, because each change makes all leases change their voters.
     private long? _offered;
     private long _renewals;
     private Moment? _renewedAt;
@@ -85,9 +85,9 @@ internal sealed class WitnessKeeper(
         Proceed();
     }
 
-    public void AskForSeat(NodeIdentity owner, long seat)
+    public void AskForVote(NodeIdentity owner, long vote)
     {
-        _requests.Add(owner, seat, Now.Ticks);
+        _requests.Add(owner, vote, Now.Ticks);
         Proceed();
     }
 
@@ -98,8 +98,8 @@ internal sealed class WitnessKeeper(
     /// <summary>The row stays, because an instance that is cut off from this one learns of its end only by seeing it expire.</summary>
     public override void Stop() => _isStopped = true;
 
-    /// <summary>Seats of different rows must differ, and a row that is inserted again must not repeat a seat that was decided.</summary>
-    private static long NewSeat(NodeIdentity member, DateTimeOffset now)
+    /// <summary>Votes of different rows must differ, and a row that is inserted again must not repeat a vote that was decided.</summary>
+    private static long NewVote(NodeIdentity member, DateTimeOffset now)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{member} {now.UtcTicks}"));
         return 1 + (BinaryPrimitives.ReadInt64LittleEndian(hash) >>> 2);
@@ -148,7 +148,7 @@ internal sealed class WitnessKeeper(
         else if (first == askAt)
         {
             Run(
-                table.TakeSeatAsync(request!.Owner, request.Seat, Self),
+                table.TakeVoteAsync(request!.Owner, request.Vote, Self),
                 isTaken => _requests.Answered(request, isTaken, Now.Ticks)
             );
         }
@@ -162,26 +162,26 @@ internal sealed class WitnessKeeper(
     {
         var self = Self;
 
-        // The row of an earlier identity would expire, and so say that this process changes no data. A row with a seat that must not be
-        // offered is replaced too, but not while this member still asks for a seat, which may be that one.
-        var hasOldSeat = _seat is not null && _seat != _offered && _requests.Next is null;
+        // The row of an earlier identity would expire, and so say that this process changes no data. A row with a vote that must not be
+        // offered is replaced too, but not while this member still asks for a vote, which may be that one.
+        var hasOldVote = _vote is not null && _vote != _offered && _requests.Next is null;
 
-        if (_registered is { } earlier && (earlier != self || hasOldSeat))
+        if (_registered is { } earlier && (earlier != self || hasOldVote))
         {
-            _seat = null;
+            _vote = null;
             Run(table.DeleteAsync(earlier), _ => _registered = null);
         }
-        else if (_seat is { } seat)
+        else if (_vote is { } vote)
         {
             var sentAt = Now;
             var row = new WitnessRow(self, _renewals + 1, witness.Removals);
-            Run(table.RenewAsync(row, seat, Now.TimeOfDay), isRenewed => Renewed(isRenewed, sentAt));
+            Run(table.RenewAsync(row, vote, Now.TimeOfDay), isRenewed => Renewed(isRenewed, sentAt));
         }
         else
         {
             _registered = self;
             var row = new WitnessRow(self, _renewals, witness.Removals);
-            var first = NewSeat(self, Now.TimeOfDay);
+            var first = NewVote(self, Now.TimeOfDay);
             Run(
                 table.RegisterAsync(Cluster, row, first, Now.TimeOfDay),
                 present => Registered(present, first)
@@ -189,10 +189,10 @@ internal sealed class WitnessKeeper(
         }
     }
 
-    /// <summary>R24.2: a database that was restored may have a seat that has been decided since, and whose winner would still count it.</summary>
+    /// <summary>R24.2: a database that was restored may have a vote that has been decided since, and whose winner would still count it.</summary>
     private void Registered(long present, long first)
     {
-        _seat = present;
+        _vote = present;
 
         if (_offered is null || present == first || present == _offered + 1)
         {
@@ -202,10 +202,10 @@ internal sealed class WitnessKeeper(
 
     private void Renewed(bool isRenewed, Moment sentAt)
     {
-        // The seat has been decided, or the row was deleted. Registering again finds out which.
+        // The vote has been decided, or the row was deleted. Registering again finds out which.
         if (!isRenewed)
         {
-            _seat = null;
+            _vote = null;
             _renewAt = Now.Ticks + (RetryTime / 10);
             return;
         }
@@ -257,7 +257,7 @@ internal sealed class WitnessKeeper(
             else
             {
                 // Registering again also creates a table that has been dropped.
-                _seat = null;
+                _vote = null;
                 _renewAt = 0;
                 _error = failure.Message;
                 _rows.Forget();
@@ -272,12 +272,12 @@ internal sealed class WitnessKeeper(
     {
         var hasFailed = HasFailed;
 
-        if (_requests.Won != witness.Seats.Won)
+        if (_requests.Won != witness.Votes.Won)
         {
             Log.SeatWon(logger);
         }
 
-        witness.Publish(new WitnessSeats(hasFailed ? null : _offered, _requests.Won), _rows.Conclusions);
+        witness.Publish(new WitnessVotes(hasFailed ? null : _offered, _requests.Won), _rows.Conclusions);
 
         if (hasFailed == (_trouble is null))
         {

@@ -40,19 +40,19 @@ public sealed class UnreadableTableTests : CacheTest
 
         public bool RefusesReads { get; set; }
 
-        public Task<long> RegisterAsync(string cluster, WitnessRow row, long seat, DateTimeOffset now)
+        public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now)
         {
             _rows.TryAdd(row.Member, row);
-            return Task.FromResult(seat);
+            return Task.FromResult(vote);
         }
 
-        public Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now)
+        public Task<bool> RenewAsync(WitnessRow row, long vote, DateTimeOffset now)
         {
             _rows[row.Member] = row;
             return Task.FromResult(true);
         }
 
-        public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
+        public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
             Task.FromResult(false);
 
         public Task<WitnessRow[]> ReadAsync(string cluster) =>

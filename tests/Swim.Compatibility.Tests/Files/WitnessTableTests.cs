@@ -21,7 +21,7 @@ public sealed class WitnessTableTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task The_rows_of_the_release_are_read_and_their_seats_can_be_taken(string version)
+    public async Task The_rows_of_the_release_are_read_and_their_votes_can_be_taken(string version)
     {
         Copy(version);
         await using var source = SqliteFactory.Instance.CreateDataSource(Database);
@@ -35,13 +35,13 @@ public sealed class WitnessTableTests : IDisposable
         );
 
         var owner = rows[0].Member;
-        var seat = await table
+        var vote = await table
             .RegisterAsync("orders", rows[0], 1, DateTimeOffset.UtcNow)
             .Within("it finds the row");
-        Assert.True(await table.TakeSeatAsync(owner, seat, Asker).Within("it asks"));
-        Assert.False(await table.TakeSeatAsync(owner, seat, owner).Within("a rival asks"));
+        Assert.True(await table.TakeVoteAsync(owner, vote, Asker).Within("it asks"));
+        Assert.False(await table.TakeVoteAsync(owner, vote, owner).Within("a rival asks"));
         Assert.Equal(
-            [$"{seat + 1} {Asker} 1"],
+            [$"{vote + 1} {Asker} 1"],
             await SelectAsync($"SELECT seat, winner, requests FROM {Table} WHERE member_id = '{owner}'")
         );
     }

@@ -27,8 +27,8 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
     public int Statements { get; private set; }
 
-    /// <summary>Is called after each statement that has given a seat.</summary>
-    public Action? SeatTaken { get; set; }
+    /// <summary>Is called after each statement that has given a vote.</summary>
+    public Action? VoteTaken { get; set; }
 
     public void Attach(VirtualProcess process) =>
         MemberWitness.Attach(process.Context, new Connection(this, process), process.Log);
@@ -71,7 +71,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
         var number = Damage.AnyNumber(cluster.Random);
         _rows[member] = cluster.Random.Next(3) switch
         {
-            0 => row with { Seat = number },
+            0 => row with { Vote = number },
             1 => row with { Counts = row.Counts with { Renewals = number } },
             _ => row with { Counts = row.Counts with { Removals = number } },
         };
@@ -126,7 +126,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
             );
     }
 
-    private sealed record Row(string Cluster, WitnessRow Counts, long Seat, NodeIdentity? Winner);
+    private sealed record Row(string Cluster, WitnessRow Counts, long Vote, NodeIdentity? Winner);
 
     private sealed class Connection(VirtualDatabase database, VirtualProcess process) : IWitnessTable
     {
@@ -134,38 +134,38 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
         public string Name => "swim_witness";
 
-        public Task<long> RegisterAsync(string cluster, WitnessRow row, long seat, DateTimeOffset now) =>
+        public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now) =>
             Run(() =>
             {
                 if (Find(row.Member) is null)
                 {
-                    database.Write(row.Member, new Row(cluster, row, seat, null));
+                    database.Write(row.Member, new Row(cluster, row, vote, null));
                 }
 
-                return Find(row.Member)!.Seat;
+                return Find(row.Member)!.Vote;
             });
 
-        public Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now) =>
+        public Task<bool> RenewAsync(WitnessRow row, long vote, DateTimeOffset now) =>
             Run(() =>
                 Find(row.Member) is { } old
-                && old.Seat == seat
+                && old.Vote == vote
                 && old.Counts.Renewals <= row.Renewals
                 && database.Write(row.Member, old with { Counts = row })
             );
 
-        public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
+        public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
             Run(() =>
             {
                 if (
                     Find(owner) is not { } old
-                    || !(old.Seat == seat || (old.Seat == seat + 1 && old.Winner == asker))
+                    || !(old.Vote == vote || (old.Vote == vote + 1 && old.Winner == asker))
                 )
                 {
                     return false;
                 }
 
-                database.Write(owner, old with { Seat = seat + 1, Winner = asker });
-                database.SeatTaken?.Invoke();
+                database.Write(owner, old with { Vote = vote + 1, Winner = asker });
+                database.VoteTaken?.Invoke();
                 return true;
             });
 

@@ -51,7 +51,7 @@ public sealed class WitnessFuzzTests
         VirtualCache Start() => new(cluster, cluster.Add(null, [.. cluster.Machines.Take(1)]), new());
     }
 
-    /// <summary>Members read the rows of others, and ask for their seats, only while one of them is silent.</summary>
+    /// <summary>Members read the rows of others, and ask for their votes, only while one of them is silent.</summary>
     private static void DamageRowsInPartition(VirtualCluster cluster, VirtualMachine cutOff)
     {
         for (var round = 0; round < Rounds; round++)

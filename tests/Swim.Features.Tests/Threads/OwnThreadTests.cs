@@ -27,7 +27,7 @@ public sealed class OwnThreadTests : NodeTests
     }
 
     [Fact]
-    public void A_witness_renews_its_row_and_wins_a_seat_while_no_thread_of_the_pool_is_free()
+    public void A_witness_renews_its_row_and_wins_a_vote_while_no_thread_of_the_pool_is_free()
     {
         using var folder = new Folder();
         var source = Microsoft.Data.Sqlite.SqliteFactory.Instance.CreateDataSource(
@@ -38,12 +38,12 @@ public sealed class OwnThreadTests : NodeTests
         var node = Cluster.Start(TestCluster.Options);
         using var keeper = MemberWitness.Attach(node.Context, table, new TestLog());
         var witness = MemberWitness.Of(node.Context);
-        pool.Until(() => witness.Seats.Open is not null, "registered");
+        pool.Until(() => witness.Votes.Open is not null, "registered");
 
-        var seat = witness.Seats.Open!.Value;
-        witness.AskForSeat(node.Identity, seat);
+        var vote = witness.Votes.Open!.Value;
+        witness.AskForVote(node.Identity, vote);
         pool.Until(
-            () => witness.Seats.Won.Contains(seat) && witness.Seats.Open == seat + 1,
+            () => witness.Votes.Won.Contains(vote) && witness.Votes.Open == vote + 1,
             "won and renewed"
         );
     }

@@ -101,7 +101,7 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
         await RegisterAsync(table);
 
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            table.TakeSeatAsync(MemberAt(1), 1, MemberAt(1)).Within("it asks")
+            table.TakeVoteAsync(MemberAt(1), 1, MemberAt(1)).Within("it asks")
         );
 
         Assert.Contains("SET NOCOUNT ON", error.Message);

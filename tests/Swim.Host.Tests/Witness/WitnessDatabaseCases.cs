@@ -17,7 +17,7 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
     private protected abstract DbDataSource Source { get; }
 
     [Fact]
-    public async Task R24_2_Of_many_members_that_ask_for_a_seat_at_once_exactly_one_gets_it()
+    public async Task R24_2_Of_many_members_that_ask_for_a_vote_at_once_exactly_one_gets_it()
     {
         var askers = Enumerable
             .Range(1, 6)
@@ -28,50 +28,50 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
             )
             .Within("all register");
 
-        for (long seat = 100; seat < 110; seat++)
+        for (long vote = 100; vote < 110; vote++)
         {
-            var first = await AskAllAsync(seat);
+            var first = await AskAllAsync(vote);
             Assert.Single(first, isTaken => isTaken);
-            Assert.Equal(first, await AskAllAsync(seat));
+            Assert.Equal(first, await AskAllAsync(vote));
         }
 
         Assert.DoesNotContain(true, await AskAllAsync(100));
 
-        Task<bool[]> AskAllAsync(long seat) =>
-            Task.WhenAll(askers.Select(one => one.Table.TakeSeatAsync(MemberAt(1), seat, one.Member)))
+        Task<bool[]> AskAllAsync(long vote) =>
+            Task.WhenAll(askers.Select(one => one.Table.TakeVoteAsync(MemberAt(1), vote, one.Member)))
                 .Within("all are answered");
     }
 
     [Fact]
-    public async Task R24_1_A_row_is_renewed_only_forwards_and_only_with_its_present_seat()
+    public async Task R24_1_A_row_is_renewed_only_forwards_and_only_with_its_present_vote()
     {
         var table = Connect();
         var own = new NodeIdentity(
             IPEndPoint.Parse("[2001:db8:1111:2222:3333:4444:5555:6666]:65535"),
             ulong.MaxValue
         );
-        const long Seat = long.MaxValue / 2;
+        const long Vote = long.MaxValue / 2;
         Assert.Equal(
-            Seat,
-            await table.RegisterAsync(Cluster, new(own, 0, 0), Seat, Now).Within("it registers")
+            Vote,
+            await table.RegisterAsync(Cluster, new(own, 0, 0), Vote, Now).Within("it registers")
         );
-        Assert.True(await RenewAsync(2, Seat));
-        Assert.False(await RenewAsync(1, Seat));
+        Assert.True(await RenewAsync(2, Vote));
+        Assert.False(await RenewAsync(1, Vote));
 
-        Assert.True(await table.TakeSeatAsync(own, Seat, own).Within("it asks"));
-        Assert.False(await RenewAsync(3, Seat));
+        Assert.True(await table.TakeVoteAsync(own, Vote, own).Within("it asks"));
+        Assert.False(await RenewAsync(3, Vote));
         Assert.Equal(
-            Seat + 1,
+            Vote + 1,
             await table.RegisterAsync(Cluster, new(own, 0, 0), 1, Now).Within("it registers again")
         );
         Assert.Equal([new(own, 2, 7)], await table.ReadAsync(Cluster).Within("it reads"));
         Assert.Empty(await table.ReadAsync("another").Within("it reads"));
 
         Assert.True(await table.DeleteAsync(own).Within("it deletes"));
-        Assert.False(await table.TakeSeatAsync(own, Seat + 1, own).Within("it asks"));
+        Assert.False(await table.TakeVoteAsync(own, Vote + 1, own).Within("it asks"));
 
-        Task<bool> RenewAsync(long renewals, long seat) =>
-            table.RenewAsync(new(own, renewals, 7), seat, Now.AddSeconds(renewals)).Within("it renews");
+        Task<bool> RenewAsync(long renewals, long vote) =>
+            table.RenewAsync(new(own, renewals, 7), vote, Now.AddSeconds(renewals)).Within("it renews");
     }
 
     [Fact]
@@ -99,12 +99,12 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         var second = await StartAsync(first.Cluster);
         var witness = MemberWitness.Of(first.Cluster.GetContext());
         await UntilWatchedAsync();
-        var seat = witness.Seats.Open;
+        var vote = witness.Votes.Open;
 
         Execute($"DROP TABLE {Table}");
         await Deadline.UntilAsync(
-            () => witness.Seats.Open is { } open && open != seat,
-            () => "it has a new seat"
+            () => witness.Votes.Open is { } open && open != vote,
+            () => "it has a new vote"
         );
         await UntilWatchedAsync();
 

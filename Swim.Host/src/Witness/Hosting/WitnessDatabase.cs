@@ -42,10 +42,11 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             )
             """;
 
-    public Task<long> RegisterAsync(string cluster, WitnessRow row, long seat, DateTimeOffset now) =>
+    // The column that has the open vote is named "seat" in the tables of all releases.
+    public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
         {
-            if (FindSeat(row.Member) is { } present)
+            if (FindVote(row.Member) is { } present)
             {
                 return present;
             }
@@ -53,33 +54,33 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             Execute(
                 $"INSERT INTO {Name} (member_id, cluster_name, renewals, removals, renewed_at, seat, winner, requests) "
                     + "VALUES (@member, @cluster, @renewals, @removals, @now, @seat, '', 0)",
-                [.. ValuesOf(row, seat, now), ("@cluster", cluster)]
+                [.. ValuesOf(row, vote, now), ("@cluster", cluster)]
             );
             Execute(
                 $"DELETE FROM {Name} WHERE renewed_at < @limit",
                 ("@limit", (now - Retention).ToUnixTimeMilliseconds())
             );
-            return seat;
+            return vote;
         });
 
-    public Task<bool> RenewAsync(WitnessRow row, long seat, DateTimeOffset now) =>
+    public Task<bool> RenewAsync(WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
             Change(
                 $"UPDATE {Name} SET renewals = @renewals, removals = @removals, renewed_at = @now "
                     + "WHERE member_id = @member AND seat = @seat AND renewals <= @renewals",
-                ValuesOf(row, seat, now)
+                ValuesOf(row, vote, now)
             )
         );
 
     /// <summary>It counts the requests, because some drivers of MySQL report only the rows that have changed.</summary>
-    public Task<bool> TakeSeatAsync(NodeIdentity owner, long seat, NodeIdentity asker) =>
+    public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
         Begin(() =>
             Change(
                 $"UPDATE {Name} SET seat = @next, winner = @asker, requests = requests + 1 "
                     + "WHERE member_id = @member AND (seat = @seat OR (seat = @next AND winner = @asker))",
                 ("@member", $"{owner}"),
-                ("@seat", seat),
-                ("@next", seat + 1),
+                ("@seat", vote),
+                ("@next", vote + 1),
                 ("@asker", $"{asker}")
             )
         );
@@ -121,26 +122,26 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         }
     }
 
-    private static (string, object)[] ValuesOf(WitnessRow row, long seat, DateTimeOffset now) =>
+    private static (string, object)[] ValuesOf(WitnessRow row, long vote, DateTimeOffset now) =>
         [
             ("@member", $"{row.Member}"),
             ("@renewals", row.Renewals),
             ("@removals", row.Removals),
             ("@now", now.ToUnixTimeMilliseconds()),
-            ("@seat", seat),
+            ("@seat", vote),
         ];
 
     /// <summary>
     /// Each driver has its own code for a missing table, so it tries to create the table after any error. That fails too if another instance
     /// has just created it. Only the second read shows whether anything is wrong.
     /// </summary>
-    private long? FindSeat(NodeIdentity member)
+    private long? FindVote(NodeIdentity member)
     {
-        long? seat = null;
+        long? vote = null;
 
         if (Try(Read) is null)
         {
-            return seat;
+            return vote;
         }
 
         // A connection outside the pool lacks what the data source does to prepare one, and so may be in another schema.
@@ -152,7 +153,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
                 $"The table must exist, and allow SELECT, INSERT, UPDATE and DELETE. {creationError ?? error.Message}",
                 error
             )
-            : seat;
+            : vote;
 
         void Read()
         {
@@ -160,7 +161,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
                 $"SELECT seat FROM {Name} WHERE member_id = @member",
                 ("@member", $"{member}")
             );
-            seat = (long?)command.ExecuteScalar();
+            vote = (long?)command.ExecuteScalar();
         }
     }
 

@@ -134,7 +134,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
     public StepResult Step(KeptLease lease, Event happened) => Step(lease, happened, isNews: false);
 
-    /// <summary>A lease that has run out must end before a late reply or a seat can renew it.</summary>
+    /// <summary>A lease that has run out must end before a late reply or a witness vote can renew it.</summary>
     public void CatchUp(bool mayHaveNews)
     {
         TakeDueSteps();
@@ -229,8 +229,8 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             case Effect.Founded founded:
                 lease.RaiseFounded(founded.founding);
                 break;
-            case Effect.AskForSeat asked:
-                _witness.AskForSeat(asked.tiebreaker, asked.seat);
+            case Effect.AskForWitnessVote asked:
+                _witness.AskForVote(asked.tiebreaker, asked.witnessVote);
                 break;
             case { IsAskWhoRuns: true }:
                 _witness.Watch();

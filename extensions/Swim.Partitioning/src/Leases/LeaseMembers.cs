@@ -10,7 +10,7 @@ internal sealed class LeaseMembers
     private readonly LeaseLists _lists;
     private readonly MemberWitness _witness;
     private readonly ProcessEnds _ends;
-    private readonly WitnessSeats _seats;
+    private readonly WitnessVotes _votes;
     private readonly Dictionary<string, Chosen> _byFilter = [];
 
     // A step must see the same facts throughout, and all leases must take a step when one of them changes.
@@ -26,7 +26,7 @@ internal sealed class LeaseMembers
         _earlierFacts = earlier?._facts ?? [];
         _lists = lists;
         _witness = MemberWitness.Of(member);
-        _seats = _witness.Seats;
+        _votes = _witness.Votes;
         Snapshot = view.Snapshot!;
         var self = Snapshot.Identity;
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
@@ -38,8 +38,8 @@ internal sealed class LeaseMembers
             isAlone: Snapshot.Members.Count == 0,
             strangers,
             hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
-            _seats.Open is { } seat ? new(seat) : null,
-            _seats.Won,
+            _votes.Open is { } witnessVote ? new(witnessVote) : null,
+            _votes.Won,
             FindOlderOutOfReach(),
             FactsOf
         );
@@ -49,9 +49,9 @@ internal sealed class LeaseMembers
 
     public Surroundings<NodeIdentity> Surroundings { get; }
 
-    /// <summary>Whether the seats, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
+    /// <summary>Whether the witness votes, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
     public bool IsOutdated =>
-        _seats != _witness.Seats
+        _votes != _witness.Votes
         || !FindOlderOutOfReach().SequenceEqual(Surroundings.OlderOutOfReach)
         || _facts.Any(known => Read(known.Key) != known.Value);
 

@@ -18,8 +18,8 @@ public sealed class ExchangeBytesTests
         01 ac02 8101                                 // an electorate with its number and change
         02 00 0f '10.0.0.1:7946#1'                   // two voters, each with its index and its text
            01 1f '[fd00::2]:7000#1767225600000000'
-        01 01  01 808080808080808040                 // the tiebreaker, which is an index by now, and its seat
-        01  01 00  00  00                            // the previous voters, without a tiebreaker and a seat
+        01 01  01 808080808080808040                 // the tiebreaker, which is an index by now, and its witness vote
+        01  01 00  00  00                            // the previous voters, without a tiebreaker and a witness vote
         01 02 0f '10.0.0.3:7946#3'                   // those that have left
         02 01 00                                     // those that have ended
         f501                                         // the length of the progress
@@ -44,8 +44,8 @@ public sealed class ExchangeBytesTests
             new(
                 number: 300,
                 change: 129,
-                voters: new([First, Second], tiebreaker: new(Second), seat: new(1L << 62)),
-                previous: new(new([First], tiebreaker: null, seat: null))
+                voters: new([First, Second], tiebreaker: new(Second), witnessVote: new(1L << 62)),
+                previous: new(new([First], tiebreaker: null, witnessVote: null))
             )
         ),
         left: [Third],

@@ -31,7 +31,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Lose(Form(2)[1]);
         Cluster.Run(15);
 
-        // The seat is won for good.
+        // The witness vote is won for good.
         _database.IsDown = true;
         Cluster.Run(200);
         AssertFirstRunLasts();
@@ -135,7 +135,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         _database.Unreached.Add(all[0]);
         UntilRun(2, 25);
 
-        // It finds the seat taken, and the winner running.
+        // It finds the witness vote taken, and the winner running.
         _database.Heal();
         Cluster.Run(400);
         Assert.Equal([1, 2], Job.History.Select(run => run.Machine));
@@ -156,12 +156,12 @@ public sealed class WitnessLeaseTests : LeasedCluster
     [Theory]
     [InlineData(0.0)]
     [InlineData(0.9)]
-    public void R24_2_A_seat_that_a_failover_loses_is_not_used(double replicaLag)
+    public void R24_2_A_witness_vote_that_a_failover_loses_is_not_used(double replicaLag)
     {
         var all = Form(2);
-        _database.SeatTaken = () =>
+        _database.VoteTaken = () =>
         {
-            _database.SeatTaken = null;
+            _database.VoteTaken = null;
             Cluster.After(replicaLag + 0.01, FailOver);
         };
         Cluster.Split(all[0]);
@@ -177,7 +177,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_2_The_winner_restores_a_seat_that_a_late_failover_has_lost()
+    public void R24_2_The_winner_restores_a_witness_vote_that_a_late_failover_has_lost()
     {
         Cluster.Split(Form(2)[0]);
         Cluster.Run(14);
@@ -223,7 +223,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_2_A_seat_that_was_decided_is_replaced_when_the_partition_is_over()
+    public void R24_2_A_witness_vote_that_was_decided_is_replaced_when_the_partition_is_over()
     {
         var all = Form(2);
         Cluster.Split(all[0]);
@@ -266,7 +266,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_2_A_member_without_an_exchange_is_told_of_no_tiebreaker_in_place_of_a_seat()
+    public void R24_2_A_member_without_an_exchange_is_told_of_no_tiebreaker_in_place_of_a_witness_vote()
     {
         var all = Form(2);
 

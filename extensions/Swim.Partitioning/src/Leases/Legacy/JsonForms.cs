@@ -70,9 +70,9 @@ internal static class JsonForms
             news.IsStopping
         );
 
-    /// <summary>R24.2: the reader knows no seats. It gets no tiebreaker in place of one, so that it counts no half as a quorum.</summary>
+    /// <summary>R24.2: the reader knows no witness votes. It gets no tiebreaker in place of one, so that it counts no half as a quorum.</summary>
     private static VotersJson ToJson(LeaseVoters<NodeIdentity> voters) =>
-        new(voters.Members, voters.Seat is null ? voters.Tiebreaker?.Value : null);
+        new(voters.Members, voters.WitnessVote is null ? voters.Tiebreaker?.Value : null);
 
     private static News<NodeIdentity> ToStep(LeaseNews news) =>
         new(
@@ -92,7 +92,7 @@ internal static class JsonForms
         );
 
     private static LeaseVoters<NodeIdentity> ToStep(VotersJson voters) =>
-        new(voters.Members, OptionOf(voters.Tiebreaker), seat: null);
+        new(voters.Members, OptionOf(voters.Tiebreaker), witnessVote: null);
 
     private static FSharpOption<T>? OptionOf<T>(T? value)
         where T : struct => value is { } some ? new(some) : null;

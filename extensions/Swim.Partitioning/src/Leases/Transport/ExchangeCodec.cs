@@ -198,7 +198,7 @@ internal static class ExchangeCodec
         {
             WriteAll(voters.Members, Write);
             WriteOptional(voters.Tiebreaker, Write);
-            WriteOptional(voters.Seat, Write7BitEncodedInt64);
+            WriteOptional(voters.WitnessVote, Write7BitEncodedInt64);
         }
 
         /// <summary>An identity is written once in a message, and is an index from then on.</summary>
