@@ -27,7 +27,7 @@ internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IConte
 
     public void Feed(AttachedExtensions extensions)
     {
-        _ = FollowAsync(extensions);
+        _ = ReportChangesAsync(extensions);
         _ = JoinAsync(extensions);
     }
 
@@ -45,7 +45,7 @@ internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IConte
 
     public void EditMetadata(Action<OwnMetadata> edit) { }
 
-    private async Task FollowAsync(AttachedExtensions extensions)
+    private async Task ReportChangesAsync(AttachedExtensions extensions)
     {
         try
         {

@@ -125,7 +125,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     public void Attach(OwnMember member, Dialer dial)
     {
         _attached = member;
-        Meter.Follow(member.Options.MeterFactory, member.Options.NodeName);
+        Meter.UseOptions(member.Options.MeterFactory, member.Options.NodeName);
         Messenger.Attach(member, dial);
     }
 

@@ -13,7 +13,7 @@ internal sealed class MemberMeter(IMeterFactory? factory, string? nodeName)
     public string? NodeName { get; private set; } = nodeName;
 
     /// <summary>Takes the options of the member that has started, because code may have given it a name or a meter of its own.</summary>
-    public void Follow(IMeterFactory? meters, string? name)
+    public void UseOptions(IMeterFactory? meters, string? name)
     {
         _meter = SwimMeter.Of(meters);
         NodeName = name;

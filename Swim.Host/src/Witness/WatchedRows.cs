@@ -30,7 +30,7 @@ internal sealed class WatchedRows(TimeProvider clock)
     public void Take(IEnumerable<WitnessRow> rows, long beganAt, long endedAt)
     {
         _histories = rows.DistinctBy(row => row.Member)
-            .ToDictionary(row => row.Member, row => Follow(row, beganAt, endedAt));
+            .ToDictionary(row => row.Member, row => UpdateHistory(row, beganAt, endedAt));
         Conclusions = _histories.ToDictionary(
             one => one.Key,
             one => new WatchedRow(
@@ -42,7 +42,7 @@ internal sealed class WatchedRows(TimeProvider clock)
         );
     }
 
-    private History Follow(WitnessRow row, long beganAt, long endedAt)
+    private History UpdateHistory(WitnessRow row, long beganAt, long endedAt)
     {
         // A count that has fallen shows a failover of the database, after which the earlier reads prove nothing.
         if (!_histories.TryGetValue(row.Member, out var history) || row.Renewals < history.Row.Renewals)

@@ -122,7 +122,7 @@ internal sealed class CacheKeeper : Extension
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        _events.Follow(members);
+        _events.OnMembersChanged(members);
 
         if (!Sender.IsReady && _instances.UnconfirmedTime != TimeSpan.MaxValue)
         {

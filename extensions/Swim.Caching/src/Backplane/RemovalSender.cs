@@ -112,7 +112,7 @@ internal sealed class RemovalSender(
             Volatile.Write(ref _sentAtTimestamp, _clock.GetTimestamp());
             _hasSent = true;
             var batch = CacheMessages.TakeBatch(ref removals, _clock.GetUtcNow());
-            var publishing = FollowAsync(
+            var publishing = CountUntilAcceptedAsync(
                 effects.Topic.PublishAsync(batch),
                 batch.Length + MessageBounds.Overhead
             );
@@ -122,7 +122,7 @@ internal sealed class RemovalSender(
         return _isReady && Volatile.Read(ref _unacceptedBytes) > MaxUnacceptedBytes ? lastWait : null;
     }
 
-    private async Task FollowAsync(ValueTask publishing, int bytes)
+    private async Task CountUntilAcceptedAsync(ValueTask publishing, int bytes)
     {
         Interlocked.Add(ref _unacceptedBytes, bytes);
 

@@ -47,7 +47,7 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
     {
         if (key.StartsWith(TagPrefix, StringComparison.Ordinal))
         {
-            return FollowTagRead(read());
+            return TrackTagRead(read());
         }
 
         CacheOperation.Current = new CacheOperation(removals, ValueSource.SecondLevel, key, tags: null);
@@ -75,7 +75,7 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
         return value;
     }
 
-    private Task<T> FollowTagRead<T>(Task<T> reading)
+    private Task<T> TrackTagRead<T>(Task<T> reading)
     {
         // The cache has taken the answer when this continuation ends, because its own runs within it.
         var answer = new TaskCompletionSource<T>();

@@ -208,7 +208,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         if (mark != _sharing && (isOwn || View.Phase == MemberPhase.Joined))
         {
             _sharing = mark;
-            Follow(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}")), Shared);
+            TrackWrite(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}")), Shared);
         }
 
         void Shared(Exception? failure)
@@ -224,7 +224,10 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     // A run may have set the key since this step has looked at it.
     void IJobEffects.Publish(string key, byte[] state) =>
-        Follow(Member.SetStateAsync(key, state, present => JobState.Read(present.Span) is not null), null);
+        TrackWrite(
+            Member.SetStateAsync(key, state, present => JobState.Read(present.Span) is not null),
+            null
+        );
 
     void IJobEffects.Save(RunMark mark, ScheduleMark? schedule) => _saver.Save(mark, schedule);
 
@@ -301,7 +304,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Step();
     }
 
-    private void Follow(Task writing, Action<Exception?>? written)
+    private void TrackWrite(Task writing, Action<Exception?>? written)
     {
         _writes++;
         Effects.When(
@@ -329,7 +332,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     /// <summary>It runs on any thread, under the lock of the lease's keeper.</summary>
     private void LeaseChanged(LeaseStatus status)
     {
-        _work.Follow(status);
+        _work.OnLeaseChanged(status);
         Effects.Post(Step);
     }
 

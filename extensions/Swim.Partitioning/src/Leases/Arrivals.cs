@@ -8,7 +8,7 @@ internal sealed class Arrivals
     public IEnumerable<TimeSpan> Times => _since.Values;
 
     /// <summary>Returns whether a candidate has come or gone.</summary>
-    public bool Follow(NodeIdentity[] candidates, TimeSpan now)
+    public bool Update(NodeIdentity[] candidates, TimeSpan now)
     {
         var hasChanged = false;
 

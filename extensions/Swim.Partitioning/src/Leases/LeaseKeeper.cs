@@ -38,9 +38,9 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     public LeaseKeeper(IExtensionEffects effects)
         : base(effects)
     {
-        _lists = new LeaseLists(effects, () => Follow(isNews: false));
+        _lists = new LeaseLists(effects, () => StepAll(isNews: false));
         _lists.Announce();
-        _lists.Follow(View.Snapshot!);
+        _lists.ReadOffers(View.Snapshot!);
         _members = new LeaseMembers(Member, View, _lists, earlier: null);
         _beatAt = Now;
         _witness = MemberWitness.Of(Member);
@@ -81,9 +81,9 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         Step(lease, Event.Tick);
     }
 
-    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Follow(isNews: false);
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => StepAll(isNews: false);
 
-    public override void Finish(Ending ending) => Follow(isNews: false);
+    public override void Finish(Ending ending) => StepAll(isNews: false);
 
     public override void Tick()
     {
@@ -141,7 +141,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
         if (mayHaveNews && _members.IsOutdated)
         {
-            Follow(isNews: false);
+            StepAll(isNews: false);
         }
 
         FlushSoon();
@@ -195,7 +195,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
         lease.Take(outcome, _members, isNews);
         ImplicitRenewals.Review(lease, Now.Ticks);
-        FollowContacts(lease, before);
+        UpdateContacts(lease, before);
 
         if (outcome.DueAt < lease.DueAt)
         {
@@ -261,7 +261,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     }
 
     /// <summary>Has the links stay in contact with the voters, and watch the member that has the promise.</summary>
-    private void FollowContacts(KeptLease lease, LeaseState<NodeIdentity> before)
+    private void UpdateContacts(KeptLease lease, LeaseState<NodeIdentity> before)
     {
         var state = lease.State;
 
@@ -304,7 +304,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         // The jobs are told of a new time of day, because they do not look at the clock while they wait.
         if (isClockSet || _members.IsOutdated)
         {
-            Follow(isNews: isClockSet);
+            StepAll(isNews: isClockSet);
         }
 
         _beatAt = Now;
@@ -326,15 +326,15 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     }
 
     /// <summary>Has all leases take a step with what is known now.</summary>
-    private void Follow(bool isNews)
+    private void StepAll(bool isNews)
     {
-        _lists.Follow(View.Snapshot!);
+        _lists.ReadOffers(View.Snapshot!);
         _members = new LeaseMembers(Member, View, _lists, _members);
         LeaseChecks.CheckGuarantees(Member, View);
 
         foreach (var (peer, link) in _links)
         {
-            link.Follow(_members.Snapshot.GetMetadata(peer).Offer);
+            link.UpdateOffer(_members.Snapshot.GetMetadata(peer).Offer);
         }
 
         foreach (var lease in _leases.Values.ToList())
@@ -362,7 +362,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
         if (!_links.TryGetValue(peer, out var link))
         {
             link = new LeaseLink(peer, Effects, this);
-            link.Follow(_members.Snapshot.GetMetadata(peer).Offer);
+            link.UpdateOffer(_members.Snapshot.GetMetadata(peer).Offer);
             _links[peer] = link;
         }
 

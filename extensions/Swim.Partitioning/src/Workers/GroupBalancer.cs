@@ -36,7 +36,7 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
             return;
         }
 
-        if (_arrivals.Follow(groups[0].Lease.Candidates, TimeSpan.FromTicks(now)))
+        if (_arrivals.Update(groups[0].Lease.Candidates, TimeSpan.FromTicks(now)))
         {
             _restlessSince ??= now;
             DueAt = Math.Min(now + delay.Ticks, _restlessSince.Value + MaxPostponements * delay.Ticks);

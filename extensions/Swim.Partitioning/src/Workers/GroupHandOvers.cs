@@ -46,7 +46,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     }
 
     /// <summary>Is called after each step of a group.</summary>
-    public void Follow(KeyGroup group)
+    public void AfterStep(KeyGroup group)
     {
         var history = _histories[group];
         Remember(group, history);

@@ -61,7 +61,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     private SwimKeyedWorkerOptions Options => world.Setup.Options;
 
     /// <summary>Cancels the runs whose lease has ended, at once and not in the next callback. Any thread may call it.</summary>
-    public void Follow(LeaseStatus status)
+    public void OnLeaseChanged(LeaseStatus status)
     {
         foreach (var run in _runs.Where(run => run.Occasion.HolderNumber != status.Number))
         {

@@ -26,7 +26,7 @@ internal sealed class KeyGroup
         Workers = new GroupWorkers(world, lease, () => changed(this));
         lease.Changed += status =>
         {
-            Workers.Follow(status);
+            Workers.OnLeaseChanged(status);
             changed(this);
         };
     }

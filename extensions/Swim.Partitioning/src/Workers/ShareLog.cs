@@ -8,7 +8,7 @@ internal sealed class ShareLog(WorkerWorld world)
     private int _logged;
     private long? _dueAt;
 
-    public void Follow(WorkerReport report)
+    public void Update(WorkerReport report)
     {
         var now = world.Effects.Now.Ticks;
         _dueAt = report.Held == _logged ? null : _dueAt ?? now + Delay.Ticks;

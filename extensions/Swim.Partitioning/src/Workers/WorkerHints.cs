@@ -8,7 +8,7 @@ internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
     private readonly Dictionary<string, string> _texts = [];
 
     /// <summary>Returns the trouble that concerns no single key; null if there is none.</summary>
-    public string? Follow(MemberView view, string? obstacle, KeyReader reader, KeyGroup[] groups)
+    public string? Update(MemberView view, string? obstacle, KeyReader reader, KeyGroup[] groups)
     {
         var name = setup.Name;
         var stuck = groups.SelectMany(group => group.Workers.Stuck).FirstOrDefault();

@@ -100,19 +100,19 @@ internal sealed class WorkerRunner : LeasedExtension
             if (Now.Ticks >= group.DueAt)
             {
                 group.Step(_balancer!.Place);
-                _handOvers?.Follow(group);
+                _handOvers?.AfterStep(group);
             }
 
             Effects.WakeAt(group.DueAt);
         }
 
-        var trouble = isWorking ? _hints.Follow(View, obstacle, _reader, _groups) : null;
+        var trouble = isWorking ? _hints.Update(View, obstacle, _reader, _groups) : null;
         _report = WorkerReport.Of(_world.Setup.Name, _reader, _groups, trouble);
         _world.Metrics.Running = _report.Running;
 
         if (isWorking)
         {
-            _shareLog.Follow(_report);
+            _shareLog.Update(_report);
         }
 
         EndIfDone();

@@ -28,7 +28,7 @@ internal sealed class KeyRingChecks(
             );
         }
 
-        _ = FollowKeysAsync(encryptor is not (null or NullXmlEncryptor));
+        _ = WatchKeysAsync(encryptor is not (null or NullXmlEncryptor));
     }
 
     /// <summary>Checks what depends on the options of the running member.</summary>
@@ -91,7 +91,7 @@ internal sealed class KeyRingChecks(
     }
 
     /// <summary>The task never ends, and is collected with the ring.</summary>
-    private async Task FollowKeysAsync(bool hasEncryptor)
+    private async Task WatchKeysAsync(bool hasEncryptor)
     {
         while (true)
         {

@@ -83,11 +83,11 @@ internal sealed class ClusterPresence : ISwimPresence
     public IAsyncEnumerable<SwimPresenceChange> WatchAsync(
         string? group = null,
         CancellationToken cancellationToken = default
-    ) => FollowAsync(PresenceLimits.GroupOrOnline(group), cancellationToken);
+    ) => ReadChangesAsync(PresenceLimits.GroupOrOnline(group), cancellationToken);
 
     public IAsyncEnumerable<SwimPresenceChange> WatchAllAsync(
         CancellationToken cancellationToken = default
-    ) => FollowAsync(null, cancellationToken);
+    ) => ReadChangesAsync(null, cancellationToken);
 
     public async Task<int> DisconnectAsync(string userId, CancellationToken cancellationToken = default)
     {
@@ -116,7 +116,7 @@ internal sealed class ClusterPresence : ISwimPresence
         return Read(read);
     }
 
-    private async IAsyncEnumerable<SwimPresenceChange> FollowAsync(
+    private async IAsyncEnumerable<SwimPresenceChange> ReadChangesAsync(
         string? group,
         [EnumeratorCancellation] CancellationToken token
     )

@@ -257,7 +257,7 @@ internal sealed class RateLimitExtension : Extension
             limit.Keys.Add(local = new LocalKey(limit, key, rule));
         }
 
-        local.Follow(rule);
+        local.UpdateRule(rule);
         PlanUpkeep();
         return local;
     }

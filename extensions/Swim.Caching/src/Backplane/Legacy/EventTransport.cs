@@ -83,7 +83,7 @@ internal sealed class EventTransport(
     }
 
     /// <summary>Finds out which of these members need events.</summary>
-    public void Follow(IReadOnlyCollection<NodeIdentity> members)
+    public void OnMembersChanged(IReadOnlyCollection<NodeIdentity> members)
     {
         // A change of its own metadata may have taken this instance's offer, and with it the messages of all others.
         if (members.Contains(instances.Snapshot.Identity))

@@ -112,7 +112,7 @@ internal sealed class JobElection(
     }
 
     /// <summary>This member's number as the holder, or null if it is not the holder. Says why the job does not run here, once for each reason.</summary>
-    public long? Follow(JobView view, long? number, JobPhase phase)
+    public long? Update(JobView view, long? number, JobPhase phase)
     {
         var snapshot = view.Snapshot;
         NodeIdentity[] candidates =

@@ -29,9 +29,9 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
     }
 
     /// <summary>Notes since when each member has the job, and where its last run has failed. Every member does this in each step.</summary>
-    public void Follow(JobView view)
+    public void Update(JobView view)
     {
-        _arrivals.Follow(lease.Candidates, view.Elapsed);
+        _arrivals.Update(lease.Candidates, view.Elapsed);
 
         foreach (var run in runs.Recent)
         {

@@ -95,13 +95,13 @@ internal sealed class JobTurns
     {
         var canElect = !_isStopping && _election.TryChooseKind(view, TryLoseTurn);
 
-        if (_election.Oldest.FollowBlackout(view, UsesLease))
+        if (_election.Oldest.UpdateBlackout(view, UsesLease))
         {
             // After a blackout the members come back one by one, and the oldest may be the last.
             _runs.SettledAt = null;
         }
 
-        var number = canElect ? _election.Follow(view, _number, _runs.Phase) : null;
+        var number = canElect ? _election.Update(view, _number, _runs.Phase) : null;
 
         if (number != _number)
         {
@@ -116,7 +116,7 @@ internal sealed class JobTurns
         }
 
         _runs.Read(view);
-        _spread?.Follow(view);
+        _spread?.Update(view);
         var wait = _number is { } own
             ? (_election.Oldest.YieldsAt - view.Elapsed) ?? TakeTurn(view, own)
             : null;

@@ -23,7 +23,7 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     private TimeSpan YieldTime => TimeSpan.FromSeconds(Math.Min(options.SettleTime.TotalSeconds / 4, 2));
 
     /// <summary>Returns true if all others had fallen silent, and one of them has just come back.</summary>
-    public bool FollowBlackout(JobView view, bool usesLease)
+    public bool UpdateBlackout(JobView view, bool usesLease)
     {
         var isAlone = !usesLease && HasLostOlderBySilence(view.Snapshot);
         return _blackout.Update(isAlone, view.Member.Reach.HasFlag(Reach.OthersGone), view.Elapsed);

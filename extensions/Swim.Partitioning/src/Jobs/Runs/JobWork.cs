@@ -73,7 +73,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     }
 
     /// <summary>Cancels a run whose lease has ended, at once and not in the next callback. Any thread may call it.</summary>
-    public void Follow(LeaseStatus status)
+    public void OnLeaseChanged(LeaseStatus status)
     {
         if (_run is { HasEnded: false, Lease: not null } running && status.Number != running.Run.HolderNumber)
         {
@@ -126,7 +126,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         // On a busy machine the lease may have ended while this call was queued.
         if (running.Lease is { } lease)
         {
-            Follow(lease.Refresh());
+            OnLeaseChanged(lease.Refresh());
         }
 
         // A member that cannot reach this one begins about one settle time after the cancellation.

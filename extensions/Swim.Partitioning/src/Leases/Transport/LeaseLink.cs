@@ -58,8 +58,8 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     public bool IsIdle => !_isCalling && _asks.Count + _outgoing.Renewals.Count + Promises == 0;
 
-    /// <summary>An offer that was withdrawn for lack of room does not end what the member speaks.</summary>
-    public void Follow(MemberOffer offer) => _offer = offer.SpeaksChannels ? offer : _offer;
+    /// <summary>Keeps the last known capabilities of a member that has withdrawn its offer because its metadata is full.</summary>
+    public void UpdateOffer(MemberOffer offer) => _offer = offer.SpeaksChannels ? offer : _offer;
 
     public void Ask(KeptLease lease, Request<NodeIdentity> request, Ticket ticket)
     {

@@ -77,7 +77,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     }
 
     /// <summary>Reads the offers of the active members.</summary>
-    public void Follow(SwimSnapshot<NodeIdentity> snapshot)
+    public void ReadOffers(SwimSnapshot<NodeIdentity> snapshot)
     {
         foreach (var gone in _others.Keys.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList())
         {

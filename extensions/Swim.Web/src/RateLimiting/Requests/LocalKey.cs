@@ -100,8 +100,8 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         return Math.Max(MostWorth * Math.Min(worth, 1), now < _free.FullAt ? double.Epsilon : 0);
     }
 
-    /// <summary>Another limit makes the last refusal void.</summary>
-    public void Follow(LimitRule latest)
+    /// <summary>Forgets the last refusal if the limit has changed.</summary>
+    public void UpdateRule(LimitRule latest)
     {
         if (latest != Rule)
         {
