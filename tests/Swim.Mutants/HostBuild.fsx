@@ -1,4 +1,4 @@
-/// Compiles the libraries with each mistake behind a switch, and puts them into copies of the suites.
+/// Compiles the libraries with each mutant behind a switch, and puts them into copies of the suites.
 module Swim.Mutants.HostBuild
 
 #load "HostTrials.fsx"
@@ -34,7 +34,7 @@ let projectFolder (library: string) : string =
     else
         $"{root}/extensions/{library}"
 
-/// The files that can have a mistake. Of the core these are the leases, because mutants.txt has the mistakes of membership.
+/// The files that can have a mutant. Of the core these are the leases, because mutants.txt has the mutants of membership.
 let sourceFiles (library: string) : string[] =
     if library = "Swim.Core" then
         Directory.GetFiles($"{projectFolder library}/src/Leases", "*.fs")
@@ -44,7 +44,7 @@ let sourceFiles (library: string) : string[] =
 let projectName (library: string) : string =
     if library = "Swim.Core" then $"{library}.fsproj" else $"{library}.csproj"
 
-/// The libraries that have a chosen mistake, each with a suite that uses it. Only these suites must have been built.
+/// The libraries that have a chosen mutant, each with a suite that uses it. Only these suites must have been built.
 let mutatedLibraries: Map<string, string> =
     Map
         [
@@ -68,7 +68,7 @@ let write (path: string) (text: string) : unit =
         Directory.CreateDirectory(Path.GetDirectoryName path) |> ignore
         File.WriteAllText(path, text)
 
-/// Puts each mistake beside the code that it replaces. It works from the end, so that the earlier positions stay valid.
+/// Puts each mutant beside the code that it replaces. It works from the end, so that the earlier positions stay valid.
 let mutateSource (isFSharp: bool) (source: string) (trials: Trial list) : string =
     let locate (trial: Trial) : int * string * Trial =
         let parts = trial.Mutant.Place.Split('«', '»')
@@ -97,7 +97,7 @@ let mutateSource (isFSharp: bool) (source: string) (trials: Trial list) : string
 
     List.foldBack replace (trials |> List.map locate |> List.sortBy (fun (start, _, _) -> start)) source
 
-/// Writes the sources of a library with their mistakes, and returns the names of the files.
+/// Writes the sources of a library with their mutants, and returns the names of the files.
 let writeSources (library: string) : string list =
     [
         for file in sourceFiles library do
@@ -193,7 +193,7 @@ let build () : unit =
     child.WaitForExit()
 
     if child.ExitCode <> 0 then
-        failwith "The libraries do not compile with the mistakes."
+        failwith "The libraries do not compile with the mutants."
 
 /// Copies a built suite, and replaces its libraries with the mutated ones.
 let copySuite (suite: string) : unit =

@@ -1,4 +1,4 @@
-/// Reads the command line of host.fsx, and chooses the mistakes to try.
+/// Reads the command line of host.fsx, and chooses the mutants to try.
 module Swim.Mutants.HostTrials
 
 #load "Mutants.fs"
@@ -43,7 +43,7 @@ let rec parseOptions (arguments: string list) : Options =
 
 let options: Options = parseOptions (List.tail (List.ofArray fsi.CommandLineArgs))
 
-/// A mistake with the number of its switch, the library whose suite must catch it, and the classes or methods to run.
+/// A mutant with the number of its switch, the library whose suite must catch it, and the classes or methods to run.
 type Trial = { Number: int; Mutant: Mutant; Suite: string; Tests: string list }
 
 let suiteOf (list: string) : string =

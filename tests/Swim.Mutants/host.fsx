@@ -11,7 +11,7 @@
 //     dotnet fsi tests/Swim.Mutants/host.fsx [--list FILE] [--traces] [--workers N] [WORD...]
 //
 // With --traces it tries those of traces.txt, and expects a model to refuse the traces that the named test writes.
-// With words, only the mistakes whose first line contains one of them are tried, for example those of one file.
+// With words, only the mutants whose first line contains one of them are tried, for example those of one file.
 #load "HostBuild.fsx"
 
 open System
@@ -57,8 +57,8 @@ type Worker(suite: string, deadlineSeconds: int) =
     /// The folder into which the tests write their traces.
     member _.Traces: string = traces
 
-    /// Runs tests with a mistake, or with none for 0. Of a class, only the quick tests run.
-    member _.Run(mistake: int, tests: string list) : Outcome =
+    /// Runs tests with a mutant, or with none for 0. Of a class, only the quick tests run.
+    member _.Run(mutant: int, tests: string list) : Outcome =
         let filters =
             tests
             |> List.map (fun test -> if isMethod test then $"-method *.{test}" else $"-method *.{test}.*")
@@ -66,7 +66,7 @@ type Worker(suite: string, deadlineSeconds: int) =
         let tier = if List.exists isMethod tests then "" else " -trait- Tier=Long"
 
         child.StandardInput.WriteLine
-            $"""{mistake} -noColor -noLogo -stopOnFail {String.Join(' ', filters)}{tier}"""
+            $"""{mutant} -noColor -noLogo -stopOnFail {String.Join(' ', filters)}{tier}"""
 
         let reading =
             Task.Factory.StartNew((fun () -> readAnswer []), TaskCreationOptions.LongRunning)
@@ -94,13 +94,13 @@ type Verdict =
     | Survived
     | Unclear of reason: string
 
-/// A mistake is caught if a test passes without it, and fails with it right afterwards in the same process. The first of
-/// these runs shows that neither a busy machine nor what an earlier mistake left behind is the cause.
+/// A mutant is caught if a test passes without it, and fails with it right afterwards in the same process. The first of
+/// these runs shows that neither a busy machine nor what an earlier mutant left behind is the cause.
 let judge (worker: Worker) (trial: Trial) : Verdict =
     let tryTest (test: string) : Verdict =
         match worker.Run(0, [ test ]) with
         | Failed(_, output)
-        | Broken output -> Unclear $"{test} does not pass without the mistake:\n{output}"
+        | Broken output -> Unclear $"{test} does not pass without the mutant:\n{output}"
         | Passed ->
             match worker.Run(trial.Number, [ test ]) with
             | Failed _ -> Caught test
@@ -115,8 +115,8 @@ let judge (worker: Worker) (trial: Trial) : Verdict =
         | Passed -> Survived
         | Broken output -> Unclear $"The tests did not run to their end:\n{output}"
 
-/// A mistake is caught if the model refuses a trace that was written with it. Whether the test passes plays no part.
-/// `.ci/run` has shown before that the traces without a mistake are followed.
+/// A mutant is caught if the model refuses a trace that was written with it. Whether the test passes plays no part.
+/// `.ci/run` has shown before that the traces without a mutant are followed.
 let judgeByModel (worker: Worker) (trial: Trial) : Verdict =
     worker.Run(trial.Number, trial.Tests) |> ignore
     let arguments = [ $"{root}/tla/check"; "--traces"; worker.Traces; "--engine"; "tla-checker" ]
@@ -153,7 +153,7 @@ let report (trial: Trial) (verdict: Verdict) (time: TimeSpan) : unit =
     Console.WriteLine
         $"%-8s{word} %5.1f{time.TotalSeconds} s  {trial.Mutant.File}: {trial.Mutant.Name}{detail}"
 
-/// Takes trials from the queue until it is empty, and returns the number of mistakes that were not caught.
+/// Takes trials from the queue until it is empty, and returns the number of mutants that were not caught.
 let work (queue: ConcurrentQueue<Trial>) : int =
     let workers = Collections.Generic.Dictionary<string, Worker>()
     let judge = if options.Traces then judgeByModel else judge
@@ -187,7 +187,7 @@ let work (queue: ConcurrentQueue<Trial>) : int =
             (worker :> IDisposable).Dispose()
 
 if trials.IsEmpty then
-    failwith $"No mistake contains one of these words: {String.Join(' ', options.Words)}"
+    failwith $"No mutant contains one of these words: {String.Join(' ', options.Words)}"
 
 build ()
 trials |> List.map _.Suite |> List.distinct |> List.iter copySuite

@@ -3,18 +3,18 @@ using System.Reflection;
 namespace Swim.TestKit;
 
 /// <summary>
-/// Runs tests of one xUnit suite again and again in the same process, with different mistakes switched on. Starting a
+/// Runs tests of one xUnit suite again and again in the same process, with different mutants switched on. Starting a
 /// process and compiling its code takes far longer than most tests, so <c>tests/Swim.Mutants/host.fsx</c> keeps this one.
 /// </summary>
 public static class MutantWorker
 {
-    private static volatile int[] _mistakes = [];
+    private static volatile int[] _mutants = [];
 
-    /// <summary>The mutated libraries call this at the place of each mistake.</summary>
-    public static bool IsOn(int mistake) => Array.IndexOf(_mistakes, mistake) >= 0;
+    /// <summary>The mutated libraries call this at the place of each mutant.</summary>
+    public static bool IsOn(int mutant) => Array.IndexOf(_mutants, mutant) >= 0;
 
     /// <summary>
-    /// Serves requests until the standard input ends. A request is one line: the numbers of the mistakes with commas between
+    /// Serves requests until the standard input ends. A request is one line: the numbers of the mutants with commas between
     /// them, and then the arguments for xUnit. The answer is the output of xUnit and a line <c>[END] EXITCODE</c>.
     /// </summary>
     public static void Serve()
@@ -23,11 +23,11 @@ public static class MutantWorker
         Environment.SetEnvironmentVariable("DOTNET_STARTUP_HOOKS", null);
         var output = Console.Out;
 
-        while (Console.In.ReadLine()?.Split(' ') is [var mistakes, .. var arguments])
+        while (Console.In.ReadLine()?.Split(' ') is [var mutants, .. var arguments])
         {
-            _mistakes = Array.ConvertAll(mistakes.Split(','), int.Parse);
+            _mutants = Array.ConvertAll(mutants.Split(','), int.Parse);
             var exitCode = RunTests(arguments, output);
-            _mistakes = [];
+            _mutants = [];
             output.WriteLine($"[END] {exitCode}");
         }
 

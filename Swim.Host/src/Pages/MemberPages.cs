@@ -99,7 +99,7 @@ internal sealed class MemberPages
     /// <summary>Lets other members ask for the message counts of this one.</summary>
     public void AnnounceMessages() => _calls.Serve(MessagesPage.PageName, _pages[MessagesPage.PageName]);
 
-    /// <summary>The name, the title and the troubles of each page that is in use.</summary>
+    /// <summary>The name, the title and the problems of each page that is in use.</summary>
     public Task<JsonElement> ListAsync(bool isBrief, CancellationToken stop) =>
         (isBrief ? _briefList : _wholeList).GetAsync(stop);
 

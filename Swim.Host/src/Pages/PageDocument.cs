@@ -16,7 +16,7 @@ internal static class PageDocument
     public static JsonObject Unused(string name) =>
         Of(name, new PageContent(TitleOf(name), []), isUsed: false);
 
-    /// <summary>The page that stands in for one that cannot be read. It is a trouble, because the real troubles may be hidden.</summary>
+    /// <summary>The page that stands in for one that cannot be read. It counts as a problem, because the real problems may be hidden.</summary>
     public static JsonObject Failed(string name, string reason) =>
         Of(
             name,

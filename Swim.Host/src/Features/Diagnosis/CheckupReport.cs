@@ -13,7 +13,7 @@ internal enum FailedCarriers : byte
 
 /// <summary>A hint in a <see cref="CheckupReport"/>.</summary>
 /// <param name="Id">The id of its production check, or else the hyphenated name of its kind.</param>
-/// <param name="IsCause">Whether it explains the troubles of features.</param>
+/// <param name="IsCause">Whether it explains the problems of features.</param>
 /// <param name="Text">Its text, which is empty if the report had no room for it.</param>
 internal sealed record CheckupFinding(string Id, bool IsCause, string Text);
 

@@ -2,12 +2,12 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Gives the hints about one kind of workers. Each new text is logged, so a text stays as it is while its trouble lasts.</summary>
+/// <summary>Gives the hints about one kind of workers. Each new text is logged, so a text stays as it is while its problem lasts.</summary>
 internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
 {
     private readonly Dictionary<string, string> _texts = [];
 
-    /// <summary>Returns the trouble that concerns no single key; null if there is none.</summary>
+    /// <summary>Returns the problem that concerns no single key; null if there is none.</summary>
     public string? Update(MemberView view, string? obstacle, KeyReader reader, KeyGroup[] groups)
     {
         var name = setup.Name;

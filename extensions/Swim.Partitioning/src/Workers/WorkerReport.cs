@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Partitioning;
 
-/// <summary>A key whose worker has a trouble.</summary>
+/// <summary>A key whose worker has a problem.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Status">One of the constants.</param>
 /// <param name="Failures">How often the worker has failed in a row.</param>
@@ -23,7 +23,7 @@ internal sealed record KeyNote(string Key, string Status, int Failures, string? 
 /// <param name="Failing">The workers that have failed lately, or ignore their cancellation.</param>
 /// <param name="Finished">The workers that have returned.</param>
 /// <param name="Notes">The first of the failing ones.</param>
-/// <param name="Trouble">A trouble that concerns no single key.</param>
+/// <param name="Trouble">A problem that concerns no single key.</param>
 internal sealed record WorkerReport(
     string Name,
     int Keys,

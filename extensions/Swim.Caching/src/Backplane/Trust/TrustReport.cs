@@ -38,7 +38,7 @@ internal sealed class TrustReport(
         metrics.IsTrusted = isComplete && !isLate;
         _wasTrusted |= metrics.IsTrusted;
 
-        // One step late is no trouble: the member may just have started, or the clock may have jumped.
+        // One late step is no problem, because the member may just have started, or the clock may have jumped.
         var staysLate = isLate && _wasLate;
         _wasLate = isLate;
 

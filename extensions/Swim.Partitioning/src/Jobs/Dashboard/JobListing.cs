@@ -5,7 +5,7 @@ namespace Swim.Partitioning;
 /// <summary>Judges all jobs, and chooses what the jobs page shows of them. Of many jobs, a brief page has their counts and the first ones.</summary>
 internal static class JobListing
 {
-    /// <summary>Of many troubles or names, so many are spelled out, which fit on a screen beside the rest.</summary>
+    /// <summary>The most problems or names that a text lists, so that it fits on a screen.</summary>
     public const int MaxNamed = 10;
 
     // A brief page lists up to this many jobs completely, and otherwise a few.
