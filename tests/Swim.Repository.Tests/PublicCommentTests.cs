@@ -28,6 +28,8 @@ public sealed partial class PublicCommentTests
     [InlineData("a.cs", "public enum E {\n/// <summary>\n/// It left.\n/// </summary>\nA }", 1)]
     [InlineData("a.cs", "public interface I {\n/// <summary>The same as N.</summary>\nvoid M(); }", 1)]
     [InlineData("a.cs", "class C {\n/// <summary>It left.</summary>\npublic int A; }", 0)]
+    [InlineData("a.cs", "/// <param name=\"A\">Width.</param>\npublic record R(int A, int B);", 1)]
+    [InlineData("a.cs", "/// <param name=\"A\">Width.</param>\ninternal record R(int A, int B);", 0)]
     [InlineData("a.fs", "namespace Swim\ntype E =\n    /// It left (R99).\n    | A = 0", 2)]
     [InlineData("a.fs", "namespace Swim\n/// It left.\n[<Struct>]\ntype internal E = A", 0)]
     [InlineData("a.fs", "namespace Swim\ntype internal E =\n    /// It left.\n    | A = 0", 0)]
@@ -39,7 +41,11 @@ public sealed partial class PublicCommentTests
     {
         var isFSharp = file.EndsWith(".fs", StringComparison.Ordinal);
 
-        foreach (var comment in isFSharp ? FSharpComments(source) : CSharpComments(source))
+        foreach (
+            var comment in isFSharp
+                ? FSharpComments(source)
+                : VisibleMembers(source).Select(one => one.Comment)
+        )
         {
             var text = Regex.Replace(comment, @"(\s|///)+", " ").Trim();
 
@@ -53,9 +59,25 @@ public sealed partial class PublicCommentTests
                 yield return $"begin the summary with its subject: {text}";
             }
         }
+
+        foreach (var parameter in isFSharp ? [] : UndocumentedParameters(source))
+        {
+            yield return $"document the parameter {parameter} like the others";
+        }
     }
 
-    private static IEnumerable<string> CSharpComments(string source) =>
+    // The compiler's warning CS1573 is off, because it demands the same of internal members.
+    private static IEnumerable<string> UndocumentedParameters(string source) =>
+        from documented in VisibleMembers(source)
+        where documented.Comment.Contains("<param ", StringComparison.Ordinal)
+        from list in documented.Member.ChildNodes().OfType<BaseParameterListSyntax>()
+        from name in list.Parameters.Select(parameter => parameter.Identifier.ValueText)
+        where !documented.Comment.Contains($"<param name=\"{name}\">", StringComparison.Ordinal)
+        select name;
+
+    private static IEnumerable<(MemberDeclarationSyntax Member, string Comment)> VisibleMembers(
+        string source
+    ) =>
         from member in CSharpSyntaxTree
             .ParseText(source)
             .GetRoot()
@@ -64,7 +86,7 @@ public sealed partial class PublicCommentTests
         where member.AncestorsAndSelf().OfType<MemberDeclarationSyntax>().All(IsVisible)
         from trivia in member.GetLeadingTrivia()
         where trivia.IsKind(SyntaxKind.SingleLineDocumentationCommentTrivia)
-        select trivia.ToFullString();
+        select (member, trivia.ToFullString());
 
     private static bool IsVisible(MemberDeclarationSyntax member)
     {

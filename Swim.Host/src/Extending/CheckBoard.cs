@@ -6,7 +6,6 @@ namespace Swim.Host;
 /// What the production checks of one member have found. The findings from before its start are logged together, and later ones as they
 /// come. Each that is not acknowledged is also a hint, unless it is only advice. Any thread may use it.
 /// </summary>
-/// <param name="logger">The member's log.</param>
 /// <param name="setHint">Gives the hint of a check by its id, or withdraws it if the text is null.</param>
 internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint)
 {
@@ -32,7 +31,6 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
     }
 
     /// <summary>Reports what a check has found, or withdraws that if the text is null.</summary>
-    /// <param name="check">The check.</param>
     /// <param name="text">Names the mistake and its cure.</param>
     /// <param name="log">Writes the finding, if a release has given it a log entry of its own.</param>
     public void Set(ProductionCheck check, string? text, Action? log = null)

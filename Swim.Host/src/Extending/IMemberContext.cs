@@ -87,8 +87,6 @@ internal interface IMemberContext
     void SetHint(SwimHintKind kind, string subject, string? text);
 
     /// <summary>Sets a state, whose key may be a reserved one. No other write comes between the check of the present value and this one.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
     /// <param name="mayReplace">Says whether the present value may be replaced; null if any may.</param>
     Task SetStateAsync(
         string key,

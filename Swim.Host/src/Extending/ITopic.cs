@@ -72,7 +72,6 @@ internal interface ITopicReader : ITopic, IDisposable
 /// <summary>A send, a publish or a call of an extension.</summary>
 /// <param name="Kind">Which of the three it is.</param>
 /// <param name="To">Its receiver, unless it is a publish.</param>
-/// <param name="Payload">Its content.</param>
 internal readonly record struct TopicMessage(RecordKind Kind, MessageTarget To, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>Its name, if that is an alias of an older member; null for that of the topic.</summary>

@@ -3,7 +3,6 @@ using System.Net;
 namespace Swim.Host;
 
 /// <summary>Asks the machines of these endpoints whether their UDP ports are closed. The result is true if all of them are.</summary>
-/// <param name="EndPoints">The ports.</param>
 /// <param name="Source">The address to ask from, so that firewalls treat the question like the member's packets; null for any.</param>
 internal sealed record CheckPortsClosed(IReadOnlyList<IPEndPoint> EndPoints, IPAddress? Source = null)
     : Errand<bool>

@@ -2,7 +2,6 @@ namespace Swim.Host;
 
 /// <summary>What a <see cref="Messenger"/> needs to know of its own member.</summary>
 /// <param name="Identity">The identity of the member.</param>
-/// <param name="Name">Its name.</param>
 /// <param name="Credentials">Its cluster names and keys.</param>
 /// <param name="ProbePeriod">Its probe period, by which the time that gossip takes is judged.</param>
 /// <param name="HasPort">Whether it listens for TCP connections.</param>
@@ -22,7 +21,6 @@ internal sealed record OwnFacts(
 /// Tells the <see cref="Messenger"/> of a member what membership knows, and publishes its offer. It only posts to the messenger, so the
 /// member never waits for messages (R20.9). It does nothing until messages are first used.
 /// </summary>
-/// <param name="member">The member.</param>
 /// <param name="post">Has the messenger do something later, in the order of the calls.</param>
 internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger>> post) : Feature
 {

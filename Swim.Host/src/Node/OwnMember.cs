@@ -1,7 +1,6 @@
 namespace Swim.Host;
 
 /// <summary>Gives a context a hosted member, whether a node runs it or the virtual cluster.</summary>
-/// <param name="parts">The member.</param>
 /// <param name="post">Has the member's loop do something.</param>
 /// <param name="thread">Completes the tasks of requests, which only extensions follow. Their code must not run in the loop.</param>
 internal class OwnMember(AssembledMember parts, Action<Action> post, IOwnThread thread) : IContextMember

@@ -42,7 +42,6 @@ internal sealed class MemberPages
     private readonly RecentResult<JsonElement> _wholeList;
     private readonly RecentResult<JsonElement> _briefList;
 
-    /// <param name="cluster">The member.</param>
     /// <param name="node">The same member, unless it is a stand-in without sockets.</param>
     public MemberPages(ISwimCluster cluster, SwimNode? node)
     {

@@ -23,7 +23,6 @@ internal sealed record PageCall(string Verb, string? Text = null, string? Action
 internal sealed partial class PageJson : JsonSerializerContext;
 
 /// <summary>Finds and calls the other members that have a page. A member announces a page by subscribing to <c>swim:page/NAME</c>.</summary>
-/// <param name="cluster">This member.</param>
 /// <param name="messenger">Its messenger; null if it has no channels, and so can call no member.</param>
 internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
 {

@@ -1,7 +1,6 @@
 namespace Swim.Host;
 
 /// <summary>The clock and the one timer of a driver, whose lock guards it.</summary>
-/// <param name="clock">The time.</param>
 /// <param name="thread">The thread that waits for it.</param>
 /// <param name="ring">Is called on another thread, perhaps a little early. It must call <see cref="Rang"/>.</param>
 internal sealed class DriverTimer(TimeProvider clock, IOwnThread thread, Action ring) : IDisposable

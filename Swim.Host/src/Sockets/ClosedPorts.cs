@@ -23,7 +23,6 @@ internal sealed class ClosedPorts
         _timeout = thread.CreateTimer(TimeProvider.System, () => End(false));
     }
 
-    /// <param name="check">The ports.</param>
     /// <param name="thread">Runs the check, and calls back.</param>
     /// <param name="ended">
     /// Gets true if the machine of each endpoint says that the port is closed, false if any is silent, and an

@@ -18,7 +18,6 @@ internal sealed class OwnTimers
     private TimeSpan Now => TimeProvider.System.GetElapsedTime(_startedAt);
 
     /// <param name="clock">The clock. Only a timer of its own tells when a clock other than the system's jumps, so that is set too.</param>
-    /// <param name="ring">The callback.</param>
     /// <param name="hasBecomeFirst">Is called when the timer is set to ring before all others.</param>
     public ITimer Create(TimeProvider clock, Action ring, Action hasBecomeFirst)
     {

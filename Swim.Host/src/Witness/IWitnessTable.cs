@@ -16,7 +16,6 @@ internal interface IWitnessTable
 
     /// <summary>Inserts the row unless it exists, and returns its vote. It also creates the table, and deletes rows that are an hour old.</summary>
     /// <param name="cluster">The name of the cluster.</param>
-    /// <param name="row">The row.</param>
     /// <param name="vote">The vote of a new row.</param>
     /// <param name="now">The time of day.</param>
     Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now);

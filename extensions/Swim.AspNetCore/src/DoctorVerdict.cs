@@ -39,7 +39,6 @@ internal sealed record FailedLinkView(string From, string To);
 /// <summary>Turns the reports of members into a short list of problems.</summary>
 /// <param name="snapshot">What the member that asked knows now.</param>
 /// <param name="asked">The members that were asked.</param>
-/// <param name="reports">The answers.</param>
 /// <param name="isJoining">Whether the member that asked still looks for its cluster.</param>
 internal sealed class DoctorVerdict(
     SwimSnapshot<NodeIdentity> snapshot,

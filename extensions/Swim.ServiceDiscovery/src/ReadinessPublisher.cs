@@ -4,16 +4,13 @@ using Swim.Host;
 namespace Swim.ServiceDiscovery;
 
 /// <summary>A health check that keeps an instance from being ready.</summary>
-/// <param name="Check">Its name.</param>
 /// <param name="Reason">Why, as the end of a sentence.</param>
 internal sealed record ReadinessFailure(string Check, string Reason);
 
 /// <summary>Keeps the <see cref="ReadinessTags"/> of an instance in line with its health checks and with the other members.</summary>
-/// <param name="effects">The driver.</param>
 /// <param name="failures">Returns the checks that fail now.</param>
 /// <param name="announced">Returns the names of the services that the instance announces.</param>
 /// <param name="stopChecks">Is cancelled when the member stops.</param>
-/// <param name="logger">The log.</param>
 internal sealed partial class ReadinessPublisher(
     IExtensionEffects effects,
     Func<IReadOnlyList<ReadinessFailure>> failures,

@@ -9,7 +9,6 @@ namespace Swim.Yarp;
 
 /// <summary>One attempt to send a request to an owner. It writes the request for YARP, and notes how far it came.</summary>
 /// <param name="ticket">The owner's ticket.</param>
-/// <param name="request">The request.</param>
 /// <param name="connection">The client's connection; null for an owner of an earlier release, which would not read it.</param>
 internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientConnection? connection)
     : HttpTransformer

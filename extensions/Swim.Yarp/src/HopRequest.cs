@@ -5,7 +5,6 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Yarp;
 
 /// <summary>What all attempts to forward one request have in common.</summary>
-/// <param name="Context">The request.</param>
 /// <param name="Arrived">How it arrived.</param>
 /// <param name="IsOfHub">Whether it is the poll, the event stream or the WebSocket of a hub's client.</param>
 /// <param name="IsInPipeline">Whether it is forwarded in place of its endpoint, while this instance's middleware waits for the answer.</param>

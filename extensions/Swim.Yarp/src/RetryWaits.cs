@@ -23,7 +23,6 @@ internal sealed class RetryWaits(
     public long Begin(Patience patience) => patience.StartedAt ??= clock.GetTimestamp();
 
     /// <summary>Waits for a pause, or until the owners change. Returns false if it has answered the request with 503 instead.</summary>
-    /// <param name="context">The request.</param>
     /// <param name="patience">What it has waited so far.</param>
     /// <param name="obstacle">Why its last attempt has failed.</param>
     /// <param name="map">The owners at that attempt; null if they do not matter.</param>

@@ -20,7 +20,6 @@ internal sealed record CheckupFinding(string Id, bool IsCause, string Text);
 /// <summary>What one member answers to <c>swim doctor</c>. <c>spec/wire-format.md</c> has its bytes.</summary>
 /// <param name="Tried">How many other members it has tried to reach.</param>
 /// <param name="Failures">Those of them that did not answer.</param>
-/// <param name="Findings">Its hints.</param>
 internal sealed record CheckupReport(
     int Tried,
     IReadOnlyList<(NodeIdentity Member, FailedCarriers Carriers)> Failures,

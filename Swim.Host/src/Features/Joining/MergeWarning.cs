@@ -4,7 +4,6 @@ namespace Swim.Host;
 /// Warns when two running clusters merge through the address of an earlier member. A member keeps asking such an address (R8.4), and an
 /// instance of another environment that has got it answers if both clusters have the same name and no key.
 /// </summary>
-/// <param name="member">The member.</param>
 /// <param name="isSeed">Returns whether an address is one of its seeds, through which a merge is wanted.</param>
 internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool> isSeed) : Feature
 {

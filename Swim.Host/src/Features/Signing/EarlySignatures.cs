@@ -1,7 +1,6 @@
 namespace Swim.Host;
 
 /// <summary>The signature of an incarnation.</summary>
-/// <param name="Identity">The member.</param>
 /// <param name="Incarnation">The incarnation that it reached.</param>
 /// <param name="Bytes">Its signature; null if the incarnation was heard without a valid one before the key of the member.</param>
 internal readonly record struct Signature(NodeIdentity Identity, ushort Incarnation, byte[]? Bytes);

@@ -31,7 +31,6 @@ internal sealed class Closure(NodeIdentity process, bool wasReset)
 /// too, but then for all others alike. So after a reset the port counts only once another member has been heard.
 /// </para>
 /// </summary>
-/// <param name="member">The member.</param>
 /// <param name="post">Has the messenger do something later, in the order of the calls.</param>
 internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> post) : Feature
 {
@@ -170,7 +169,6 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         }
     }
 
-    /// <param name="inquiry">The inquiry.</param>
     /// <param name="attempts">How many checks may follow each other. A machine that limits its ICMP errors can leave a whole one unanswered.</param>
     private void Check(Inquiry inquiry, int attempts = 2)
     {

@@ -2,7 +2,6 @@ namespace Swim.Host;
 
 /// <summary>What a member has accepted for one peer, and the peer has not acknowledged.</summary>
 /// <param name="EndPoint">The address of the peer.</param>
-/// <param name="Name">Its name.</param>
 /// <param name="Messages">The messages in its buffer, and those that wait for room.</param>
 /// <param name="Bytes">The size of its buffer.</param>
 /// <param name="IsConnected">Whether a connection is open.</param>

@@ -17,7 +17,6 @@ internal enum Presence
 }
 
 /// <summary>All state between this process and one other. It outlasts connections, and is kept while the other is a known member.</summary>
-/// <param name="peer">The other process.</param>
 /// <param name="epoch">Tells this state from an earlier one for the same process, which was forgotten.</param>
 /// <param name="isLocal">Whether the other process is this one, so that records need no connection.</param>
 internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)

@@ -1,9 +1,6 @@
 namespace Swim.Host;
 
 /// <summary>What the sockets of datagrams of one messenger share.</summary>
-/// <param name="Messenger">The messenger.</param>
-/// <param name="Effects">Its effects.</param>
-/// <param name="Clock">Its clock.</param>
 /// <param name="WakeAt">Asks it for a tick.</param>
 /// <param name="Sockets">The open sockets, by the other process and the id of the connection.</param>
 internal sealed record DatagramPort(
@@ -43,9 +40,6 @@ internal sealed class DatagramSocket : IChannelSocket
     private bool _isPumpDue;
 
     /// <param name="port">What it shares with the others.</param>
-    /// <param name="connection">Its connection.</param>
-    /// <param name="own">This process.</param>
-    /// <param name="peer">The other process.</param>
     /// <param name="id">The id of the connection.</param>
     public DatagramSocket(
         DatagramPort port,

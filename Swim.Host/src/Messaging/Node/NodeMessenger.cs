@@ -34,7 +34,6 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     public Task Used => _used.Task;
 
     /// <summary>Gives it the member that has just started.</summary>
-    /// <param name="member">The member.</param>
     /// <param name="dial">Connects to another member.</param>
     public void Attach(OwnMember member, Dialer dial)
     {

@@ -14,7 +14,6 @@ internal sealed class NodeSubscription : ISwimSubscription
     private TaskCompletionSource? _arrival;
     private int _readers;
 
-    /// <param name="messenger">The messenger.</param>
     /// <param name="name">The name or topic.</param>
     /// <param name="owner">Who uses it.</param>
     /// <param name="wake">Wakes a reader that uses <see cref="Take()"/>; null for one that enumerates.</param>

@@ -58,7 +58,6 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
 internal readonly record struct InboxSource(long Since, bool IsPublisher);
 
 /// <summary>The queue of one subscription.</summary>
-/// <param name="inbox">Its inbox.</param>
 /// <param name="limit">The bytes at which it is full.</param>
 /// <param name="wake">Wakes its reader. It must not block, nor run the reader.</param>
 internal sealed class Subscriber(Inbox inbox, int limit, Action wake)

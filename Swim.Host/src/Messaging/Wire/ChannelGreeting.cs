@@ -7,7 +7,6 @@ namespace Swim.Host;
 /// <param name="Tag">The tag of the cluster.</param>
 /// <param name="Key">The id of the key of the connection; null if the connection is plain.</param>
 /// <param name="Nonce">Random for an encrypted connection, so that no recorded connection can be played again.</param>
-/// <param name="From">The sender.</param>
 /// <param name="To">The member that the sender expects at the other end.</param>
 internal readonly record struct ChannelGreeting(
     uint Tag,

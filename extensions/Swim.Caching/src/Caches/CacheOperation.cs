@@ -21,8 +21,6 @@ internal enum ValueSource
 /// </summary>
 /// <param name="removals">The removals of the cache.</param>
 /// <param name="source">Where the value comes from.</param>
-/// <param name="key">Its key.</param>
-/// <param name="tags">Its tags.</param>
 internal sealed class CacheOperation(
     RemovalClock removals,
     ValueSource source,

@@ -40,7 +40,6 @@ internal sealed class DeferredStore(RemovalClock removals, string key, IEnumerab
     /// <summary>Runs the application's factory, whose own calls of <c>SetAsync</c> are real changes.</summary>
     /// <param name="cache">Microsoft's cache of this moment. A clearing replaces it, and so discards the value.</param>
     /// <param name="state">The state of the factory.</param>
-    /// <param name="factory">The factory.</param>
     /// <param name="stop">Cancels the load.</param>
     public async ValueTask<T> LoadAsync<TState, T>(
         HybridCache cache,

@@ -47,7 +47,6 @@ internal sealed class CacheRegistration
     /// <summary>Adds a backplane, which runs while the host does.</summary>
     /// <param name="builder">The builder of the member.</param>
     /// <param name="topic">The name of its messages and events, and of the member's tag.</param>
-    /// <param name="options">Its options.</param>
     /// <param name="resolveCache">Resolves the cache, which must have attached itself to <see cref="BackplaneOf"/> then.</param>
     /// <exception cref="InvalidOperationException">Another cache of the member has this topic.</exception>
     public static CacheRegistration Add(

@@ -4,7 +4,6 @@ namespace Swim.Partitioning;
 
 /// <summary>A job without a schedule, whose run is the leadership.</summary>
 /// <param name="maxEndTime">How long the end of a leadership waits for its users.</param>
-/// <param name="member">The member.</param>
 internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) : IClusterLeader
 {
     private readonly Lock _lock = new();

@@ -5,9 +5,6 @@ namespace Swim.Partitioning;
 /// <summary>A job, with all that it needs to run.</summary>
 /// <param name="Identity">Which job it is.</param>
 /// <param name="Work">The code of the application.</param>
-/// <param name="Options">Its options.</param>
-/// <param name="Clock">Its clock.</param>
-/// <param name="Logger">Its log.</param>
 internal sealed record JobSetup(
     JobIdentity Identity,
     Func<CancellationToken, Task> Work,

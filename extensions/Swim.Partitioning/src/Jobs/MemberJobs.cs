@@ -39,9 +39,7 @@ internal sealed class MemberJobs(IMemberContext member)
     public static bool AreAt(MemberMetadata member) => member.Offer.Subscriptions.ContainsKey(CallName);
 
     /// <summary>Adds a job.</summary>
-    /// <param name="runner">The job.</param>
     /// <param name="settings">The settings of its lease; null if it wants none.</param>
-    /// <param name="clock">Its clock.</param>
     /// <returns>
     /// Its lease, if it has one. Otherwise why the member cannot tell the others that it runs the job without a lease, unless it can.
     /// </returns>

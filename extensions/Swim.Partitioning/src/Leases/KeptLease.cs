@@ -60,7 +60,6 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);
 
     /// <summary>Takes the outcome of a step, and tells the jobs if it concerns them.</summary>
-    /// <param name="outcome">The outcome.</param>
     /// <param name="members">Has the names of the members.</param>
     /// <param name="isNews">Whether the jobs are to be told in any case.</param>
     public void Take(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews)

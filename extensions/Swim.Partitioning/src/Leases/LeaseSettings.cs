@@ -23,10 +23,8 @@ internal readonly record struct LeaseId(ulong Family, ulong Kind)
 }
 
 /// <summary>The settings of a lease.</summary>
-/// <param name="Id">Its name.</param>
 /// <param name="Filter">The members that may hold it.</param>
 /// <param name="Tag">A tag by which a member that has the job can opt out, with any value but <c>on</c>; null for none.</param>
-/// <param name="Times">Its durations.</param>
 internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Tag, LeaseTimes Times)
 {
     public const string TagValue = "on";

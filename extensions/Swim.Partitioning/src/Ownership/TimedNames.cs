@@ -14,7 +14,6 @@ internal sealed class TimedNames : IDisposable
     private readonly long _startedAt;
     private readonly ITimer _timer;
 
-    /// <param name="member">The member.</param>
     /// <param name="choice">Chooses the members that own keys.</param>
     /// <param name="timedOut">Called when the members must be placed again because of a newcomer without metadata.</param>
     public TimedNames(IMemberContext member, MemberChoice choice, Action timedOut)

@@ -21,7 +21,6 @@ internal static class GroupShares
     private const double Tolerance = 0.1;
 
     /// <summary>The member with the least load. Of equal ones it is the youngest, which a deployment replaces last.</summary>
-    /// <param name="groups">All groups.</param>
     /// <param name="isEmpty">Whether the group that needs a member has no keys.</param>
     /// <param name="members">The members that can take it, the oldest first. There is at least one.</param>
     public static NodeIdentity Lightest(IEnumerable<GroupLoad> groups, bool isEmpty, NodeIdentity[] members)

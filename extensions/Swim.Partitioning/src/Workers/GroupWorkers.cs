@@ -6,9 +6,6 @@ namespace Swim.Partitioning;
 
 /// <summary>What the workers of one kind share at one member.</summary>
 /// <param name="Effects">Those of the runner.</param>
-/// <param name="Setup">The workers.</param>
-/// <param name="Logger">The log.</param>
-/// <param name="Metrics">The metrics.</param>
 internal sealed record WorkerWorld(
     IExtensionEffects Effects,
     WorkerSetup Setup,
@@ -18,7 +15,6 @@ internal sealed record WorkerWorld(
 
 /// <summary>Runs the workers for the keys of one group under its lease, cancels them, and starts again those that fail.</summary>
 /// <param name="world">What all groups share.</param>
-/// <param name="lease">The lease.</param>
 /// <param name="ended">Is called under the lock after a run has ended.</param>
 internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 {

@@ -17,7 +17,6 @@ internal sealed class KeyGroup
     private NodeIdentity? _target;
 
     /// <param name="world">What all groups share.</param>
-    /// <param name="lease">The lease.</param>
     /// <param name="changed">Asks for a step. Any thread may call it.</param>
     public KeyGroup(WorkerWorld world, Lease lease, Action<KeyGroup> changed)
     {

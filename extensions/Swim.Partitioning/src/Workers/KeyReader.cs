@@ -5,8 +5,6 @@ namespace Swim.Partitioning;
 
 /// <summary>Asks the application for its keys, again and again. A reading that fails changes nothing, so no worker ends because of it.</summary>
 /// <param name="effects">Those of the runner.</param>
-/// <param name="setup">The workers.</param>
-/// <param name="logger">The log.</param>
 /// <param name="read">Is called under the lock after each reading.</param>
 internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, ILogger logger, Action read)
 {

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 namespace Swim.Partitioning;
 
 /// <summary>A key whose worker has a problem.</summary>
-/// <param name="Key">The key.</param>
 /// <param name="Status">One of the constants.</param>
 /// <param name="Failures">How often the worker has failed in a row.</param>
 /// <param name="Error">Its last error.</param>

@@ -6,8 +6,6 @@ namespace Swim.Partitioning;
 /// <param name="Options">Their options, which have a name.</param>
 /// <param name="ReadKeys">The code of the application that names the keys.</param>
 /// <param name="Work">The code of the application for one key.</param>
-/// <param name="Clock">Their clock.</param>
-/// <param name="Logger">Their log.</param>
 internal sealed record WorkerSetup(
     SwimKeyedWorkerOptions Options,
     Func<CancellationToken, Task<KeyList>> ReadKeys,

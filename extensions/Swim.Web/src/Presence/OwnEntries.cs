@@ -1,7 +1,6 @@
 namespace Swim.Web.Presence;
 
 /// <summary>One connection's part in an entry of this instance.</summary>
-/// <param name="Entry">The entry.</param>
 /// <param name="Close">Closes the connection; null if nothing can.</param>
 /// <param name="Data">The connection's data.</param>
 /// <param name="Timestamp">When that was set; 0 without data.</param>

@@ -2,7 +2,6 @@ namespace Swim.Web.RateLimiting;
 
 /// <summary>A request for permits to the owner of their key.</summary>
 /// <param name="Key">The count.</param>
-/// <param name="Rule">Its rule.</param>
 /// <param name="Permits">They are granted together or not at all. Zero only asks whether a permit is free.</param>
 /// <param name="Prefetch">The permits that the instance would like to have beyond these, for its next requests.</param>
 /// <param name="WillRepeat">Whether a refused request waits in a queue, so that the owner should keep its place.</param>
@@ -14,7 +13,6 @@ internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, 
 
 /// <summary>Permits that are in use already, and that the owner of their key must count.</summary>
 /// <param name="Key">The count.</param>
-/// <param name="Rule">Its rule.</param>
 /// <param name="Permits">In a window or a bucket they add to the count. For concurrency they are all that the holder has.</param>
 /// <param name="Age">The ticks since they were taken, or since their holder has reported them.</param>
 /// <param name="Holder">The id of the instance that must release them; zero unless the rule limits concurrency.</param>

@@ -10,7 +10,6 @@ internal sealed class ClientResults
     private readonly ConcurrentDictionary<string, Pending> _pending = new(StringComparer.Ordinal);
 
     /// <summary>Writes an invocation to a client. Returns the client's completion message, or null if the client disconnects first.</summary>
-    /// <param name="connection">The client.</param>
     /// <param name="invocationId">The id in the invocation.</param>
     /// <param name="forms">The serialized invocation, in the client's protocol at least.</param>
     /// <param name="resultType">The type as which SignalR parses the result.</param>

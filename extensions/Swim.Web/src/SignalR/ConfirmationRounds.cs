@@ -16,8 +16,6 @@ internal sealed class ConfirmationRounds
     public bool HasConfirmed(ulong version) => version <= Volatile.Read(ref _confirmed);
 
     /// <summary>Calls back when the peer has confirmed a version. If the call fails it never does, so the caller needs a timeout.</summary>
-    /// <param name="version">The version.</param>
-    /// <param name="confirmed">The callback.</param>
     /// <param name="ask">Calls the peer with a version, and later tells whether it need not be waited for any more.</param>
     public void Confirm(ulong version, Action confirmed, Action<ulong, Action<bool>> ask)
     {

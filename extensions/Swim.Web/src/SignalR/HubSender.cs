@@ -6,7 +6,6 @@ namespace Swim.Web.SignalR;
 
 /// <summary>Sends hub messages to the peers that have receivers for them. Any thread may use it, and it never waits for the extension's lock.</summary>
 /// <param name="topic">All frames use this one name, which keeps them in their sender's order.</param>
-/// <param name="peers">The other instances.</param>
 /// <param name="backlogs">Slows a sender while too much waits for the clients of this instance.</param>
 /// <param name="telemetry">Counts messages and reports losses.</param>
 /// <param name="refused">Is called when a send has found that a peer is down.</param>
@@ -51,7 +50,6 @@ internal sealed class HubSender(
     public void DropHeldBack() => HeldBack.End(_ => telemetry.NotJoined());
 
     /// <summary>Sends a message to the connections of some audiences, at all instances.</summary>
-    /// <param name="hub">The hub.</param>
     /// <param name="protocols">The protocols that the hub supports.</param>
     /// <param name="address">The receivers. Its forms are not set yet.</param>
     /// <param name="message">The message, which is serialized before this method returns.</param>

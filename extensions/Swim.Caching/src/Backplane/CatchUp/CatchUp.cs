@@ -6,8 +6,6 @@ namespace Swim.Caching;
 /// R21.4: an instance that has just joined, or has stalled, fetches the removals that were not sent to it. So it need not clear its memory,
 /// and it also gets those of an instance that never knew it: a tool that has come and gone, or one that has left and finishes its requests.
 /// </summary>
-/// <param name="effects">The driver.</param>
-/// <param name="instances">The other instances.</param>
 /// <param name="memory">Gets the removals.</param>
 /// <param name="refused">Is called with an instance that has not answered.</param>
 /// <param name="caughtUp">Is called when this instance has all removals from before a time.</param>
@@ -78,7 +76,6 @@ internal sealed class CatchUp(
     }
 
     /// <summary>Asks all other instances. If each of them answers, this one has all removals from before that time.</summary>
-    /// <param name="time">The time.</param>
     /// <param name="quiet">The absent instances that have removed nothing until then (R24.4).</param>
     public void Begin(long time, IEnumerable<NodeIdentity> quiet)
     {

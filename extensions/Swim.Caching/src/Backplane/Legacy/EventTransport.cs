@@ -4,12 +4,9 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>R21.7: exchanges removals as gossiped events with instances that get no direct messages, such as those of release 459.</summary>
-/// <param name="effects">The driver.</param>
-/// <param name="instances">The other instances.</param>
 /// <param name="memory">Gets the removals.</param>
 /// <param name="absences">Gets the instances that go, because events have no farewell.</param>
 /// <param name="options">The options of the cache.</param>
-/// <param name="logger">The log.</param>
 internal sealed class EventTransport(
     IExtensionEffects effects,
     CacheInstances instances,

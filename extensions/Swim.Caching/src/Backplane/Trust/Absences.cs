@@ -34,9 +34,7 @@ internal sealed class Absences(
 
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
 
-    /// <param name="instance">The instance.</param>
     /// <param name="hasLeft">Whether it has left the cluster.</param>
-    /// <param name="now">The time.</param>
     /// <param name="seemsEnded">Whether it shows the signs of an end, which are not believed yet.</param>
     public void Add(NodeIdentity instance, bool hasLeft, long now, bool seemsEnded = false) =>
         _absent.TryAdd(instance, new Absence(now, hasLeft, seemsEnded));
@@ -68,7 +66,6 @@ internal sealed class Absences(
     /// <param name="snapshot">What the member knows.</param>
     /// <param name="present">The number of instances that this one reaches, including itself.</param>
     /// <param name="cover">What the witness shows.</param>
-    /// <param name="now">The time.</param>
     public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, WitnessCover cover, long now)
     {
         if (_absent.Count > 0)

@@ -27,7 +27,6 @@ internal sealed class KeyExpiry(long maxStale)
     /// <summary>Whether the key's moment has come since the memory was complete, and since the key has last expired.</summary>
     /// <param name="key">The key; null for the whole memory, which has a moment too.</param>
     /// <param name="completeAt">When the memory was complete.</param>
-    /// <param name="now">The time.</param>
     public bool IsDue(string? key, long completeAt, long now)
     {
         var since = key is null ? completeAt : Math.Max(ExpiredAt(key), completeAt);

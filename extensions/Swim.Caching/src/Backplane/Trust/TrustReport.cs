@@ -4,11 +4,8 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>Tells the log, the gauge and the dashboard whether the memory of a cache is trusted.</summary>
-/// <param name="effects">The driver.</param>
-/// <param name="memory">The memory.</param>
 /// <param name="options">The options of the cache.</param>
 /// <param name="whyUnconfirmed">Returns why removals are not confirmed, as the end of a sentence.</param>
-/// <param name="logger">The log.</param>
 internal sealed class TrustReport(
     IExtensionEffects effects,
     TrustedMemory memory,

@@ -16,7 +16,6 @@ internal static class JobListing
     private const int MinCounted = 20;
 
     /// <summary>Returns null if there is no job.</summary>
-    /// <param name="request">The request.</param>
     /// <param name="reported">The jobs that members report.</param>
     /// <param name="unread">The members whose jobs are missing there.</param>
     /// <param name="runs">The runs of the jobs.</param>

@@ -30,7 +30,6 @@ internal sealed record JobReport(
 /// <param name="keyName">Its name in the keys of its states.</param>
 /// <param name="reports">The reports. There are none if only its runs are left.</param>
 /// <param name="runs">Its <see cref="DecisiveRuns"/>.</param>
-/// <param name="now">The time.</param>
 internal sealed class JobStatus(
     string name,
     string keyName,

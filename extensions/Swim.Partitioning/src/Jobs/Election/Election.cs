@@ -8,7 +8,6 @@ namespace Swim.Partitioning;
 /// </summary>
 internal abstract record Election
 {
-    /// <param name="job">The job.</param>
     /// <param name="tag">The tag of the job; null if it has none.</param>
     /// <param name="hasLease">Whether it has a lease at this member.</param>
     /// <param name="view">What the member knows.</param>

@@ -4,11 +4,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>Finds out whether this member holds a job, by its lease or else by age, and says why it does not.</summary>
-/// <param name="job">The job.</param>
-/// <param name="options">Its options.</param>
 /// <param name="ownLease">Its lease; null if the oldest member runs it.</param>
 /// <param name="effects">Gets the hint, and the reasons for the log.</param>
-/// <param name="logger">The log.</param>
 internal sealed class JobElection(
     JobIdentity job,
     ClusterJobOptions options,

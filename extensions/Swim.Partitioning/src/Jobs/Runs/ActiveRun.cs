@@ -7,8 +7,6 @@ namespace Swim.Partitioning;
 /// <param name="begun">What all members know of it.</param>
 /// <param name="beganAt">When it began, by the clock that never jumps.</param>
 /// <param name="options">The options of the job.</param>
-/// <param name="effects">The world.</param>
-/// <param name="logger">The log.</param>
 internal sealed class ActiveRun(
     JobRunRecord begun,
     TimeSpan beganAt,

@@ -33,7 +33,6 @@ internal static class ApplicationCode
 
     /// <summary>Runs the code in a new scope. An exception from the disposal of that scope never replaces one of the code.</summary>
     /// <param name="services">The services of the host.</param>
-    /// <param name="work">The code.</param>
     /// <param name="notDisposed">Gets the exception of the disposal, and whether the code has succeeded.</param>
     public static async Task RunInScopeAsync(
         IServiceProvider services,

@@ -18,7 +18,6 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
 
     public bool IsRunning => _run is not null;
 
-    /// <param name="run">The run.</param>
     /// <param name="lease">The lease under which it runs; null for none.</param>
     /// <param name="ended">Is called later, under the job's lock, with what the run has thrown, and with whether it has lost that lease.</param>
     public void Begin(JobRun run, Lease? lease, Action<Exception?, bool> ended)

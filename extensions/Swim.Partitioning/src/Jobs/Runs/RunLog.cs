@@ -32,7 +32,6 @@ internal sealed class RunLog(JobIdentity job, ILogger logger)
         }
     }
 
-    /// <param name="run">The run.</param>
     /// <param name="whyNotHolder">Why this member is not the holder; null if it is.</param>
     public void Cancelled(ActiveRun run, string? whyNotHolder)
     {

@@ -9,7 +9,6 @@ namespace Swim.Partitioning;
 /// <summary>R22.11: one call about all leases of two members.</summary>
 /// <param name="Sequence">Is one more than that of the last exchange only if the sender has got its reply.</param>
 /// <param name="Withdrawn">The leases whose renewals no longer stand.</param>
-/// <param name="Requests">The requests.</param>
 internal sealed record Exchange(
     long Sequence,
     LeaseId[] Withdrawn,

@@ -4,7 +4,6 @@ using Swim.Core.Leases;
 namespace Swim.Partitioning;
 
 /// <summary>A renewal that this member has granted, and grants again with each exchange of its holder.</summary>
-/// <param name="Holder">The holder.</param>
 /// <param name="Request">The renewal.</param>
 /// <param name="Reply">What the holder takes the reply to be.</param>
 /// <param name="Source">Answers the exchanges that repeat it.</param>
@@ -45,7 +44,6 @@ internal sealed class ImplicitRenewals
 
     /// <param name="sender">The other member.</param>
     /// <param name="exchange">What it has sent.</param>
-    /// <param name="now">The time.</param>
     /// <param name="leases">The leases of this member.</param>
     /// <param name="keeper">Takes their steps.</param>
     public ExchangeReply Answer(

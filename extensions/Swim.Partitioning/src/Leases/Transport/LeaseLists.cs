@@ -28,7 +28,6 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     public static bool ReadsOnlyNames(MemberOffer offer) =>
         offer.SpeaksChannels && !offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
 
-    /// <param name="lease">The lease.</param>
     /// <param name="isNamed">Whether the offer is to have its name if there is room.</param>
     public void Add(LeaseId lease, bool isNamed)
     {
@@ -161,7 +160,6 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     }
 
     /// <summary>What is known about one offer of another member.</summary>
-    /// <param name="Offer">The offer.</param>
     /// <param name="Digest">Its digest; null if it has none.</param>
     /// <param name="Needed">The leases that it can only take part in if this member shows their names.</param>
     private sealed record OtherList(MemberOffer Offer, ulong? Digest, LeaseId[] Needed)

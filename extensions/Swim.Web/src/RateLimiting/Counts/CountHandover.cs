@@ -10,8 +10,6 @@ namespace Swim.Web.RateLimiting;
 /// all its counts, and only then does it begin to count.
 /// </para>
 /// </summary>
-/// <param name="effects">The driver.</param>
-/// <param name="roster">The instances.</param>
 /// <param name="counts">The counts of this one.</param>
 /// <param name="moved">Is called when keys have another owner.</param>
 internal sealed class CountHandover(

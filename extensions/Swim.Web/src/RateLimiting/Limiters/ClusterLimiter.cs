@@ -6,7 +6,6 @@ namespace Swim.Web.RateLimiting;
 
 /// <summary>A named limit at its member.</summary>
 /// <param name="Driver">The rate limiters of the member.</param>
-/// <param name="Limit">The limit.</param>
 /// <param name="Warnings">Logs the uses of the limit that are probably mistakes.</param>
 internal sealed record LimitSource(
     ExtensionDriver<RateLimitExtension> Driver,

@@ -3,7 +3,6 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>Is called once for each question, when it has been closed.</summary>
-/// <param name="question">The question.</param>
 /// <param name="answer">The owner's answer; null if none has come in time.</param>
 internal delegate void QuestionClosed(PermitQuestion question, Answer? answer);
 

@@ -58,7 +58,6 @@ internal sealed class PermitQueue
 }
 
 /// <summary>The queues of all keys at this instance, and the times at which they ask again.</summary>
-/// <param name="effects">The driver.</param>
 /// <param name="decide">Decides a request again.</param>
 internal sealed class PermitQueues(IExtensionEffects effects, Action<PermitRequest> decide)
 {

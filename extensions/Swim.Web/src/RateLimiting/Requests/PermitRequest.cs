@@ -22,7 +22,6 @@ internal enum PermitResult
 }
 
 /// <summary>One call of the application for permits. It changes only under the extension's lock.</summary>
-/// <param name="key">The key.</param>
 /// <param name="permits">The number of permits.</param>
 /// <param name="queue">The queue that it may wait in. That of an attempt has no room.</param>
 /// <param name="canWait">Whether it may wait for the owner's answer.</param>

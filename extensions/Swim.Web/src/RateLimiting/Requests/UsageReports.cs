@@ -3,8 +3,6 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>R27.4 and R27.5: tells the owners of the permits that this instance has granted by itself, and of those that it holds.</summary>
-/// <param name="effects">The driver.</param>
-/// <param name="roster">The instances.</param>
 /// <param name="counts">The counts of this one.</param>
 /// <param name="linkTo">Returns the link to another owner.</param>
 /// <param name="maxKeys">The most keys whose reports wait for a silent owner.</param>
