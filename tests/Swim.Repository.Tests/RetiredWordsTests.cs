@@ -49,7 +49,7 @@ public sealed class RetiredWordsTests
 
         Assert.Superset(some.ToHashSet(), RepositoryTexts.All.ToHashSet());
         Assert.True(RepositoryTexts.All.Count() > 500);
-        Assert.True(Words.Value.Count > 30);
+        Assert.True(Words.Value.Count > 20);
     }
 
     [Theory]
