@@ -86,17 +86,15 @@ public sealed class MiddlewareLimitTests
             Assert.Equal(5, await sites.GrantedAsync($"/{user}", 6));
         }
 
-        static RateLimitPartition<string> Chain(HttpContext context)
-        {
-            var five = ByUser(context);
-            var hundred = context
-                .GetSwimRateLimit("hundred")
-                .GetFixedWindowLimiter(five.PartitionKey, _ => Window(100));
-            return RateLimitPartition.Get(
-                five.PartitionKey,
-                key => RateLimiter.CreateChained(five.Factory(key), hundred.Factory(key))
+        static RateLimitPartition<string> Chain(HttpContext context) =>
+            RateLimitPartition.Get(
+                $"{context.Request.RouteValues["user"]}",
+                user =>
+                    RateLimiter.CreateChained(
+                        context.GetSwimRateLimit("user").CreateFixedWindowLimiter(user, Window(5)),
+                        context.GetSwimRateLimit("hundred").CreateFixedWindowLimiter(user, Window(100))
+                    )
             );
-        }
     }
 
     [Fact]
