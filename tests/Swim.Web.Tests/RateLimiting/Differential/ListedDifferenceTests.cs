@@ -36,7 +36,7 @@ public sealed class ListedDifferenceTests
         [Difference.WindowStart] = (Plain(GrantedAMinuteAfterCreation), true, false),
         [Difference.ManualRefills] = (Plain(RefillsWithoutBeingAsked), false, true),
         [Difference.FullBucket] = (Plain(TokensAfterABurst), 2L, 0L),
-        [Difference.Metadata] = (Plain(RetryAfterInTheMiddleOfAWindow), 60.0, 30.0),
+        [Difference.Metadata] = (Plain(RefusalOfAWindowHasAReason), false, true),
         [Difference.ConcurrencyRefusal] = (GrantedWhenTheReleaseComesLateAsync, false, true),
         [Difference.PartitionLife] = (Plain(UsedPartitionIsIdle), false, true),
         [Difference.Disposal] = (Plain(DisposedLimiterHasStatistics), false, true),
@@ -184,13 +184,21 @@ public sealed class ListedDifferenceTests
         return Free(limiter);
     }
 
-    private static double RetryAfterInTheMiddleOfAWindow(Side side)
+    private static bool RefusalOfAWindowHasAReason(Side side)
     {
         var limiter = side.Pair(Window).Owner;
         limiter.AttemptAcquire(3);
         side.Members.Run(30.5);
-        Assert.True(limiter.AttemptAcquire().TryGetMetadata(MetadataName.RetryAfter, out var wait));
-        return wait.TotalSeconds;
+        var refusal = limiter.AttemptAcquire();
+        Assert.True(refusal.TryGetMetadata(MetadataName.RetryAfter, out var wait));
+
+        // Microsoft's time depends on the version of .NET, and from .NET 11 on also on the real clock.
+        if (side.Limit is not null)
+        {
+            Assert.Equal(30.0, wait.TotalSeconds);
+        }
+
+        return refusal.TryGetMetadata(MetadataName.ReasonPhrase, out _);
     }
 
     private static async Task<object?> GrantedWhenTheReleaseComesLateAsync(Side side)
