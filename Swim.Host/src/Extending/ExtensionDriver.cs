@@ -225,7 +225,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     /// <summary>It ends only if it has not been woken since it last found nothing to do, so no wake-up is lost and no second worker begins.</summary>
     private void Work()
     {
-        for (var turns = 0; turns < MaxCallbacksInRow; turns++)
+        for (var callbacks = 0; callbacks < MaxCallbacksInRow; callbacks++)
         {
             var wakes = Volatile.Read(ref _wakes);
 

@@ -50,6 +50,6 @@ internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
         return IsOver;
     }
 
-    /// <summary>Ends the wait at once, as a feature must when it stops.</summary>
+    /// <summary>Ends the wait at once. A feature calls this when it stops, so that no caller waits for it any longer.</summary>
     public void End() => _ended.TrySetResult();
 }

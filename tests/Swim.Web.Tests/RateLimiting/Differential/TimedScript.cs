@@ -131,7 +131,7 @@ internal sealed class TimedScript
         );
     }
 
-    /// <summary>An attempt that needs another member is followed by <c>AcquireAsync</c>, as the manual advises.</summary>
+    /// <summary>If an attempt needs another member, this calls <c>AcquireAsync</c> next, because an attempt cannot wait for that member.</summary>
     private void Attempt()
     {
         var member = DrawMember();
