@@ -29,6 +29,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     // They remove their rows while the member still runs. A host that was not stopped disposes its services in any order.
     private readonly ConcurrentBag<DatabaseSeedProvider> _databases = [];
 
+    private readonly SemaphoreSlim _disposal = new(1);
     private HostStart? _hostStart;
     private FileSeedProvider? _seedsFile;
     private FileKeyProvider? _keysFile;
@@ -195,7 +196,25 @@ internal sealed partial class SwimService(IServiceProvider services, string name
     /// <summary>A container that has only resolved a feature, as in a unit test, may be disposed in this way.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
+    /// <summary>
+    /// A host is often stopped twice at once, by <c>RunAsync</c> and by a call of <c>StopAsync</c>. The second disposal waits for the first,
+    /// because it would otherwise close the messenger before the last messages and the farewell are sent.
+    /// </summary>
     public async ValueTask DisposeAsync()
+    {
+        await _disposal.WaitAsync().ConfigureAwait(false);
+
+        try
+        {
+            await EndMemberAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _disposal.Release();
+        }
+    }
+
+    private async Task EndMemberAsync()
     {
         await FinishBeforeDisposalAsync().ConfigureAwait(false);
         await Task.WhenAll(_databases.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);

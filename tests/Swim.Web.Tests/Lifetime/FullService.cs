@@ -49,11 +49,15 @@ internal sealed class FullService : TestWebHost
 
     public IClientProxy Clients => Services.GetRequiredService<IHubContext<QuietHub>>().Clients.All;
 
-    /// <summary>The warnings and errors of the features, and the errors of the member.</summary>
+    /// <summary>
+    /// The warnings and errors of the features, and the errors of the member. The warning that a job outlasts its settle time is left out,
+    /// because that time is one millisecond here. <see cref="Runs"/> shows whether the job has ended in time.
+    /// </summary>
     public IEnumerable<string> Complaints =>
         from entry in Log.GetSnapshot()
         where entry.Category!.StartsWith("Swim", StringComparison.Ordinal)
         where entry.Level >= (entry.Category == typeof(SwimNode).FullName ? LogLevel.Error : LogLevel.Warning)
+        where entry.Id.Name != "DoesNotEnd"
         select entry.Message;
 
     public ValueTask<string> GetAsync(string key, string loaded) =>

@@ -376,7 +376,10 @@ public sealed class HostLifeTests
                 () => service.Keys.GetAllKeys().Any(one => one.KeyId == key),
                 () => "the key arrives"
             );
-            Assert.Equal("old", await service.GetAsync("kept", "new"));
+            Assert.True(
+                await service.GetAsync("kept", "new") == "old",
+                $"The cache has lost an entry that was not removed. Its log:\n{service.Log}"
+            );
         }
 
         public ValueTask DisposeAsync() => client.DisposeAsync();
