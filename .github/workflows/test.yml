@@ -56,9 +56,9 @@ jobs:
         run: dotnet run --project demo -c Quick -v m
       - name: Run the quick tests
         run: dotnet test Swim.sln
-      - name: Run a day's work
+      - name: Run the smoke test
         if: ${{ !cancelled() }}
-        run: dotnet run --project tests/Swim.Platforms
+        run: dotnet run --project tests/Swim.Scenarios -- platforms
 
   net11:
     name: .NET 11

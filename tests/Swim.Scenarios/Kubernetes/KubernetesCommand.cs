@@ -1,0 +1,75 @@
+using Swim.Benchmarks;
+
+namespace Swim.Scenarios.Kubernetes;
+
+/// <summary>The scenario <c>kubernetes</c>, which needs the cluster that <c>.ci/kubernetes</c> starts.</summary>
+internal static class KubernetesCommand
+{
+    public static async Task<int> RunAsync(string[] arguments)
+    {
+        var known = Step.All.Select(step => step.Name).ToList();
+
+        if (arguments is not [not ("--help" or "-h") and var logs, .. var names] || names.Except(known).Any())
+        {
+            throw new CannotRunException(
+                $"usage: .ci/kubernetes [--no-build] [STEP...]\nThe steps are {string.Join(", ", known)}."
+            );
+        }
+
+        // The script asks this before it spends the time to start Kubernetes.
+        if (logs == "--check-names")
+        {
+            return 0;
+        }
+
+        try
+        {
+            var failed = await CountFailuresAsync(
+                logs,
+                Step.All.Where(step => names.Length == 0 || names.Contains(step.Name))
+            );
+            Console.WriteLine(
+                failed == 0
+                    ? "All checks have passed."
+                    : $"{failed} checks have failed. The logs are in {logs}."
+            );
+            return failed == 0 ? 0 : 1;
+        }
+        catch (Exception error)
+            when (error
+                    is StepFailedException
+                        or CannotRunException
+                        or HttpRequestException
+                        or OperationCanceledException
+            )
+        {
+            Console.WriteLine($"FAILED: {error.Message} The logs are in {logs}.");
+            return 1;
+        }
+    }
+
+    private static async Task<int> CountFailuresAsync(string logs, IEnumerable<Step> steps)
+    {
+        using var deployment = new Deployment(logs);
+        using var customer = new Customer();
+        Console.WriteLine("deploying the shop");
+        var service = await deployment.CreateAsync();
+        await Clock.UntilAsync(deployment.IsRolledOutAsync, "the first pods are ready");
+        await customer.LogInAsync(service);
+        await using var traffic = new Traffic(customer, deployment, service);
+        var runner = new StepRunner(deployment, customer, traffic);
+        await runner.BeginAsync();
+        var report = new Report(isJson: false);
+        var failed = 0;
+
+        foreach (var step in steps)
+        {
+            var (row, violations) = await runner.TakeAsync(step);
+            report.Add(row);
+            Array.ForEach(violations, violation => Console.WriteLine($"FAILED in {step.Name}: {violation}"));
+            failed += violations.Length;
+        }
+
+        return failed;
+    }
+}

@@ -1,0 +1,29 @@
+namespace Swim.Scenarios.Kubernetes;
+
+/// <summary>Something that happens to the shop. No request may fail in an orderly step.</summary>
+internal sealed record Step(string Name, bool IsOrderly, Func<StepRunner, Task> TakeAsync)
+{
+    /// <summary>The steps, in their order. The faults hit the pod that runs the job.</summary>
+    public static readonly Step[] All =
+    [
+        new("quiet", IsOrderly: true, _ => Task.Delay(TimeSpan.FromSeconds(10))),
+        new(
+            "update",
+            IsOrderly: true,
+            runner => runner.RollAsync("set", "image", "deployment/web", "web=registry.example.org/web:2")
+        ),
+        new("undo", IsOrderly: true, runner => runner.RollAsync("rollout", "undo", "deployment/web")),
+        new("to-6", IsOrderly: true, _ => ScaleAsync(6)),
+        new("to-2", IsOrderly: true, _ => ScaleAsync(2)),
+        new("to-3", IsOrderly: true, _ => ScaleAsync(3)),
+        new("evict", IsOrderly: true, runner => runner.EvictAsync()),
+        // This comes before a pod vanishes, because the others would keep the old key for that pod for an hour.
+        new("rotate", IsOrderly: true, runner => runner.RotateKeyAsync()),
+        new("force", IsOrderly: false, runner => runner.DeleteWithoutGraceAsync()),
+        new("kill", IsOrderly: false, runner => runner.KillAsync()),
+        new("freeze", IsOrderly: false, runner => runner.FreezeAsync()),
+    ];
+
+    private static Task ScaleAsync(int replicas) =>
+        Deployment.KubectlAsync("scale", "deployment/web", $"--replicas={replicas}");
+}

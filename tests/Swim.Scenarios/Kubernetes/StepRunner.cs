@@ -1,0 +1,143 @@
+using System.Text.Json.Nodes;
+
+namespace Swim.Scenarios.Kubernetes;
+
+/// <summary>Takes steps under traffic. A step lasts until the shop works normally again, so that its figures have all that it costs.</summary>
+internal sealed class StepRunner(Deployment deployment, Customer customer, Traffic traffic)
+{
+    // This is longer than the takeover of a job, and shorter than the patience of the liveness probe.
+    private static readonly TimeSpan FreezeTime = TimeSpan.FromSeconds(35);
+
+    // This is longer than the detection of a failure, whose effects must not fall into the next step.
+    private const double CalmSeconds = 12;
+
+    private Thaw? _thaw;
+    private double _lastStepEnded;
+
+    public async Task BeginAsync()
+    {
+        await SettleAsync();
+        _lastStepEnded = Clock.Now;
+    }
+
+    /// <summary>Returns the figures of the step, and what was wrong in it.</summary>
+    public async Task<(object Row, string[] Violations)> TakeAsync(Step step)
+    {
+        var since = _lastStepEnded;
+        await step.TakeAsync(this);
+        await SettleAsync();
+        _lastStepEnded = Clock.Now;
+        await traffic.FlushAsync();
+        var verdict = new Verdict(step, traffic.Requests, since, _lastStepEnded);
+        return (verdict.Row, [.. verdict.Violations(_thaw)]);
+    }
+
+    /// <summary>Runs a command of kubectl that must replace all pods.</summary>
+    public async Task RollAsync(params string[] command)
+    {
+        var old = (await deployment.PodsAsync()).Select(pod => pod.Name).ToList();
+        await Deployment.KubectlAsync(command);
+        await Clock.UntilAsync(
+            async () => !(await deployment.PodsAsync()).Any(pod => old.Contains(pod.Name)),
+            "all pods are replaced"
+        );
+    }
+
+    public async Task EvictAsync()
+    {
+        var holder = await HolderAsync();
+        var other = (await deployment.PodsAsync()).First(pod => pod.Name != holder.Name);
+
+        if (!await deployment.TryEvictAsync(holder) || await deployment.TryEvictAsync(other))
+        {
+            throw new StepFailedException(
+                "The disruption budget must allow one eviction, and no second one."
+            );
+        }
+    }
+
+    public async Task DeleteWithoutGraceAsync() =>
+        await Deployment.KubectlAsync(
+            "delete",
+            "pod",
+            (await HolderAsync()).Name,
+            "--grace-period=0",
+            "--force"
+        );
+
+    public async Task KillAsync()
+    {
+        var holder = await HolderAsync();
+        await Deployment.SignalAsync(holder, "SIGKILL");
+        await Clock.UntilAsync(
+            async () =>
+                (await deployment.PodsAsync()).Any(pod =>
+                    pod.Name == holder.Name && pod.Restarts > holder.Restarts
+                ),
+            "the container restarts"
+        );
+    }
+
+    public async Task FreezeAsync()
+    {
+        var holder = await HolderAsync();
+        await traffic.SpareAsync(holder.Name);
+        await Deployment.SignalAsync(holder, "SIGSTOP");
+        await Task.Delay(FreezeTime);
+
+        // This request is the first that the pod answers, before it can have heard of the prices that it has missed.
+        traffic.Read(holder.Address);
+        _thaw = new Thaw(holder.Name, Clock.Now);
+        await Deployment.SignalAsync(holder, "SIGCONT");
+        await traffic.SpareAsync(null);
+    }
+
+    /// <summary>A pod is replaced at once, so that it starts with only the new key while the others may still have only the old one.</summary>
+    public async Task RotateKeyAsync()
+    {
+        var id = await Deployment.ReplaceKeyAsync();
+        await Deployment.KubectlAsync("delete", "pod", (await HolderAsync()).Name, "--wait=false");
+        await Clock.UntilAsync(deployment.IsRolledOutAsync, "the new pod is ready");
+
+        foreach (var pod in await deployment.PodsAsync())
+        {
+            await Clock.UntilAsync(
+                async () =>
+                    JsonNode.Parse(await customer.GetAsync(new Uri(pod.Address, "/swim/keys")))![
+                        "keys"
+                    ]!.AsArray()
+                        is [{ } only]
+                    && (string?)only["id"] == id,
+                $"{pod.Name} has only the new key"
+            );
+        }
+    }
+
+    private async Task<Pod> HolderAsync()
+    {
+        string? holder = null;
+        await Clock.UntilAsync(() => (holder = new JobJournal().Holder) is not null, "a pod runs the job");
+        return (await deployment.PodsAsync()).Single(pod => pod.Name == holder);
+    }
+
+    private async Task SettleAsync()
+    {
+        await Clock.UntilAsync(deployment.IsRolledOutAsync, "all pods are ready");
+        await Task.Delay(TimeSpan.FromSeconds(CalmSeconds));
+        await HolderAsync();
+        await Clock.UntilAsync(
+            async () =>
+                await deployment.IsRolledOutAsync() && (await deployment.PodsAsync()).All(HasCacheHits),
+            "all pods answer from their caches"
+        );
+    }
+
+    private bool HasCacheHits(Pod pod)
+    {
+        var since = Clock.Now - 3;
+        return traffic
+            .Requests.Where(request => request.Began > since && request.Page?.Pod == pod.Name)
+            .CountBy(request => request.Page!.LoadedAt)
+            .Any(load => load.Value >= 3);
+    }
+}

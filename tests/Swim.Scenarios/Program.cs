@@ -1,0 +1,47 @@
+using Swim.Scenarios.JobFaults;
+using Swim.Scenarios.Kubernetes;
+using Swim.Scenarios.Outages;
+using Swim.Scenarios.Platforms;
+
+const string Usage = """
+    usage: Swim.Scenarios SCENARIO [--help]
+
+    Tests Swim with real processes.
+
+      platforms    takes three members through most features once, on any system
+      job-faults   checks the leases of jobs under network faults, as root on Linux
+      outages      measures what faults cost beside Redis, as root on Linux
+      kubernetes   checks the shop through updates and faults; .ci/kubernetes starts it
+    """;
+
+try
+{
+    return await (
+        (args is [Sandbox.Command, .. var inner] ? inner : args) switch
+        {
+            ["platforms", .. var rest] => PlatformsCommand.RunAsync(rest),
+            ["job-faults", .. var rest] => JobFaultsCommand.RunAsync(rest),
+            ["outages", .. var rest] => OutagesCommand.RunAsync(rest),
+            ["kubernetes", .. var rest] => KubernetesCommand.RunAsync(rest),
+
+            // The scenarios start this program again for each of their processes.
+            [PlatformMember.Command, .. var settings] => ServeAsync(PlatformMember.RunAsync(settings)),
+            [JobMember.Command, .. var settings] => ServeAsync(JobMember.RunAsync(settings)),
+            [Application.Command, .. var settings] => ServeAsync(Application.RunAsync(settings)),
+            [Proxy.Command] => ServeAsync(Proxy.RunAsync()),
+            ["--help" or "-h"] => ServeAsync(Console.Out.WriteLineAsync(Usage)),
+            _ => throw new CannotRunException(Usage),
+        }
+    );
+}
+catch (CannotRunException error)
+{
+    Console.Error.WriteLine(error.Message);
+    return 2;
+}
+
+static async Task<int> ServeAsync(Task running)
+{
+    await running;
+    return 0;
+}
