@@ -18,7 +18,7 @@ VARIABLES
     owners,     \* for each instance, those that it takes for owners; it is among them if it is one
     awaited,    \* the instances that have not yet confirmed it as an owner
     count,
-    shared,     \* what it has granted by its share
+    shared,     \* what it has granted by its local quota
     crashed,
     channels,
     changes,
@@ -52,12 +52,12 @@ Grant(me) ==
     /\ count' = [count EXCEPT ![me] = @ + 1] /\ granted' = granted + 1
     /\ UNCHANGED <<owners, awaited, shared, crashed, channels, changes>>
 
-GrantByShare(me) ==
+GrantByLocalQuota(me) ==
     /\ shared[me] < Share
     /\ shared' = [shared EXCEPT ![me] = @ + 1] /\ granted' = granted + 1
     /\ UNCHANGED <<owners, awaited, count, crashed, channels, changes>>
 
-(* The owner answers again.  The report of the share may come too late to stop any grant, so it is left out. *)
+(* The owner answers again.  The report of the local quota may come too late to stop any grant, so it is left out. *)
 Recover(me) ==
     /\ "share" \notin Safeguards /\ shared[me] > 0
     /\ shared' = [shared EXCEPT ![me] = 0]
@@ -100,7 +100,7 @@ Crash(me) ==
 Next ==
     \E one \in All :
         /\ one \notin crashed
-        /\  \/ Grant(one) \/ GrantByShare(one) \/ Recover(one) \/ ChangeRole(one) \/ Crash(one)
+        /\  \/ Grant(one) \/ GrantByLocalQuota(one) \/ Recover(one) \/ ChangeRole(one) \/ Crash(one)
             \/ \E peer \in All : Receive(one, peer)
 
 Spec == Init /\ [][Next]_vars

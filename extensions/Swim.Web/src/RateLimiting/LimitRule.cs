@@ -81,18 +81,18 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
         };
 
     /// <summary>R27.4: what one instance allows by itself. It has room for at least one request of this size.</summary>
-    public LimitRule Share(int instances, int permits)
+    public LimitRule LocalQuota(int instances, int permits)
     {
-        var share = this with { Limit = Math.Max(permits, PartOf(Limit)), Refill = PartOf(Refill) };
+        var quota = this with { Limit = Math.Max(permits, PartOf(Limit)), Refill = PartOf(Refill) };
 
         if (Kind != LimitKind.Bucket)
         {
-            return share;
+            return quota;
         }
 
-        // The refill was rounded up, so the period grows by as much, and all shares together keep the rate.
-        var period = (Int128)Period * share.Refill * instances / Refill;
-        return share with { Period = (long)Int128.Min(period, MaxWindow) };
+        // The refill was rounded up, so the period grows by as much, and all local quotas together keep the rate.
+        var period = (Int128)Period * quota.Refill * instances / Refill;
+        return quota with { Period = (long)Int128.Min(period, MaxWindow) };
 
         int PartOf(int whole) => ((whole - 1) / instances) + 1;
     }

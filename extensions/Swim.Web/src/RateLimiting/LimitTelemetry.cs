@@ -95,7 +95,7 @@ internal sealed partial class LimitTelemetry
     [LoggerMessage(
         401,
         LogLevel.Warning,
-        "{Instance} has not answered a request for permits in time. Until it does, this instance allows its share of the rate limits that are counted there"
+        "{Instance} has not answered a request for permits in time. Until it does, this instance allows its local quota of the rate limits that are counted there"
     )]
     private static partial void OwnerIsSilent(ILogger logger, NodeIdentity instance);
 
@@ -145,7 +145,7 @@ internal sealed partial class LimitTelemetry
             Observe(
                 "shared",
                 "{request}",
-                "Requests that this instance has decided by its share, without the owner of their key.",
+                "Requests that this instance has decided by its local quota, without the owner of their key.",
                 one => one.Alone
             );
             Observe(

@@ -102,7 +102,7 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
         var silent = reports
             .Where(one => one.Report.SilentOwners > 0)
             .Select(one =>
-                $"{one.Member} gets no answers from another instance, so it allows only its share of some keys."
+                $"{one.Member} gets no answers from another instance, so it allows only its local quota of some keys."
             );
         var full = byName
             .Where(limit => limit.Any(one => one.Limit.IsFull))
@@ -131,7 +131,7 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
             .Number("refused", "Refused", parts => parts.Sum(part => (double)part.Limit.Refused))
             .Number("shared", "Decided locally", parts => parts.Sum(part => (double)part.Limit.Shared))
             .Explain(
-                "Requests that a member decided by its share of the limit, because the member that counts the key did not answer in time, or before it had joined."
+                "Requests that a member decided by its local quota of the limit, because the member that counts the key did not answer in time, or before it had joined."
             )
             .Number("keys", "Active keys", parts => parts.Sum(part => (double)part.Limit.Keys))
             .Explain("Users, addresses or other keys that have permits in use now.")

@@ -6,7 +6,7 @@ namespace Swim.Web;
 public sealed class SwimRateLimitOptions
 {
     /// <summary>
-    /// How long a request waits for the instance that counts its key. After that time, this instance decides by its share of the
+    /// How long a request waits for the instance that counts its key. After that time, this instance decides by its local quota of the
     /// limit. The default is 100 ms, and the bounds are 1 ms and 2 seconds.
     /// </summary>
     public TimeSpan OwnerTimeout { get; set; } = TimeSpan.FromMilliseconds(100);

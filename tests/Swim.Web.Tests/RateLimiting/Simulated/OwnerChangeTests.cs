@@ -90,7 +90,7 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
-    public void While_the_owner_is_paused_each_instance_allows_its_share_and_only_the_first_request_waits()
+    public void While_the_owner_is_paused_each_instance_allows_its_local_quota_and_only_the_first_request_waits()
     {
         var key = All[0].OwnedKey(Thirty, All);
         All[0].Process.Pause(2.5);
@@ -102,13 +102,13 @@ public sealed class OwnerChangeTests : LimitedCluster
         Assert.Single(All[1].Process.Log.Entries(401));
         Assert.Equal(1, All[1].Report.SilentOwners);
 
-        // The calls that have timed out may be counted beside the shares that replaced them.
+        // The calls that have timed out may be counted beside the local quotas that replaced them.
         Cluster.Run(4);
         Assert.InRange(Granted(60, Thirty, key), 8, 10);
     }
 
     [Fact]
-    public void A_share_allows_no_more_than_the_owner_had_left()
+    public void A_local_quota_allows_no_more_than_the_owner_had_left()
     {
         var key = All[0].OwnedKey(Thirty, All);
         Assert.Equal(27, Granted(27, Thirty, key, All[1]));
@@ -129,7 +129,7 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
-    public void An_owner_that_is_silent_again_and_again_gives_no_further_shares()
+    public void An_owner_that_is_silent_again_and_again_gives_no_further_local_quotas()
     {
         var key = All[0].OwnedKey(Thirty, All);
         var granted = 0;
@@ -146,7 +146,7 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
-    public void After_a_crash_the_next_owner_counts_the_shares_and_a_refusal_still_holds()
+    public void After_a_crash_the_next_owner_counts_the_local_quotas_and_a_refusal_still_holds()
     {
         var key = All[0].OwnedKey(Thirty, All);
         var spent = All[0].OwnedKey(Five, All);
@@ -177,7 +177,7 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
-    public void A_bucket_keeps_its_rate_while_the_shares_decide()
+    public void A_bucket_keeps_its_rate_while_the_local_quotas_decide()
     {
         var rule = LimitRule.OfBucket(3, TimeSpan.FromSeconds(0.1), 1);
         var key = All[0].OwnedKey(rule, All);

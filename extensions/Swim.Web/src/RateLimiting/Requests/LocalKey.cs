@@ -70,9 +70,9 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     public PermitQuestion? AttemptQuestion { get; set; }
 
     /// <summary>What this instance has granted by itself; null if nothing.</summary>
-    public PermitCount? Share { get; private set; }
+    public PermitCount? LocalQuota { get; private set; }
 
-    /// <summary>The permits of that share of which no owner knows, and when the last was granted.</summary>
+    /// <summary>The permits of that local quota of which no owner knows, and when the last was granted.</summary>
     public (int Permits, long At) Unreported { get; set; }
 
     /// <summary>The requests that wait for permits to come back; null if none ever has.</summary>
@@ -96,7 +96,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         }
 
         var isNearLimit = now < _refusal.Until || PrefetchedAt(now) > 0;
-        var worth = Math.Max(isNearLimit ? 1 : 0, Share?.WorthAt(now) ?? 0);
+        var worth = Math.Max(isNearLimit ? 1 : 0, LocalQuota?.WorthAt(now) ?? 0);
         return Math.Max(MostWorth * Math.Min(worth, 1), now < _free.FullAt ? double.Epsilon : 0);
     }
 
@@ -160,14 +160,14 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     }
 
     /// <summary>R27.4: decides without the owner.</summary>
-    public Answer DecideByShare(int permits, int instances, long now)
+    public Answer DecideByLocalQuota(int permits, int instances, long now)
     {
-        var share = Rule.Share(instances, permits);
+        var quota = Rule.LocalQuota(instances, permits);
         var size = Math.Max(permits, 1);
 
         if (Rule.Kind == LimitKind.Concurrency)
         {
-            var fits = (long)Held + size <= share.Limit;
+            var fits = (long)Held + size <= quota.Limit;
             return new Answer(fits ? Verdict.Granted : Verdict.Refused, 0, 0, PermitCount.PollTime);
         }
 
@@ -177,10 +177,10 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
             return new Answer(Verdict.Refused, 0, 0, _free.Until - now);
         }
 
-        Share ??= PermitCount.Create(Key, share);
-        Share.Rule = share;
-        var answer = Share.Decide(
-            new Take(Key, share, permits, Prefetch: 0, WillRepeat: false),
+        LocalQuota ??= PermitCount.Create(Key, quota);
+        LocalQuota.Rule = quota;
+        var answer = LocalQuota.Decide(
+            new Take(Key, quota, permits, Prefetch: 0, WillRepeat: false),
             asker: 0,
             now
         );
@@ -208,7 +208,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>Estimates the free permits from the last answer, and from what this instance holds or has granted by itself.</summary>
     public long AvailableAt(long now)
     {
-        var most = Rule.Limit - Held - (Share?.UsedAt(now) ?? 0);
+        var most = Rule.Limit - Held - (LocalQuota?.UsedAt(now) ?? 0);
         return Math.Max(0, Math.Min(most, _free.CountAt(Rule, now) + PrefetchedAt(now)));
     }
 }

@@ -136,7 +136,7 @@ internal sealed class OwnerQuestions : ILinkUser
         {
             // The period is measured from the call's start, so prefetched permits expire here no later than at the owner.
             var isAwaited = wasOpen && question.Request is { Result: null };
-            var isSpare = !isAwaited && !question.HasUsedShare;
+            var isSpare = !isAwaited && !question.HasUsedLocalQuota;
 
             // Permits of concurrency that a cancelled request has won would otherwise block the other instances until the next report.
             isUnwanted = isSpare && question.Request is { NeedsRelease: true };
@@ -147,7 +147,7 @@ internal sealed class OwnerQuestions : ILinkUser
             {
                 Reports.Hold(key);
             }
-            else if (question.HasUsedShare)
+            else if (question.HasUsedLocalQuota)
             {
                 key.Unreported = (Math.Max(0, key.Unreported.Permits - permits), key.Unreported.At);
             }
@@ -250,7 +250,7 @@ internal sealed class OwnerQuestions : ILinkUser
         }
     }
 
-    /// <summary>A refusal that was being repeated stands, because the share must not grant what the owner has refused a moment ago.</summary>
+    /// <summary>A refusal that was being repeated stands, because the local quota must not grant what the owner has refused a moment ago.</summary>
     private void GiveUp(PermitQuestion question)
     {
         if (Close(question))

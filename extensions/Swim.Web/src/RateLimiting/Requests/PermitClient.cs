@@ -4,7 +4,7 @@ namespace Swim.Web.RateLimiting;
 
 /// <summary>
 /// Decides the requests of this instance. A request is granted from the key's prefetched permits, or refused by the owner's last refusal, without any message.
-/// Otherwise the count decides, here or at its owner. If the owner does not answer in time, this instance's share does.
+/// Otherwise the count decides, here or at its owner. If the owner does not answer in time, this instance's local quota does.
 /// </summary>
 internal sealed class PermitClient
 {
@@ -105,7 +105,7 @@ internal sealed class PermitClient
     }
 
     /// <summary>
-    /// R27.3: the stop waits for the open questions, because the share would grant them beyond the limit. It does not wait for later ones, because
+    /// R27.3: the stop waits for the open questions, because the local quota would grant them beyond the limit. It does not wait for later ones, because
     /// steady requests would then hold it up.
     /// </summary>
     public void Finish()
@@ -117,7 +117,7 @@ internal sealed class PermitClient
         _lastRequests = [.. open.Select(question => question.Request).OfType<PermitRequest>(), .. behind];
     }
 
-    /// <summary>No tick follows, so nothing may wait any longer. The last requests of the host are decided by the share.</summary>
+    /// <summary>No tick follows, so nothing may wait any longer. The last requests of the host are decided by the local quota.</summary>
     public void Stop()
     {
         _queues.Stop();
@@ -160,7 +160,7 @@ internal sealed class PermitClient
         }
         else if (Questions.IsOwnerSilent(key))
         {
-            DecideByShare(request);
+            DecideByLocalQuota(request);
         }
         else
         {
@@ -192,8 +192,8 @@ internal sealed class PermitClient
             }
             else
             {
-                DecideByShare(request);
-                question.HasUsedShare = request.Result == PermitResult.Granted;
+                DecideByLocalQuota(request);
+                question.HasUsedLocalQuota = request.Result == PermitResult.Granted;
             }
 
             _queues.ServeAfter(request);
@@ -206,11 +206,11 @@ internal sealed class PermitClient
         question.Key.Arrivals?.Advance(Admit, Questions.Ask);
     }
 
-    private void DecideByShare(PermitRequest request)
+    private void DecideByLocalQuota(PermitRequest request)
     {
         var key = request.Key;
         _telemetry.DecidedAlone(key.Limit, _roster.OwnerOf(key.Key));
-        var answer = key.DecideByShare(request.Permits, _roster.Instances, Now);
+        var answer = key.DecideByLocalQuota(request.Permits, _roster.Instances, Now);
         Conclude(request, answer);
 
         if (answer.Verdict == Verdict.Granted)

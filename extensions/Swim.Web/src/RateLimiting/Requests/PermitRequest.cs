@@ -108,6 +108,6 @@ internal sealed class PermitQuestion(LocalKey key, Take take, long deadline)
     /// <summary>R27.5: when the owner first refused it, if it is repeated because a release may be under way.</summary>
     public long? RefusedAt { get; set; }
 
-    /// <summary>Whether its request was granted from this instance's share, because the answer was late.</summary>
-    public bool HasUsedShare { get; set; }
+    /// <summary>Whether its request was granted from this instance's local quota, because the answer was late.</summary>
+    public bool HasUsedLocalQuota { get; set; }
 }

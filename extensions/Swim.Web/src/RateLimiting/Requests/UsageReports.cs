@@ -85,7 +85,7 @@ internal sealed class UsageReports(
             return new PermitUse(key.Key, key.Rule, held, 0, roster.Self.Id);
         }
 
-        var permits = (int)Math.Min(key.Unreported.Permits, key.Share?.UsedAt(Now) ?? 0);
+        var permits = (int)Math.Min(key.Unreported.Permits, key.LocalQuota?.UsedAt(Now) ?? 0);
         var age = Now - key.Unreported.At;
         key.Unreported = default;
         return permits > 0 ? new PermitUse(key.Key, key.Rule, permits, age, 0) : null;
