@@ -7,5 +7,5 @@ internal interface IApplicationChecks
     void Attach(IServiceProvider services, IMemberContext member);
 }
 
-/// <summary>Is in the container if the application has called <c>AddInstanceAffinity</c>, whose package the checks cannot refer to.</summary>
-internal sealed class AffinityMark;
+/// <summary>A call puts this into the container to satisfy a check that cannot refer to the call's package.</summary>
+internal sealed record SatisfiedCheck(ProductionCheck Check);

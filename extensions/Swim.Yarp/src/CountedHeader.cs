@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Carries <see cref="CountedLimits"/> beside a hop: <c>Swim-Counted: KEY... SIGNATURE</c>.</summary>
+/// <summary>Carries <see cref="RequestMarks"/> beside a hop: <c>Swim-Counted: KEY... SIGNATURE</c>.</summary>
 internal static class CountedHeader
 {
     public const string Name = "Swim-Counted";
@@ -15,7 +15,7 @@ internal static class CountedHeader
 
     public static void Write(HttpRequestMessage request, HttpContext context, Hop hop, HopSigner signer)
     {
-        if (context.Features.Get<CountedLimits>() is { Here.Count: > 0 } counted)
+        if (context.Features.Get<RequestMarks>() is { Here.Count: > 0 } counted)
         {
             Header.Write(request, string.Join(' ', counted.Here.Take(MaxKeys)), hop, signer);
         }
@@ -34,6 +34,6 @@ internal static class CountedHeader
             word =>
                 ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var key) ? key : 0
         );
-        context.Features.Set(new CountedLimits { Elsewhere = keys });
+        context.Features.Set(new RequestMarks { Elsewhere = keys });
     }
 }

@@ -52,7 +52,7 @@ internal sealed class InstanceAffinity(
     public async ValueTask<Destination?> FindHomeAsync(HttpContext context)
     {
         var request = context.Request;
-        var ofConnection = ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request);
+        var ofConnection = HubTokenIn(request);
         var token = ofConnection ?? TokenIn(request, CircuitCookie) ?? SessionTokenIn(request);
 
         var home =
@@ -115,7 +115,7 @@ internal sealed class InstanceAffinity(
 
     /// <summary>Whether a request negotiates a connection to a hub, or belongs to one.</summary>
     public static bool IsForHub(HttpRequest request) =>
-        IsNegotiation(request) || (ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request)) is not null;
+        IsNegotiation(request) || HubTokenIn(request) is not null;
 
     /// <summary>Prepares a request that runs here.</summary>
     public void Accept(HttpContext context)
@@ -168,6 +168,8 @@ internal sealed class InstanceAffinity(
         && InstanceToken.IsValid(token)
             ? token
             : null;
+
+    private static string? HubTokenIn(HttpRequest request) => ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request);
 
     private static string? ConnectionTokenIn(HttpRequest request, out int prefixAt)
     {

@@ -29,7 +29,7 @@ public static class SwimAffinityBuilderExtensions
             return builder;
         }
 
-        services.AddSingleton<AffinityMark>();
+        services.AddSingleton(new SatisfiedCheck(ProductionCheck.NoAffinity));
         services.AddSingleton<InstanceToken>();
         services.AddSingleton<InstanceAffinity>();
         services.AddSingleton<MatcherPolicy, EarlySendPolicy>();

@@ -63,7 +63,8 @@ internal sealed class WebChecks : IApplicationChecks
             : null;
 
     private static string? FindMissingAffinity(WebFeatures application, ApplicationUses uses) =>
-        !application.Has<AffinityMark>() && application.StatesInMemory(uses).ToList() is [_, ..] states
+        !application.Satisfies(ProductionCheck.NoAffinity)
+        && application.StatesInMemory(uses).ToList() is [_, ..] states
             ? $"This application has {List(states)}, whose requests fail if they reach another instance. Add the package Swim.Yarp and call AddSwim().AddInstanceAffinity(), unless the load balancer has sticky sessions."
             : null;
 

@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Swim.Host;
 
 namespace Swim.Web.Checks;
 
@@ -22,6 +23,9 @@ internal sealed class WebFeatures(IServiceProvider services)
 
     public bool Has<TService>() =>
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(TService)) == true;
+
+    public bool Satisfies(ProductionCheck check) =>
+        services.GetServices<SatisfiedCheck>().Any(one => one.Check == check);
 
     /// <summary>The registration of Data Protection says nothing, because AddAuthentication and AddMvc also make it for an API with JWTs.</summary>
     public IEnumerable<string> UsersOfDataProtection()

@@ -156,9 +156,13 @@ public sealed class OwnerChangeTests : LimitedCluster
 
         var granted = Granted(8, Thirty, key);
         Cluster.Run(20);
+        var decidedLocally = CountLocalDecisions();
 
         Assert.Equal(30, granted + Granted(60, Thirty, key));
         Assert.Equal(0, Granted(9, Five, spent));
+        Assert.Equal(decidedLocally, CountLocalDecisions());
+
+        long CountLocalDecisions() => All.Sum(one => one.Report.Limits.Sum(limit => limit.Shared));
     }
 
     [Fact]
