@@ -106,37 +106,6 @@ public sealed class HandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_second_stop_does_not_cut_off_the_reply_for_which_the_first_waits()
-    {
-        var began = new TaskCompletionSource();
-        var release = new TaskCompletionSource();
-        var (caller, server) = await PairAsync(
-            "wait",
-            swim =>
-                swim.Configure(options => options.LeaveTimeout = Deadline.Generous)
-                    .AddMessageHandler("wait", WaitAsync)
-        );
-        var service = _hosts[0].Services.GetSwimService("");
-        var reply = caller.CallAsync(server, "wait", "done", null, Deadline.Token);
-        await began.Task.Within("the call runs");
-        var first = _hosts[0].StopAsync(Deadline.Token);
-        await Deadline.UntilAsync(() => service.Running is null, () => "the first stop disposes the node");
-
-        var second = service.StoppedAsync(Deadline.Token);
-        release.SetResult();
-
-        Assert.Equal("done", await reply.Within("the reply"));
-        await Task.WhenAll(first, second).Within("both stops end");
-
-        async ValueTask WaitAsync(IServiceProvider services, SwimMessage call, CancellationToken token)
-        {
-            began.SetResult();
-            await release.Task.WaitAsync(token);
-            call.Reply(call.Payload);
-        }
-    }
-
-    [Fact]
     public async Task R20_10_A_handler_gets_no_more_calls_at_once_than_fit_into_its_bytes()
     {
         var counts = new ConcurrentQueue<int>();

@@ -125,7 +125,13 @@ public sealed class UnrulyCodeTests
             _ = shutdown.CancelAsync();
             released.Task.Wait(Deadline.Token);
         };
-        await using var host = await StartAsync(isJob);
+        await using var host = Create(isJob, count: 1);
+
+        // The member waits half of this time for the release of the lease, which cannot come.
+        host.Builder.Services.Configure<SwimOptions>(options =>
+            options.LeaveTimeout = TimeSpan.FromSeconds(1)
+        );
+        await host.StartedAsync();
         await begun.Task.WaitAsync(Deadline.Token);
 
         await host.StopAsync(shutdown.Token);

@@ -376,10 +376,7 @@ public sealed class HostLifeTests
                 () => service.Keys.GetAllKeys().Any(one => one.KeyId == key),
                 () => "the key arrives"
             );
-            Assert.True(
-                await service.GetAsync("kept", "new") == "old",
-                $"The cache has lost an entry that was not removed. Its log:\n{service.Log}"
-            );
+            Assert.True(await service.GetAsync("kept", "new") == "old", $"An entry is lost.\n{service.Log}");
         }
 
         public ValueTask DisposeAsync() => client.DisposeAsync();
