@@ -51,10 +51,11 @@ let mutatedLibraries: Map<string, string> =
             for library in libraries do
                 let names = sourceFiles library |> Array.map Path.GetFileNameWithoutExtension
 
-                // The last suite wins. Another one may bring newer packages, which these two could not load.
+                // The last suite wins. Any other than these may bring newer packages, which these could not load.
                 for trial in
                     trials
-                    |> List.sortBy (fun trial -> trial.Suite = "Swim.Host", trial.Suite = "Swim.Features") do
+                    |> List.sortBy (fun trial ->
+                        trial.Suite = "Swim.Host", trial.Suite = "Swim.Features", trial.Suite = library) do
                     if Array.contains trial.Mutant.File names then
                         library, trial.Suite
         ]

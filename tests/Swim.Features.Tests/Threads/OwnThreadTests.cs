@@ -117,7 +117,7 @@ public sealed class OwnThreadTests : NodeTests
     }
 
     [Fact]
-    public async Task An_extension_whose_turn_blocks_delays_no_other_that_has_a_topic()
+    public async Task An_extension_whose_callback_blocks_delays_no_other_that_has_a_topic()
     {
         var member = Cluster.Start().Context;
         using var blocked = member.Attach(effects => new Idle(effects), new TopicUse("swim:blocked"));

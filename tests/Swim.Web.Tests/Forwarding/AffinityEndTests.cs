@@ -202,6 +202,18 @@ public sealed class AffinityEndTests : IAsyncDisposable
         Assert.Equal([Origin], response.Headers.GetValues("Access-Control-Allow-Origin"));
     }
 
+    [Fact]
+    public async Task The_token_of_an_instance_is_forgotten_when_it_leaves_although_its_process_still_runs()
+    {
+        var (first, second) = await StartPairAsync();
+        var directory = second.Services.GetRequiredService<Yarp.InstanceDirectory>();
+        Assert.True(directory.Knows(TokenOf(first)));
+
+        await first.Cluster.LeaveAsync(Deadline.Token);
+
+        await Deadline.UntilAsync(() => !directory.Knows(TokenOf(first)), () => "the token is forgotten");
+    }
+
     private static string TokenOf(Shard shard) =>
         shard.Services.GetRequiredService<Yarp.InstanceToken>().Text;
 

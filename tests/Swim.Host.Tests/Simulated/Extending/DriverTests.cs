@@ -28,6 +28,19 @@ public sealed class DriverTests
     }
 
     [Fact]
+    public void An_extension_is_told_which_members_have_changed()
+    {
+        var all = Form(3);
+        _cluster.Run(10);
+        Of(all[0]).ChangedMembers.Clear();
+
+        all[2].Tag(("zone", "west"));
+        _cluster.Run(5);
+
+        Assert.Equal([all[2].Identity], Of(all[0]).ChangedMembers);
+    }
+
+    [Fact]
     public void The_state_of_a_peer_tells_an_end_a_leave_a_silence_and_a_restart_apart()
     {
         var all = Form(6);
@@ -102,7 +115,7 @@ public sealed class DriverTests
     }
 
     [Fact]
-    public void A_message_that_is_not_accepted_is_reported_in_a_turn()
+    public void A_message_that_is_not_accepted_is_reported_under_the_lock()
     {
         var all = Form(2);
         var gone = all[1].Identity;
@@ -171,13 +184,18 @@ public sealed class DriverTests
         private bool _isWorking;
 
         public MemberView Told { get; private set; } = MemberView.NotStarted;
+        public HashSet<NodeIdentity> ChangedMembers { get; } = [];
         public List<string> Story { get; } = [];
         public List<ClusterEvent> Events { get; } = [];
         public TimeSpan WorkTime { get; set; }
 
         public override bool HasUnfinishedWork => _isWorking;
 
-        public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Told = View;
+        public override void Changed(IReadOnlyCollection<NodeIdentity> members)
+        {
+            Told = View;
+            ChangedMembers.UnionWith(members);
+        }
 
         public override void Received(ClusterEvent received) => Events.Add(received);
 

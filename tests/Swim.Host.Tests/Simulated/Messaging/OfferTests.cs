@@ -17,6 +17,25 @@ public sealed class OfferTests : ChannelTest
     }
 
     [Fact]
+    public void R20_1_A_member_that_has_withdrawn_its_offer_still_gets_the_calls_of_features()
+    {
+        const string Feature = "swim:votes";
+        var members = Cluster.Form(2);
+        members[0].Messages.Subscribe(Feature);
+        members[1].Messages.Subscribe(Feature).Handler = call => call.Reply(call.Payload);
+        Cluster.Within(3, IsOffered);
+        members[1].Tag(("routes", new string('x', SharedItem.MaxLength - 60)));
+        Cluster.Within(10, () => !IsOffered());
+
+        var asked = members[0].Messages.Ask(members[1].Identity, Feature, Payload(1));
+        Cluster.Within(3, () => asked.HasEnded);
+
+        Assert.Null(asked.Failure);
+
+        bool IsOffered() => members[0].Member.Snapshot.GetMetadata(members[1].Identity).Offer.SpeaksChannels;
+    }
+
+    [Fact]
     public void R20_1_A_send_waits_for_the_gossip_of_a_new_subscription()
     {
         var members = Cluster.Form(2);

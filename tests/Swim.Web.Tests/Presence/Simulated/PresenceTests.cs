@@ -67,7 +67,7 @@ public sealed class PresenceTests
     }
 
     [Fact]
-    public void R28_2_No_turn_handles_more_than_a_fixed_number_of_entries()
+    public void R28_2_No_callback_handles_more_than_a_fixed_number_of_entries()
     {
         var all = VirtualPresence.Form(_cluster, 2);
         var entries = 8 * PresenceLimits.TickItems;

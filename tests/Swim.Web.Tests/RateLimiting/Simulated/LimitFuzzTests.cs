@@ -9,6 +9,17 @@ public sealed class LimitFuzzTests
     public void A_limit_is_exact_after_any_messages_about_permits() => RandomRuns.Play(1, 3, Fuzz);
 
     [Fact]
+    public void R27_10_A_request_tells_the_owner_that_its_bucket_refills_evenly()
+    {
+        var take = ((PermitBatch)LimitCodec.Read(ValidLimits.Batch)!).Takes[0];
+        var rule = LimitRule.OfBucket(5, TimeSpan.FromMinutes(1), 5) with { RefillsEvenly = true };
+
+        var read = LimitCodec.Read(LimitCodec.Write(new PermitBatch([], [take with { Rule = rule }])));
+
+        Assert.Equal(rule, Assert.IsType<PermitBatch>(read).Takes[0].Rule);
+    }
+
+    [Fact]
     public void A_message_that_is_cut_or_breaks_a_bound_is_refused()
     {
         var take = ((PermitBatch)LimitCodec.Read(ValidLimits.Batch)!).Takes[0];

@@ -166,6 +166,27 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
+    public void R27_4_An_instance_that_is_heard_again_is_an_owner_without_a_change_of_the_members()
+    {
+        var (rejecting, observer) = (All[0].Machine, All[1]);
+        Granted(3, Thirty, observer.OwnedKey(Thirty, All));
+        (rejecting.RejectsTcp, rejecting.RejectsUdp) = (true, true);
+        rejecting.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true));
+        Cluster.Within(3, () => observer.Process.Context.StateOf(rejecting.Identity).HasEnded);
+        observer.Machine.Tag(("zone", "west"));
+        Cluster.Within(0.1, () => observer.Driver.Shared.Instances == 2);
+
+        // The third member passes on the refutation of the suspicion, so the members are settled before the observer hears the instance.
+        Cluster.Network.Cut([rejecting.Number], [observer.Machine.Number]);
+        (rejecting.RejectsTcp, rejecting.RejectsUdp) = (false, false);
+        Cluster.Run(4);
+        Assert.Equal(2, observer.Driver.Shared.Instances);
+        Cluster.Network.Heal();
+
+        Cluster.Within(5, () => observer.Driver.Shared.Instances == 3);
+    }
+
+    [Fact]
     public void After_a_partition_the_counts_of_both_sides_are_added()
     {
         Cluster.Split(All[0].Machine);
