@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using BenchmarkDotNet.Running;
 using Swim.Benchmarks.Caches;
+using Swim.Benchmarks.Footprint;
 using Swim.Benchmarks.Forwarding;
 using Swim.Benchmarks.Limits;
 using Swim.Benchmarks.Messages;
@@ -47,6 +48,7 @@ internal sealed class Modes
             "caches" => CachesMode.RunAsync(_args[1..]),
             "cluster" => Cluster(),
             "core" => Core(),
+            "footprint" => Footprint(),
             ForwardingMode.Name => Forwarding(),
             "full" => Run(() => BenchmarkRunner.Run<FullMode>(null, _args[1..])),
             Instructions.Mode => Run(() =>
@@ -169,7 +171,32 @@ internal sealed class Modes
 
     private Task<int> Peers()
     {
+        var known = Array.ConvertAll(PeerSystem.All, system => system.Name);
+        var names =
+            _options
+                .Text(
+                    "--systems",
+                    $"some of {string.Join(',', known)}",
+                    list => list.Split(',').All(known.Contains)
+                )
+                ?.Split(',')
+            ?? known;
+        var members = _options.Number("--members", 3, 100) ?? 5;
+        var loss = _options.Number("--loss", 0, 100) ?? 30;
+        var isInside = _options.Flag(PrivateNetwork.Option);
         _options.RefuseOthers();
-        return PeersMode.RunAsync(_isJson);
+        var systems = Array.FindAll(PeerSystem.All, system => names.Contains(system.Name));
+        return new PeersMode(systems, members, loss).RunAsync(isInside, _isJson);
+    }
+
+    private Task<int> Footprint()
+    {
+        var folder = _options.Text(
+            "--app",
+            $"a folder with {FootprintMode.ProgramName}.dll",
+            path => File.Exists($"{path}/{FootprintMode.ProgramName}.dll")
+        );
+        _options.RefuseOthers();
+        return FootprintMode.RunAsync(folder, _isJson);
     }
 }

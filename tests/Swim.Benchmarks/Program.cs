@@ -21,7 +21,12 @@ const string Usage = """
     forwarding [--rounds N] [--json]                  requests and WebSockets through another instance, beside YARP alone
     presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
                                                       and a kill; it counts all traffic on the loopback interface
-    peers [--json]                                    membership beside Akka.Cluster and Orleans; it needs Redis; six minutes
+    peers [--systems NAME,...] [--members N] [--loss PERCENT] [--json]
+                                                      membership beside memberlist, Serf, Akka.Cluster and Orleans, in eight
+                                                      minutes; it needs Linux, and names the packages that are missing
+    footprint [--app DIR] [--json]                    threads, memory, idle processor time and first request of a web
+                                                      application without Swim, with membership and with all features; DIR
+                                                      has another build of tests/Swim.Footprint
     limits [--rounds N] [--limit N] [--json]          rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit
                                                       is that of the one hot key
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet

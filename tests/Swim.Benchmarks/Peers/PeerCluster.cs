@@ -3,82 +3,95 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Peers;
 
-/// <summary>Five processes of one system: what they cost when idle, and how soon they agree on a crash and on a new member.</summary>
-/// <param name="system">The name that Swim.Peers knows.</param>
-/// <param name="seedPort">The port of the first member, or for Orleans that of Redis.</param>
-internal sealed class PeerCluster(string system, int seedPort) : ProcessCluster<PeerProcess>
+/// <summary>The processes of one system: what they cost when idle, how soon they agree on a change, and how they bear the loss of packets.</summary>
+/// <param name="system">The system.</param>
+/// <param name="redisPort">The port of Redis, for a system that uses it.</param>
+internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : ProcessCluster<PeerProcess>
 {
-    private const int Size = 5;
     private const int Rounds = 3;
 
-    // The runtime compiles hot code a second time, which is no cost of an idle member.
-    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(40);
-    private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LossTime = TimeSpan.FromSeconds(60);
 
     private readonly List<double> _doubted = [];
     private readonly List<double> _removed = [];
     private readonly List<double> _joined = [];
-    private double _idleMsPerSecond;
-    private double _residentMegabytes;
+    private IdleUsage[] _usages = [];
+    private double _bytesPerSecond;
+    private int _falseRemovals;
 
-    /// <summary>Each time is the list of its rounds.</summary>
+    public string Name => system.Name;
+
+    /// <summary>Each time is the list of its rounds. The costs are the means of the members.</summary>
     public object Row =>
         new
         {
-            system,
-            idleMsPerSecond = Math.Round(_idleMsPerSecond, 1),
-            residentMegabytes = Math.Round(_residentMegabytes),
+            system = Name,
+            idleMsPerSecond = Math.Round(_usages.Average(usage => usage.MillisecondsPerSecond), 1),
+            residentMegabytes = Math.Round(_usages.Average(usage => usage.ResidentMegabytes)),
+            idleBytesPerSecond = Math.Round(_bytesPerSecond),
+            falseRemovals = _falseRemovals,
             joinedAfterSeconds = _joined,
             doubtedAfterSeconds = _doubted,
             removedAfterSeconds = _removed,
         };
 
-    public void StartEmptyHost() => Add(new PeerProcess(system, 0, seedPort));
+    /// <summary>Each process gets a new port, so a replacement is a new member in every system.</summary>
+    public void StartMember(int? place = null) =>
+        Add(
+            new PeerProcess(
+                system,
+                system.FirstPort + Started.Count,
+                system.UsesRedis ? redisPort!.Value : system.FirstPort
+            ),
+            place
+        );
 
-    public async Task StartAsync(bool isFirstTheSeed)
+    public async Task StartAsync(int size)
     {
-        for (var size = 1; size <= Size; size++)
+        while (Members.Count < size)
         {
-            Add(
-                new PeerProcess(
-                    system,
-                    size == 1 && isFirstTheSeed ? seedPort : RedisServer.FreePort(),
-                    seedPort
-                )
-            );
-            await SecondsUntilAllAsync(member => member.Trusted == size, Stopwatch.StartNew());
+            StartMember();
+            await SecondsUntilAllAsync(member => member.Trusted == Members.Count, Stopwatch.StartNew());
         }
     }
 
     public async Task MeasureIdleAsync()
     {
-        await Task.Delay(WarmUpTime);
-        var before = Members.Average(member => member.ReadUsage().ProcessorTime.TotalMilliseconds);
-        await Task.Delay(IdleTime);
-        var after = Members.Average(member => member.ReadUsage().ProcessorTime.TotalMilliseconds);
-        _idleMsPerSecond = (after - before) / IdleTime.TotalSeconds;
-        _residentMegabytes = Members.Average(member => member.ReadUsage().ResidentBytes) / 1e6;
+        await Task.Delay(IdleUsage.WarmUpTime);
+        var before = await PrivateNetwork.BytesOfAsync(system);
+        _usages = await Task.WhenAll(Members.Select(IdleUsage.MeasureAsync));
+        var sent = await PrivateNetwork.BytesOfAsync(system) - before;
+        _bytesPerSecond = sent / IdleUsage.Duration.TotalSeconds / Members.Count;
     }
 
     /// <summary>Kills the newest member and starts another, several times.</summary>
     public async Task MeasureChangesAsync()
     {
-        const int Last = Size - 1;
+        var last = Members.Count - 1;
 
         for (var round = 0; round < Rounds; round++)
         {
             var clock = Stopwatch.StartNew();
-            await this[Last].KillAsync(withChildren: false);
-            Remove(Last);
-            _doubted.Add(await SecondsUntilAllAsync(member => member.Trusted == Last, clock));
-            _removed.Add(await SecondsUntilAllAsync(member => member.Listed == Last, clock));
+            await this[last].KillAsync(withChildren: false);
+            Remove(last);
+            _doubted.Add(await SecondsUntilAllAsync(member => member.Trusted == last, clock));
+            _removed.Add(await SecondsUntilAllAsync(member => member.Listed == last, clock));
 
             clock.Restart();
-            Add(new PeerProcess(system, RedisServer.FreePort(), seedPort), Last);
-            _joined.Add(await SecondsUntilAllAsync(member => member.Trusted == Size, clock));
+            StartMember(last);
+            _joined.Add(await SecondsUntilAllAsync(member => member.Trusted == last + 1, clock));
             await Task.Delay(CalmTime);
         }
+    }
+
+    /// <summary>No member ends meanwhile, so each removal is a false alarm. It counts once at each member that makes it.</summary>
+    public async Task MeasureLossAsync(int percent)
+    {
+        var before = Members.Sum(member => member.Removals);
+        await PrivateNetwork.DropAsync(system, percent);
+        await Task.Delay(LossTime);
+        _falseRemovals = Members.Sum(member => member.Removals) - before;
     }
 
     private async Task<double> SecondsUntilAllAsync(Func<PeerProcess, bool> holds, Stopwatch clock)
@@ -87,7 +100,7 @@ internal sealed class PeerCluster(string system, int seedPort) : ProcessCluster<
         {
             if (clock.Elapsed > Deadline.Longest || Members.Any(member => member.HasExited))
             {
-                throw new BenchmarkException($"The members of {system} do not agree, or one has ended.");
+                throw new BenchmarkException($"The members of {Name} do not agree, or one has ended.");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(20));

@@ -1,42 +1,51 @@
-using System.Diagnostics;
 using System.Globalization;
 using Swim.TestKit;
 
 namespace Swim.Benchmarks.Peers;
 
-/// <summary>A process of the program Swim.Peers, with the view of its cluster that it has printed last.</summary>
+/// <summary>A member of any system, with the view of its cluster that it has printed last.</summary>
 internal sealed class PeerProcess : ChildProcess
 {
-    public const string Project = "tests/Swim.Peers";
+    private volatile View _view = new(0, 0, 0);
 
-    private volatile int[] _view = [0, 0];
-
-    public PeerProcess(string system, int port, int seedPort)
+    public PeerProcess(PeerSystem system, int port, int seedPort)
         : base(
-            ["dotnet", Program, system, $"{port}", $"{seedPort}"],
+            system.CommandFor(port, seedPort),
             Deadline.Longest,
-            Path.GetDirectoryName(Program)
+            Path.GetDirectoryName(PeerSystem.DotnetProgram)
         ) => Follow(Read, Console.Error.WriteLine);
 
     /// <summary>The members that it lists, including itself.</summary>
-    public int Listed => _view[0];
+    public int Listed => _view.Listed;
 
     /// <summary>The listed members that it does not doubt.</summary>
-    public int Trusted => _view[1];
+    public int Trusted => _view.Trusted;
 
-    private static string Program => BuiltProgram.PathOf(Project, "Swim.Peers");
+    /// <summary>How often it has removed a member from its list.</summary>
+    public int Removals => _view.Removals;
 
-    public (TimeSpan ProcessorTime, long ResidentBytes) ReadUsage()
-    {
-        using var process = Process.GetProcessById(Id);
-        return (process.TotalProcessorTime, process.WorkingSet64);
-    }
-
+    /// <summary>The programs of Swim.Peers print their views. An agent of Serf logs each change instead.</summary>
     private void Read(string line)
     {
-        if (line.Split(' ') is ["view", .. var numbers])
+        if (line.Split(' ') is ["view", var listed, var trusted])
         {
-            _view = [.. numbers.Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+            Update(
+                int.Parse(listed, CultureInfo.InvariantCulture),
+                int.Parse(trusted, CultureInfo.InvariantCulture)
+            );
+        }
+        else if (line.Contains("serf: EventMemberJoin:", StringComparison.Ordinal))
+        {
+            Update(Listed + 1, Listed + 1);
+        }
+        else if (line.Contains("serf: EventMemberFailed:", StringComparison.Ordinal))
+        {
+            Update(Listed - 1, Listed - 1);
         }
     }
+
+    private void Update(int listed, int trusted) =>
+        _view = new View(listed, trusted, Removals + Math.Max(0, Listed - listed));
+
+    private sealed record View(int Listed, int Trusted, int Removals);
 }

@@ -3,13 +3,23 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Peers;
 
-/// <summary>Membership beside Akka.Cluster and Orleans, each in processes of its own.</summary>
-internal static class PeersMode
+/// <summary>Membership beside other systems, each in processes of its own.</summary>
+/// <param name="systems">The systems to compare.</param>
+/// <param name="size">The members of each.</param>
+/// <param name="lossPercent">The share of packets that is dropped in the last part.</param>
+internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
 {
-    public static async Task<int> RunAsync(bool isJson)
+    /// <summary>It builds the members outside of the private network, because a build may need to fetch packages.</summary>
+    public async Task<int> RunAsync(bool isInside, bool isJson)
     {
         try
         {
+            if (!isInside)
+            {
+                await PrepareAsync();
+                return await PrivateNetwork.RunInsideAsync();
+            }
+
             await CompareAsync(new Report(isJson));
             return 0;
         }
@@ -20,61 +30,86 @@ internal static class PeersMode
         }
     }
 
-    private static async Task CompareAsync(Report report)
+    private bool Has(string name) => Array.Exists(systems, system => system.Name == name);
+
+    private async Task PrepareAsync()
     {
-        if (!RedisServer.IsInstalled)
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new BenchmarkException(
+                "Run this benchmark on Linux, because it needs a network namespace."
+            );
+        }
+
+        if (Has("orleans") && !RedisServer.IsInstalled)
         {
             throw new BenchmarkException(RedisServer.Missing);
         }
 
-        await BuildAsync();
-        await Console.Error.WriteLineAsync("starting five members of each system");
-        using var redis = await RedisServer.StartAsync();
-        await using var swim = new PeerCluster("swim", RedisServer.FreePort());
-        await swim.StartAsync(isFirstTheSeed: true);
-        await using var akka = new PeerCluster("akka", RedisServer.FreePort());
-        await akka.StartAsync(isFirstTheSeed: true);
-        await using var orleans = new PeerCluster("orleans", redis.Port);
-        await orleans.StartAsync(isFirstTheSeed: false);
-        await using var empty = new PeerCluster("empty", 0);
-        empty.StartEmptyHost();
-
-        await Console.Error.WriteLineAsync("measuring idle members");
-        await Task.WhenAll(
-            new[] { swim, akka, orleans, empty }.Select(cluster => cluster.MeasureIdleAsync())
-        );
-        report.Add(empty.Row);
-
-        // The systems take turns, because a process that starts needs all of a small machine.
-        foreach (var cluster in new[] { swim, akka, orleans })
+        if (Has("serf"))
         {
-            await cluster.MeasureChangesAsync();
-            report.Add(cluster.Row);
+            await Tools.RunAsync(new("serf", ["version"]), "serf");
         }
-    }
 
-    private static async Task BuildAsync()
-    {
-        await Console.Error.WriteLineAsync($"building {PeerProcess.Project}");
+        await Console.Error.WriteLineAsync($"building {PeerSystem.Project}");
+        var project = RepositoryFiles.PathOf(PeerSystem.Project);
         var configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
 
         // The libraries of Swim were built with this program.
-        string[] arguments =
-        [
-            "build",
-            RepositoryFiles.PathOf(PeerProcess.Project),
-            "-c",
-            configuration,
-            "--no-dependencies",
-        ];
-        using var build = Process.Start(
-            new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true }
-        )!;
-        var output = Deadline.ReadOutput(build);
+        await Tools.RunAsync(new("dotnet", ["build", project, "-c", configuration, "--no-dependencies"]));
 
-        if (build.ExitCode != 0)
+        if (Has("memberlist"))
         {
-            throw new BenchmarkException(output);
+            var build = new ProcessStartInfo(
+                "go",
+                ["build", "-o", PeerSystem.GoProgram, $"{project}/memberlist/main.go"]
+            )
+            {
+                Environment = { ["GO111MODULE"] = "off", ["GOPATH"] = "/usr/share/gocode" },
+            };
+            await Tools.RunAsync(build, "golang-go golang-github-hashicorp-memberlist-dev");
+        }
+    }
+
+    private async Task CompareAsync(Report report)
+    {
+        await PrivateNetwork.PrepareAsync([PeerSystem.EmptyHost, .. systems]);
+        using var redis = Has("orleans") ? await RedisServer.StartAsync() : null;
+        await using var empty = new PeerCluster(PeerSystem.EmptyHost);
+        var clusters = Array.ConvertAll(systems, system => new PeerCluster(system, redis?.Port));
+
+        try
+        {
+            empty.StartMember();
+            await TakeTurnsAsync(clusters, $"starting {size} members", cluster => cluster.StartAsync(size));
+            await Console.Error.WriteLineAsync("measuring idle members");
+            await Task.WhenAll(clusters.Append(empty).Select(cluster => cluster.MeasureIdleAsync()));
+            await TakeTurnsAsync(
+                clusters,
+                "killing and replacing members",
+                cluster => cluster.MeasureChangesAsync()
+            );
+            await Console.Error.WriteLineAsync($"dropping {lossPercent}% of all packets");
+            await Task.WhenAll(clusters.Select(cluster => cluster.MeasureLossAsync(lossPercent)));
+            Array.ForEach([empty, .. clusters], cluster => report.Add(cluster.Row));
+        }
+        finally
+        {
+            await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
+        }
+    }
+
+    /// <summary>The systems take turns, because a process that starts needs all of a small machine.</summary>
+    private static async Task TakeTurnsAsync(
+        PeerCluster[] clusters,
+        string what,
+        Func<PeerCluster, Task> work
+    )
+    {
+        foreach (var cluster in clusters)
+        {
+            await Console.Error.WriteLineAsync($"{what} of {cluster.Name}");
+            await work(cluster);
         }
     }
 }

@@ -1,0 +1,50 @@
+using Swim.TestKit;
+
+namespace Swim.Benchmarks.Peers;
+
+/// <summary>A system of the comparison, and how its members start.</summary>
+/// <param name="Name">Its name in the options and the rows.</param>
+/// <param name="FirstPort">The first of its <see cref="Ports"/> ports, by which its packets are counted and dropped.</param>
+internal sealed record PeerSystem(string Name, int FirstPort)
+{
+    public const int Ports = 1000;
+
+    public const string Project = "tests/Swim.Peers";
+
+    /// <summary>A host of .NET without a member, which shows how much of the memory is the runtime's.</summary>
+    public static readonly PeerSystem EmptyHost = new("empty", 10_000);
+
+    /// <summary>Their ports are below those that Linux gives to outgoing connections.</summary>
+    public static readonly PeerSystem[] All =
+    [
+        new("swim", 11_000),
+        new("memberlist", 12_000),
+        new("serf", 13_000),
+        new("akka", 14_000),
+        new("orleans", 15_000),
+    ];
+
+    public static string DotnetProgram => BuiltProgram.PathOf(Project, "Swim.Peers");
+
+    public static string GoProgram => Path.Combine(Path.GetDirectoryName(DotnetProgram)!, "memberlist");
+
+    public bool UsesRedis => Name == "orleans";
+
+    /// <param name="port">The port of the member.</param>
+    /// <param name="seedPort">The port of the first member, or that of Redis.</param>
+    public string[] CommandFor(int port, int seedPort) =>
+        Name switch
+        {
+            "memberlist" => [GoProgram, $"{port}", $"{seedPort}"],
+            "serf" =>
+            [
+                "serf",
+                "agent",
+                $"-node={port}",
+                $"-bind=127.0.0.1:{port}",
+                $"-join=127.0.0.1:{seedPort}",
+                "-rpc-addr=127.0.0.1:0",
+            ],
+            _ => ["dotnet", DotnetProgram, Name, $"{port}", $"{seedPort}"],
+        };
+}

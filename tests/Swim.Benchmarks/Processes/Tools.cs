@@ -1,0 +1,32 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace Swim.Benchmarks;
+
+/// <summary>Runs the programs that prepare a benchmark.</summary>
+internal static class Tools
+{
+    /// <summary>Returns what the program prints.</summary>
+    /// <param name="start">The program and its arguments.</param>
+    /// <param name="packages">The Debian packages that a user must install if it fails.</param>
+    /// <exception cref="BenchmarkException">The program is missing, or has failed.</exception>
+    public static async Task<string> RunAsync(ProcessStartInfo start, string? packages = null)
+    {
+        var advice = packages is null ? "" : $" On Debian, run `apt install {packages}`.";
+        start.RedirectStandardOutput = true;
+
+        try
+        {
+            using var process = Process.Start(start)!;
+            var output = await process.StandardOutput.ReadToEndAsync();
+            await process.WaitForExitAsync();
+            return process.ExitCode == 0
+                ? output
+                : throw new BenchmarkException($"{output}{start.FileName} has failed.{advice}");
+        }
+        catch (Win32Exception)
+        {
+            throw new BenchmarkException($"There is no {start.FileName} on the PATH.{advice}");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.AspNetCore.SignalR;
+
+namespace Swim.Footprint;
+
+/// <summary>What the variants add to an application that has a cache, Data Protection and a hub.</summary>
+internal static class Variants
+{
+    public const string Policy = "requests";
+
+    public static void AddNone(IServiceCollection services) =>
+        services.AddRateLimiter(limits => limits.AddFixedWindowLimiter(Policy, SetLimit));
+
+    public static void AddMembership(IServiceCollection services)
+    {
+        AddNone(services);
+        services.AddSwim();
+    }
+
+    public static void AddAll(IServiceCollection services)
+    {
+        services.AddDataProtection().PersistKeysToSwim();
+        services.AddSignalR().AddSwim();
+        services.AddRateLimiter(limits => limits.AddSwimFixedWindowLimiter(Policy, SetLimit));
+        services
+            .AddSwim()
+            .AddClusterCache()
+            .AddClusterJob<DailyJob>(job => job.Schedule = "1d")
+            .AddClusterRateLimits()
+            .AddClusterPresence()
+            .AddInstanceAffinity();
+    }
+
+    private static void SetLimit(FixedWindowRateLimiterOptions limit)
+    {
+        limit.PermitLimit = 100;
+        limit.Window = TimeSpan.FromMinutes(1);
+    }
+}
+
+internal sealed class QuietHub : Hub;
+
+internal sealed class DailyJob : IClusterJob
+{
+    public Task RunAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}

@@ -1,0 +1,64 @@
+// A member of HashiCorp's memberlist with its settings for a LAN. It prints its view as the program Swim.Peers does.
+//
+//	memberlist PORT SEED_PORT
+package main
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"strconv"
+
+	"github.com/hashicorp/memberlist"
+)
+
+// view counts the members. memberlist calls it under a lock, and does not report a suspicion.
+type view struct{ listed int }
+
+func (v *view) NotifyJoin(*memberlist.Node)   { v.change(1) }
+func (v *view) NotifyLeave(*memberlist.Node)  { v.change(-1) }
+func (v *view) NotifyUpdate(*memberlist.Node) {}
+
+func (v *view) change(by int) {
+	v.listed += by
+	fmt.Println("view", v.listed, v.listed)
+}
+
+func run(portText string, seedPort string) error {
+	port, err := strconv.Atoi(portText)
+	if err != nil {
+		return err
+	}
+
+	config := memberlist.DefaultLANConfig()
+	config.Name = portText
+	config.BindAddr = "127.0.0.1"
+	config.BindPort = port
+	config.AdvertisePort = port
+	config.Events = &view{}
+	config.LogOutput = io.Discard
+
+	member, err := memberlist.Create(config)
+	if err != nil {
+		return err
+	}
+
+	if _, err := member.Join([]string{"127.0.0.1:" + seedPort}); err != nil {
+		return err
+	}
+
+	// The process must not outlive a benchmark that is killed.
+	_, err = io.Copy(io.Discard, os.Stdin)
+	return err
+}
+
+func main() {
+	if len(os.Args) != 3 {
+		log.Fatal("usage: memberlist PORT SEED_PORT")
+	}
+
+	if err := run(os.Args[1], os.Args[2]); err != nil {
+		log.Fatal(err)
+	}
+}
