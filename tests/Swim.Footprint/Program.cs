@@ -22,6 +22,7 @@ var app = builder.Build();
 app.UseRateLimiter();
 app.MapHub<QuietHub>("/hub");
 app.MapGet("/", AnswerAsync).RequireRateLimiting(Variants.Policy);
+app.MapGet("/others", Variants.CountOthers);
 await app.StartAsync();
 Console.WriteLine(app.Urls.First());
 

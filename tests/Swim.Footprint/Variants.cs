@@ -32,6 +32,10 @@ internal static class Variants
             .AddInstanceAffinity();
     }
 
+    /// <summary>The other members that this instance knows, by which the benchmark checks that it has measured a cluster.</summary>
+    public static int CountOthers(HttpContext context) =>
+        context.RequestServices.GetRequiredService<ISwimCluster>().Members.Count;
+
     private static void SetLimit(FixedWindowRateLimiterOptions limit)
     {
         limit.PermitLimit = 100;

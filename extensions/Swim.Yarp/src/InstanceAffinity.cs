@@ -169,7 +169,8 @@ internal sealed class InstanceAffinity(
             ? token
             : null;
 
-    private static string? HubTokenIn(HttpRequest request) => ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request);
+    private static string? HubTokenIn(HttpRequest request) =>
+        ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request);
 
     private static string? ConnectionTokenIn(HttpRequest request, out int prefixAt)
     {

@@ -18,6 +18,7 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
     private readonly int _seedPort = RedisServer.FreePort();
     private readonly List<double> _starts = [];
     private readonly List<double> _firstRequests = [];
+    private string? _newestUrl;
 
     /// <summary>Starts an instance, and sends it a request as soon as it has started. In a full cluster it replaces the newest instance.</summary>
     public async Task StartInstanceAsync()
@@ -48,6 +49,7 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
         var url =
             await instance.ReadLineAsync()
             ?? throw new BenchmarkException($"An instance of {variant} has not started.");
+        _newestUrl = url;
         _starts.Add(clock.Elapsed.TotalMilliseconds);
         _firstRequests.Add(await TimeRequestAsync(new Uri(url)));
         await Task.Delay(CalmTime);
@@ -57,6 +59,7 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
     public async Task<object> MeasureAsync()
     {
         var usages = await Task.WhenAll(Members.Select(IdleUsage.MeasureAsync));
+        await RequireClusterAsync();
         return new
         {
             variant,
@@ -70,6 +73,19 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
 
     private static double Median(IEnumerable<double> values) =>
         Math.Round(Report.Quantile([.. values], 0.5)!.Value, 1);
+
+    private async Task RequireClusterAsync()
+    {
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+
+        if (
+            variant != "none"
+            && await client.GetStringAsync($"{_newestUrl}/others", Deadline.Token) != $"{Instances - 1}"
+        )
+        {
+            throw new BenchmarkException($"The instances of {variant} have not formed one cluster.");
+        }
+    }
 
     /// <summary>It uses a bare socket, because the first request of an <see cref="HttpClient"/> would add that client's own start.</summary>
     private async Task<double> TimeRequestAsync(Uri url)

@@ -32,7 +32,7 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
             idleBytesPerSecond = Math.Round(_bytesPerSecond),
             falseRemovals = _falseRemovals,
             joinedAfterSeconds = _joined,
-            doubtedAfterSeconds = _doubted,
+            doubtedAfterSeconds = system.ReportsDoubts ? _doubted : [],
             removedAfterSeconds = _removed,
         };
 

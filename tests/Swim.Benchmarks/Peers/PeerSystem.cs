@@ -28,6 +28,9 @@ internal sealed record PeerSystem(string Name, int FirstPort)
 
     public static string GoProgram => Path.Combine(Path.GetDirectoryName(DotnetProgram)!, "memberlist");
 
+    /// <summary>Whether a program learns of a member that is doubted and not removed yet.</summary>
+    public bool ReportsDoubts => Name is "swim" or "akka";
+
     public bool UsesRedis => Name == "orleans";
 
     /// <param name="port">The port of the member.</param>
