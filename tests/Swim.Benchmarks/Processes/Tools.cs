@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Swim.TestKit;
 
 namespace Swim.Benchmarks;
 
@@ -18,8 +19,7 @@ internal static class Tools
         try
         {
             using var process = Process.Start(start)!;
-            var output = await process.StandardOutput.ReadToEndAsync();
-            await process.WaitForExitAsync();
+            var output = await Task.Run(() => Deadline.ReadOutput(process));
             return process.ExitCode == 0
                 ? output
                 : throw new BenchmarkException($"{output}{start.FileName} has failed.{advice}");
