@@ -155,9 +155,15 @@ internal sealed class Modes
     {
         var rounds = _options.Number("--rounds", 1, 100) ?? 5;
         var limit = _options.Number("--limit", 1, int.MaxValue) ?? 50_000;
+        int[] members = _options.Number("--members", 1, 100) is { } size ? [size] : [3, 8];
+        var work = _options.Text("--work", string.Join(" or ", LimitsMode.Works), LimitsMode.Works.Contains);
         var isMember = _options.Flag(CommandLoop.Option);
         _options.RefuseOthers();
-        return LimitsMode.RunAsync(isMember, rounds, limit, _isJson);
+        return LimitsMode.RunAsync(
+            isMember,
+            new(members, work is null ? LimitsMode.Works : [work], rounds, limit),
+            _isJson
+        );
     }
 
     private Task<int> Presence()

@@ -27,7 +27,8 @@ const string Usage = """
     footprint [--app DIR] [--json]                    threads, memory, idle processor time and first request of a web
                                                       application without Swim, with membership and with all features; DIR
                                                       has another build of tests/Swim.Footprint
-    limits [--rounds N] [--limit N] [--json]          rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit
+    limits [--members N] [--work one-key|many-keys] [--rounds N] [--limit N] [--json]
+                                                      rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit
                                                       is that of the one hot key
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;

@@ -76,8 +76,6 @@ public sealed class BoundTests
         "GroupWorkers.cs: threads",
         "JobWork.cs: threads",
         "KeyReader.cs: threads",
-        // The thread has nothing to do until the system refuses another.
-        "ThreadStarter.cs: Monitor.Wait(_waiting)",
     ];
 
     [Fact]

@@ -5,8 +5,8 @@ namespace Swim.Host;
 /// <summary>What a driver gets from its member.</summary>
 /// <param name="Member">The context.</param>
 /// <param name="Scheduler">Runs the code of the application.</param>
-/// <param name="Thread">Runs the callbacks of the extension. An extension with a topic has its own, so that no other can delay it.</param>
-/// <param name="FileThread">Waits for the disk.</param>
+/// <param name="Queue">Runs the callbacks of the extension. An extension with a topic has its own, so that no other can delay it.</param>
+/// <param name="FileQueue">Waits for the disk.</param>
 /// <param name="Clock">The time of the extension.</param>
 /// <param name="Logger">The log of the member.</param>
 /// <param name="Failures">Is told when an exception ends the extension.</param>
@@ -16,8 +16,8 @@ namespace Swim.Host;
 internal sealed record DriverSetup(
     IMemberContext Member,
     IScheduler Scheduler,
-    IOwnThread Thread,
-    IOwnThread FileThread,
+    ISerialQueue Queue,
+    ISerialQueue FileQueue,
     TimeProvider Clock,
     ILogger Logger,
     FailedParts Failures,

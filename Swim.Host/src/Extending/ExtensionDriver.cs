@@ -22,7 +22,7 @@ internal interface IExtensionDriver
 internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, IDisposable
     where T : Extension
 {
-    // After so many callbacks the worker lets the timers and the other work of its thread run.
+    // After so many callbacks the worker lets the timers and the other work of its queue run.
     private const int MaxCallbacksInRow = 16;
 
     private const long MinSleep = TimeSpan.TicksPerSecond;
@@ -51,7 +51,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _setup = setup;
         _work = Work;
         _tell = TellChange;
-        _timer = new DriverTimer(setup.Clock, setup.Thread, Ring);
+        _timer = new DriverTimer(setup.Clock, setup.Queue, Ring);
         Now = _timer.Now;
         using var scope = Enter();
         _topic = setup.Topic is { } topic ? setup.Subscribe(topic, Wake) : null;
@@ -130,7 +130,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     public void Defer(Action work) => _setup.Scheduler.Post(work);
 
     public void UseFiles(Action work, Action ended) =>
-        _setup.FileThread.Post(() =>
+        _setup.FileQueue.Post(() =>
         {
             work();
             Post(ended);
@@ -218,7 +218,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     {
         if (Interlocked.Increment(ref _wakes) == 1)
         {
-            _setup.Thread.Post(_work);
+            _setup.Queue.Post(_work);
         }
     }
 
@@ -235,7 +235,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
             }
         }
 
-        _setup.Thread.Post(_work);
+        _setup.Queue.Post(_work);
     }
 
     /// <summary>Returns false if nothing was waiting.</summary>

@@ -32,8 +32,8 @@ internal interface ITopic
     /// <summary>The other processes to which a message of this name can go now.</summary>
     IReadOnlyList<NodeIdentity> Receivers { get; }
 
-    /// <summary>Has the publishers confirm their messages now, and not within the next second.</summary>
-    void RequestConfirmation();
+    /// <summary>Has each publisher whose last confirmation is older than that confirm its messages now, and not with the next heartbeat.</summary>
+    void RequestConfirmation(TimeSpan olderThan);
 
     /// <summary>
     /// R20.1: adds to the offer what older members need to know, in place of what an earlier call has added. The aliases use only the room that

@@ -25,6 +25,7 @@ internal sealed class Messenger
         _state = new(options, effects, telemetry, logger, startedAt);
         Channels = new(this, _state);
         Connections = new(this, _state);
+        Heartbeats = new(this);
         Handshakes = new(this, _state);
         Dialer = new(this, _state);
         Evidence = new(this, _state);
@@ -45,6 +46,7 @@ internal sealed class Messenger
 
     public ConnectionTable Connections { get; }
 
+    public Heartbeats Heartbeats { get; }
     public Handshakes Handshakes { get; }
 
     public ChannelDialer Dialer { get; }

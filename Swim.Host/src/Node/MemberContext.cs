@@ -41,7 +41,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     private readonly ConcurrentDictionary<Type, Lazy<object>> _shared = [];
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IScheduler _scheduler;
-    private readonly IOwnThread _fileThread;
+    private readonly ISerialQueue _fileQueue;
     private IContextMember? _attached;
     private volatile IContextMember? _member;
     private volatile bool _isStopped;
@@ -50,8 +50,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     public MemberContext(MemberSetup setup, HostStart? hostStart = null)
     {
         _scheduler = setup.Scheduler;
-        _fileThread = _scheduler.CreateThread("Swim files");
-        SharedThread = _scheduler.CreateThread("Swim extensions");
+        _fileQueue = _scheduler.CreateQueue();
+        SharedQueue = _scheduler.CreateQueue();
         HostStart = hostStart ?? new HostStart(() => setup.Logger);
         Meter = new MemberMeter(setup.Meters, setup.NodeName);
         Messenger = new NodeMessenger(setup, Meter, HostStart);
@@ -71,8 +71,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     public FailedParts Failures { get; } = new();
 
-    /// <summary>The thread of all extensions without a topic, of which there may be thousands.</summary>
-    public IOwnThread SharedThread { get; }
+    /// <summary>The queue of all extensions without a topic, of which there may be thousands.</summary>
+    public ISerialQueue SharedQueue { get; }
 
     public MemberMeter Meter { get; }
 
@@ -203,8 +203,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         var setup = new DriverSetup(
             this,
             _scheduler,
-            topic is null ? SharedThread : _scheduler.CreateThread($"Swim {topic.Name}"),
-            _fileThread,
+            topic is null ? SharedQueue : _scheduler.CreateQueue(),
+            _fileQueue,
             clock ?? Clock,
             Messenger.Logger,
             Failures,

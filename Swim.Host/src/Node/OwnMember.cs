@@ -2,8 +2,8 @@ namespace Swim.Host;
 
 /// <summary>Gives a context a hosted member, whether a node runs it or the virtual cluster.</summary>
 /// <param name="post">Has the member's loop do something.</param>
-/// <param name="thread">Completes the tasks of requests, which only extensions follow. Their code must not run in the loop.</param>
-internal class OwnMember(AssembledMember parts, Action<Action> post, IOwnThread thread) : IContextMember
+/// <param name="queue">Completes the tasks of requests, which only extensions follow. Their code must not run in the loop.</param>
+internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueue queue) : IContextMember
 {
     public AssembledMember Parts => parts;
 
@@ -88,11 +88,11 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, IOwnThread 
         {
             ObjectDisposedException.ThrowIf(Member.IsStopped, typeof(SwimNode));
             request();
-            thread.Post(ended.SetResult);
+            queue.Post(ended.SetResult);
         }
         catch (Exception exception)
         {
-            thread.Post(() => ended.SetException(exception));
+            queue.Post(() => ended.SetException(exception));
         }
     }
 }

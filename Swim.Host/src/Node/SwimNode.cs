@@ -60,7 +60,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             options.KeyProvider?.KeysChanged += OnKeysChanged;
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
             Context.Attach(
-                new OwnMember(_parts, _loop.Post, Context.SharedThread),
+                new OwnMember(_parts, _loop.Post, Context.SharedQueue),
                 messenger.Use(_loop.Streams, _loop.Sockets)
             );
             _loop.Start(Member, Failed);

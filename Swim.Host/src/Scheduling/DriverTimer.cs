@@ -1,9 +1,9 @@
 namespace Swim.Host;
 
 /// <summary>The clock and the one timer of a driver, whose lock guards it.</summary>
-/// <param name="thread">The thread that waits for it.</param>
+/// <param name="queue">The queue in which it rings.</param>
 /// <param name="ring">Is called on another thread, perhaps a little early. It must call <see cref="Rang"/>.</param>
-internal sealed class DriverTimer(TimeProvider clock, IOwnThread thread, Action ring) : IDisposable
+internal sealed class DriverTimer(TimeProvider clock, ISerialQueue queue, Action ring) : IDisposable
 {
     // A timer takes no wait beyond 49 days.
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
@@ -22,7 +22,7 @@ internal sealed class DriverTimer(TimeProvider clock, IOwnThread thread, Action 
             return;
         }
 
-        _timer ??= thread.CreateTimer(clock, ring);
+        _timer ??= queue.CreateTimer(clock, ring);
 
         // A timer counts whole milliseconds, and one that fired early would only be set again.
         _armedFor = dueAt;

@@ -14,8 +14,8 @@ internal interface IScheduler
     /// <summary>Runs work on the thread pool, which the application may starve, and never within this call. The work must not throw.</summary>
     void Post(Action work);
 
-    /// <summary>Makes a thread for the member's own work. It costs nothing until it has some.</summary>
-    IOwnThread CreateThread(string name);
+    /// <summary>Makes a queue for the member's own work. It needs a thread only while it has some.</summary>
+    ISerialQueue CreateQueue();
 
     /// <summary>Cancels a token at once, without making the caller wait for its callbacks.</summary>
     void Cancel(CancellationTokenSource source);

@@ -1,12 +1,15 @@
 namespace Swim.Host;
 
-/// <summary>The timers of an <see cref="OwnThread"/>. Those of the system cannot serve, because they ring on the thread pool.</summary>
+/// <summary>The timers of all members of the process. Those of the system cannot serve, because they ring on the thread pool.</summary>
+#pragma warning disable CA1001 // The event has no handle of the system, and lasts as long as the process.
 internal sealed class OwnTimers
+#pragma warning restore CA1001
 {
     // Another clock may stand still, as in a test. Its timers are then not to keep the thread busy.
     private static readonly TimeSpan MinWaitForOtherClock = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
+    private readonly ManualResetEventSlim _hasNewFirst = new(false, spinCount: 0);
     private readonly long _startedAt = TimeProvider.System.GetTimestamp();
     private readonly SortedSet<OwnTimer> _set = new(
         Comparer<OwnTimer>.Create(
@@ -15,11 +18,22 @@ internal sealed class OwnTimers
     );
     private long _lastNumber;
 
+    // When the thread looks at the timers next.
+    private TimeSpan _wakesAt = TimeSpan.MaxValue;
+
     private TimeSpan Now => TimeProvider.System.GetElapsedTime(_startedAt);
 
+    public bool IsAnySet()
+    {
+        lock (_lock)
+        {
+            return _set.Count > 0;
+        }
+    }
+
     /// <param name="clock">The clock. Only a timer of its own tells when a clock other than the system's jumps, so that is set too.</param>
-    /// <param name="hasBecomeFirst">Is called when the timer is set to ring before all others.</param>
-    public ITimer Create(TimeProvider clock, Action ring, Action hasBecomeFirst)
+    /// <param name="post">Takes the ringing to another thread, so that it delays no other timer.</param>
+    public ITimer Create(TimeProvider clock, Action<Action> post, Action ring)
     {
         // The timer must not keep the trace or the scopes of the caller that happened to need it first.
         using var flow = ExecutionContext.SuppressFlow();
@@ -27,42 +41,46 @@ internal sealed class OwnTimers
             clock == TimeProvider.System
                 ? null
                 : clock.CreateTimer(_ => ring(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        return new OwnTimer(this, ring, hasBecomeFirst, other);
+        return new OwnTimer(this, post, ring, other);
     }
 
-    /// <summary>Rings the timers that are due. Returns the milliseconds until the next one, or null if none is set.</summary>
-    public int? RingDue()
+    /// <summary>Rings the timers when they are due. It never returns.</summary>
+    public void Run()
     {
-        var began = Now;
-
         while (true)
         {
-            OwnTimer? first;
-
-            lock (_lock)
+            if (!TryRingFirst(out var milliseconds))
             {
-                first = _set.Min;
-
-                if (first is null)
-                {
-                    return null;
-                }
-
-                if (first.DueAt > began)
-                {
-                    return (int)
-                        Math.Clamp(Math.Ceiling((first.DueAt - Now).TotalMilliseconds), 0, int.MaxValue);
-                }
-
-                _set.Remove(first);
+                _hasNewFirst.Wait(milliseconds);
+                _hasNewFirst.Reset();
             }
-
-            first.Ring();
         }
     }
 
-    /// <summary>Returns whether the timer is now the first.</summary>
-    private bool Set(OwnTimer timer, TimeSpan? wait)
+    /// <param name="milliseconds">How long to sleep if no timer is due.</param>
+    private bool TryRingFirst(out int milliseconds)
+    {
+        OwnTimer first;
+
+        lock (_lock)
+        {
+            _wakesAt = _set.Min?.DueAt ?? TimeSpan.MaxValue;
+            milliseconds = (int)Math.Clamp(Math.Ceiling((_wakesAt - Now).TotalMilliseconds), 0, int.MaxValue);
+
+            if (milliseconds > 0)
+            {
+                return false;
+            }
+
+            first = _set.Min!;
+            _set.Remove(first);
+        }
+
+        first.PostRing();
+        return true;
+    }
+
+    private void Set(OwnTimer timer, TimeSpan? wait)
     {
         lock (_lock)
         {
@@ -70,23 +88,27 @@ internal sealed class OwnTimers
 
             if (wait is null)
             {
-                return false;
+                return;
             }
 
             timer.DueAt = Now + wait.Value;
             _set.Add(timer);
-            return _set.Min == timer;
+
+            if (timer.DueAt < _wakesAt)
+            {
+                _hasNewFirst.Set();
+            }
         }
     }
 
-    private sealed class OwnTimer(OwnTimers timers, Action ring, Action hasBecomeFirst, ITimer? other)
-        : ITimer
+    private sealed class OwnTimer(OwnTimers timers, Action<Action> post, Action ring, ITimer? other) : ITimer
     {
         private volatile bool _isDisposed;
 
         public long Number { get; } = Interlocked.Increment(ref timers._lastNumber);
         public TimeSpan DueAt { get; set; }
-        public Action Ring => ring;
+
+        public void PostRing() => post(Ring);
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
@@ -96,12 +118,7 @@ internal sealed class OwnTimers
             }
 
             var wait = other is not null && dueTime < MinWaitForOtherClock ? MinWaitForOtherClock : dueTime;
-
-            if (timers.Set(this, dueTime == Timeout.InfiniteTimeSpan ? null : wait))
-            {
-                hasBecomeFirst();
-            }
-
+            timers.Set(this, dueTime == Timeout.InfiniteTimeSpan ? null : wait);
             return other?.Change(dueTime, Timeout.InfiniteTimeSpan) ?? true;
         }
 
@@ -116,6 +133,14 @@ internal sealed class OwnTimers
         {
             Dispose();
             return default;
+        }
+
+        private void Ring()
+        {
+            if (!_isDisposed)
+            {
+                ring();
+            }
         }
     }
 }

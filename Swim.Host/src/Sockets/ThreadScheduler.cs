@@ -11,7 +11,7 @@ internal sealed class ThreadScheduler : IScheduler
 
     public void Post(Action work) => Pool.Post(work);
 
-    public IOwnThread CreateThread(string name) => new OwnThread(name);
+    public ISerialQueue CreateQueue() => new SerialQueue();
 
     public void Cancel(CancellationTokenSource source) => _ = Pool.CancelAsync(source);
 

@@ -2,19 +2,31 @@ namespace Swim.Host;
 
 /// <summary>
 /// R20.15: starts the threads that a running member needs. The system refuses a thread while the process is at its limit of threads or of file
-/// descriptors, and the start is then repeated until it succeeds. No thread could be started for that during a shortage, so one is kept.
+/// descriptors, and the start is then repeated until it succeeds. The thread of the timers does that, because it never ends.
 /// </summary>
-/// <param name="launch">Starts a thread, or throws as the system does.</param>
-internal sealed class ThreadStarter(Action<Thread> launch)
+internal sealed class ThreadStarter
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     // The first one stays until its thread runs.
     private readonly Queue<(string Name, Action Work)> _waiting = [];
+    private readonly OwnTimers _timers = new();
+    private readonly Action<Thread> _launch;
+    private readonly ITimer _retry;
     private bool _isPrepared;
+
+    /// <param name="launch">Starts a thread, or throws as the system does.</param>
+    public ThreadStarter(Action<Thread> launch)
+    {
+        _launch = launch;
+        _retry = _timers.Create(TimeProvider.System, post: ring => ring(), Retry);
+        Threads = new SharedThreads(Start, _timers.IsAnySet);
+    }
 
     /// <summary>The starter of this process. Its threads do not keep the trace or the scopes of their caller. Tests replace it.</summary>
     public static ThreadStarter Shared { get; set; } = new(thread => thread.UnsafeStart());
+
+    public SharedThreads Threads { get; }
 
     /// <summary>The names of the threads that the system has refused, and that do not run yet.</summary>
     public string[] Waiting
@@ -28,7 +40,7 @@ internal sealed class ThreadStarter(Action<Thread> launch)
         }
     }
 
-    /// <summary>Starts the thread that repeats starts, and the one that .NET would otherwise start with the first timer.</summary>
+    /// <summary>Starts the thread of the timers, and the one that .NET would otherwise start with the first timer of its own.</summary>
     /// <exception cref="OutOfMemoryException">The system refuses a thread.</exception>
     public void Prepare()
     {
@@ -37,10 +49,17 @@ internal sealed class ThreadStarter(Action<Thread> launch)
             if (!_isPrepared)
             {
                 new Timer(static _ => { }, null, TimeSpan.FromDays(1), Timeout.InfiniteTimeSpan).Dispose();
-                Launch("Swim starter", Repeat);
+                Launch("Swim timers", _timers.Run);
                 _isPrepared = true;
             }
         }
+    }
+
+    /// <inheritdoc cref="OwnTimers.Create"/>
+    public ITimer CreateTimer(TimeProvider clock, Action<Action> post, Action ring)
+    {
+        Prepare();
+        return _timers.Create(clock, post, ring);
     }
 
     /// <summary>Runs work on a new thread, now or as soon as the system allows one. It neither throws nor waits.</summary>
@@ -54,7 +73,11 @@ internal sealed class ThreadStarter(Action<Thread> launch)
         lock (_waiting)
         {
             _waiting.Enqueue((name, work));
-            Monitor.Pulse(_waiting);
+
+            if (_waiting.Count == 1)
+            {
+                RetryLater();
+            }
         }
     }
 
@@ -74,36 +97,34 @@ internal sealed class ThreadStarter(Action<Thread> launch)
     }
 
     private void Launch(string name, Action work) =>
-        launch(new Thread(work.Invoke) { Name = name, IsBackground = true });
+        _launch(new Thread(work.Invoke) { Name = name, IsBackground = true });
 
-    private void Repeat()
+    private void RetryLater() => _retry.Change(RetryPause, Timeout.InfiniteTimeSpan);
+
+    /// <summary>Tries the first waiting thread again. The next one follows at once if that has worked.</summary>
+    private void Retry()
     {
-        while (true)
-        {
-            var (name, work) = WaitForFirst();
+        (string Name, Action Work) first;
 
-            while (!TryStart(name, work))
-            {
-                Thread.Sleep(RetryPause);
-            }
-
-            lock (_waiting)
-            {
-                _waiting.Dequeue();
-            }
-        }
-    }
-
-    private (string Name, Action Work) WaitForFirst()
-    {
         lock (_waiting)
         {
-            while (_waiting.Count == 0)
-            {
-                Monitor.Wait(_waiting);
-            }
+            first = _waiting.Peek();
+        }
 
-            return _waiting.Peek();
+        if (!TryStart(first.Name, first.Work))
+        {
+            RetryLater();
+            return;
+        }
+
+        lock (_waiting)
+        {
+            _waiting.Dequeue();
+
+            if (_waiting.Count > 0)
+            {
+                _retry.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+            }
         }
     }
 }

@@ -3,6 +3,9 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Limits;
 
+/// <param name="Limit">The permits of the one key in a window.</param>
+internal sealed record LimitsOptions(int[] Members, string[] Works, int Rounds, int Limit);
+
 /// <summary>
 /// Measures a fixed window in separate processes, with Swim's encrypted channels and with RedisRateLimiting. The systems take turns in short
 /// rounds, so that a slow phase of the machine affects both alike. One request at a time gives the delay, and many at all members give the rate.
@@ -16,9 +19,11 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
     private const int Workers = 32;
     private const int WarmUpRounds = 3;
 
+    public static readonly string[] Works = ["one-key", "many-keys"];
+
     private static readonly string[] Systems = ["swim", "redis"];
 
-    public static async Task<int> RunAsync(bool isMember, int rounds, int limit, bool isJson)
+    public static async Task<int> RunAsync(bool isMember, LimitsOptions options, bool isJson)
     {
         if (isMember)
         {
@@ -34,17 +39,19 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
         using var redis = await RedisServer.StartAsync();
         var report = new Report(isJson);
 
-        foreach (var members in (int[])[3, 8])
+        foreach (var members in options.Members)
         {
             await using var mode = new LimitsMode();
             await mode.StartAsync(members, redis.Address);
-            await mode.MeasureAsync("one-key", new LimitRound("", "", Keys: 1, limit), rounds, report);
-            await mode.MeasureAsync(
-                "many-keys",
-                new LimitRound("", "", ManyKeys, LimitOfMany),
-                rounds,
-                report
-            );
+
+            foreach (var work in options.Works)
+            {
+                var round =
+                    work == Works[0]
+                        ? new LimitRound("", "", Keys: 1, options.Limit)
+                        : new LimitRound("", "", ManyKeys, LimitOfMany);
+                await mode.MeasureAsync(work, round, options.Rounds, report);
+            }
         }
 
         return 0;

@@ -7,6 +7,42 @@ namespace Swim.Caching.Tests.Simulated;
 public sealed class CacheTrustTests : CacheTest
 {
     [Fact]
+    public void R21_2_An_instance_that_is_late_makes_the_others_ping_only_that_instance()
+    {
+        var caches = Form(5);
+        var before = FramesOf(caches[0], seconds: 2);
+
+        caches[4].Process.Pause(10);
+        Cluster.Run(2.6);
+
+        // Four further pings go to the late instance, in place of its two heartbeats.
+        Assert.InRange(FramesOf(caches[0], seconds: 2), 1, before + 6);
+
+        int FramesOf(VirtualCache cache, double seconds)
+        {
+            var frames = 0;
+            cache.Machine.Messages.Tap = _ => frames++;
+            Cluster.Run(seconds);
+            return frames;
+        }
+    }
+
+    [Fact]
+    public void R21_4_The_rarer_heartbeats_of_a_large_cluster_cause_no_catch_up_and_no_expiry()
+    {
+        Form(Heartbeats.ManyConnections + 2);
+        var calls = Calls();
+
+        Read(20);
+
+        Assert.Equal(calls, Calls());
+        Assert.All(Caches, one => Assert.True(one.Has(Price)));
+
+        long Calls() =>
+            Caches.Sum(one => one.Process.Context.Messenger.Telemetry.Counts.Read().Sum(count => count.Sent));
+    }
+
+    [Fact]
     public void A_removal_reaches_all_others_at_once_and_drops_nothing_else()
     {
         var caches = Form(4);

@@ -85,7 +85,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
         return row is null || _rows.TryAdd(member, row);
     }
 
-    private Task<T> Run<T>(VirtualProcess process, IOwnThread thread, Func<T> statement)
+    private Task<T> Run<T>(VirtualProcess process, ISerialQueue thread, Func<T> statement)
     {
         var result = new TaskCompletionSource<T>();
         Statements++;
@@ -130,7 +130,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
     private sealed class Connection(VirtualDatabase database, VirtualProcess process) : IWitnessTable
     {
-        private readonly IOwnThread _thread = process.Scheduler.CreateThread("witness");
+        private readonly ISerialQueue _thread = process.Scheduler.CreateQueue();
 
         public string Name => "swim_witness";
 

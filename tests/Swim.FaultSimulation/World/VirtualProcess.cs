@@ -324,7 +324,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     }
 
     private sealed class RefusingMember(VirtualProcess process)
-        : OwnMember(process.Parts, process.Post, process.Context.SharedThread)
+        : OwnMember(process.Parts, process.Post, process.Context.SharedQueue)
     {
         public override void SendSegment(NodeIdentity to, ChannelSegment segment)
         {

@@ -93,7 +93,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    public IOwnThread CreateThread(string name) => new VirtualThread(this, cluster);
+    public ISerialQueue CreateQueue() => new VirtualQueue(this, cluster);
 
     public void Cancel(CancellationTokenSource source) => source.Cancel();
 
@@ -135,8 +135,8 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    /// <summary>Like the real one, it ends when it has had no work and no timer for two seconds, and starts again with the next.</summary>
-    private sealed class VirtualThread(VirtualScheduler scheduler, VirtualCluster cluster) : IOwnThread
+    /// <summary>It has a thread while it has a timer, and for two seconds after its last work. The real queues are better off, because they share their threads.</summary>
+    private sealed class VirtualQueue(VirtualScheduler scheduler, VirtualCluster cluster) : ISerialQueue
     {
         private const long IdleTicks = 2 * TimeSpan.TicksPerSecond;
 

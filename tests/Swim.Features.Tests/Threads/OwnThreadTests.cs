@@ -134,32 +134,6 @@ public sealed class OwnThreadTests : NodeTests
         Assert.True(await wasReleased.Task.WaitAsync(Deadline.Token));
     }
 
-    [Fact]
-    public async Task A_thread_rings_its_timers_in_their_order_ends_when_idle_and_begins_again()
-    {
-        var own = new OwnThread("test");
-        var rung = System.Threading.Channels.Channel.CreateUnbounded<(int Number, Thread Thread)>();
-        var timers = Enumerable
-            .Range(0, 3)
-            .Select(number => own.CreateTimer(TimeProvider.System, () => Ring(number)))
-            .ToList();
-        own.Post(() =>
-            timers.ForEach(timer =>
-                timer.Change(TimeSpan.FromMilliseconds(60 - (20 * timers.IndexOf(timer))), default)
-            )
-        );
-        own.Post(timers[1].Dispose);
-
-        var first = await rung.Reader.ReadAsync(Deadline.Token);
-        Assert.Equal((2, 0), (first.Number, (await rung.Reader.ReadAsync(Deadline.Token)).Number));
-        Assert.True(first.Thread.Join(Deadline.Generous));
-
-        timers[2].Change(TimeSpan.Zero, default);
-        Assert.Equal(2, (await rung.Reader.ReadAsync(Deadline.Token)).Number);
-
-        void Ring(int number) => rung.Writer.TryWrite((number, Thread.CurrentThread));
-    }
-
     private static (Backplane Backplane, ClusterMemoryCache Memory) CacheAt(SwimNode node)
     {
         var backplane = new Backplane(node.Context, Topic, new ClusterCacheOptions(), new TestLog());

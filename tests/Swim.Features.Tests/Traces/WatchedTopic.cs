@@ -22,7 +22,7 @@ internal sealed class WatchedTopic(ITopicReader inner) : ITopicReader
         return watched;
     }
 
-    public void RequestConfirmation() => inner.RequestConfirmation();
+    public void RequestConfirmation(TimeSpan olderThan) => inner.RequestConfirmation(olderThan);
 
     public void AdvertiseAliases(string capability, string[] aliases) =>
         inner.AdvertiseAliases(capability, aliases);

@@ -109,7 +109,10 @@ public sealed class FloodTests : NodeTests
     {
         await using var relay = new Relay();
         var (nodes, copies) = await CaptureAsync(relay, Plain, 15);
-        var junk = Flood.OfJunk(copies, Plain.Config.MaxPacketSize);
+
+        // A notice has no checksum, so it would be no junk after some of its bits are flipped.
+        var packets = Array.FindAll(copies, copy => copy[Envelope.TagSize] != Envelope.NoticeKind);
+        var junk = Flood.OfJunk(packets, Plain.Config.MaxPacketSize);
         var upsets = Upsets();
         var sent = await AssertUnharmedAsync(nodes, () => Flood.RunAsync(nodes[0], junk), 32 << 20);
         Assert.Equal(upsets, Upsets());

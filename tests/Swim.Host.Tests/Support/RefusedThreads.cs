@@ -30,6 +30,9 @@ internal sealed class RefusedThreads : IDisposable
     public Task RefusedAsync(string name, int times = 1) =>
         Deadline.UntilAsync(() => CountOf(name) >= times, () => $"{name} is refused");
 
+    public Task AnyRefusedAsync() =>
+        Deadline.UntilAsync(() => !_refusals.IsEmpty, () => "a thread is refused");
+
     public void Dispose()
     {
         End();

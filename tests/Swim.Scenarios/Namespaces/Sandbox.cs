@@ -12,20 +12,20 @@ internal static class Sandbox
     public const string Command = "sandboxed";
 
     /// <summary>Outside of the sandbox, it repeats this program's command line inside. There it runs the scenario.</summary>
-    public static Task<int> RunAsync(Func<Task<int>> scenario)
+    public static Task<int> RunAsync(Func<Task<int>> scenario, bool measuresCost = false)
     {
         var arguments = Environment.GetCommandLineArgs()[1..];
 
         if (arguments is not [Command, ..])
         {
-            return StartInsideAsync(arguments);
+            return StartInsideAsync(arguments, measuresCost);
         }
 
         Enter();
         return scenario();
     }
 
-    private static async Task<int> StartInsideAsync(string[] arguments)
+    private static async Task<int> StartInsideAsync(string[] arguments, bool measuresCost)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
         {
@@ -44,9 +44,13 @@ internal static class Sandbox
         // The runtime names its diagnostic sockets by process ids, which are not unique across namespaces.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
 
-        // The members must not starve each other by spinning and by compiling their code a second time.
+        // The members must not starve each other by spinning, nor by compiling their code a second time unless its cost is measured.
         start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
-        start.Environment["DOTNET_TC_CallCounting"] = "0";
+
+        if (!measuresCost)
+        {
+            start.Environment["DOTNET_TC_CallCounting"] = "0";
+        }
 
         // The sandbox ends when this pipe closes, so it does not outlive this process.
         start.RedirectStandardInput = true;

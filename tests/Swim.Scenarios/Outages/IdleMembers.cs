@@ -14,6 +14,8 @@ namespace Swim.Scenarios.Outages;
 /// <summary>Members with a cache, a job, a hub and the key ring, in one process and on loopback sockets, that have nothing to do.</summary>
 internal static class IdleMembers
 {
+    private const int JoiningTogether = 4;
+
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
 
@@ -27,6 +29,12 @@ internal static class IdleMembers
         {
             hosts.Add(Create(number, key));
             await hosts[^1].StartAsync();
+
+            if (number % JoiningTogether != 0 && number < count)
+            {
+                continue;
+            }
+
             await Deadline.UntilAsync(
                 () => hosts.TrueForAll(SeesAll),
                 () => $"{number} members see each other",

@@ -31,12 +31,15 @@ internal static class OutagesCommand
             Parse([.. arguments.Where(word => word != "--json")], report)
             ?? throw new CannotRunException(Usage);
 
-        return await Sandbox.RunAsync(async () =>
-        {
-            await Tool.RunAsync(["ip", "link", "set", "lo", "up"]);
-            await measure();
-            return 0;
-        });
+        return await Sandbox.RunAsync(
+            async () =>
+            {
+                await Tool.RunAsync(["ip", "link", "set", "lo", "up"]);
+                await measure();
+                return 0;
+            },
+            measuresCost: arguments.Contains("idle")
+        );
     }
 
     private static Func<Task>? Parse(string[] words, Report report) =>

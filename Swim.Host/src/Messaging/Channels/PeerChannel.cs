@@ -104,7 +104,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     /// <summary>The count of the numbered records that arrived.</summary>
     public long Received { get; set; }
 
-    /// <summary>The bytes that arrived since the last status was sent.</summary>
+    /// <summary>The bytes that arrived since the last status was sent, except for those of echoes.</summary>
     public int UnreportedBytes { get; set; }
 
     public bool IsStatusDue { get; set; }

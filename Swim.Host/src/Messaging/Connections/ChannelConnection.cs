@@ -83,6 +83,9 @@ internal sealed class ChannelConnection(bool isOwn, long createdAt)
 
     public long HeardAt { get; set; } = createdAt;
 
+    /// <summary>Whether this end has sent a heartbeat with an echo since its own was last due.</summary>
+    public bool HasAnsweredWithHeartbeat { get; set; }
+
     /// <summary>Whether the socket was asked to write, and has not run out of bytes since.</summary>
     public bool IsWriting { get; set; }
 

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The connections of all channels. It bounds their number, sends their heartbeats, and closes those that are silent or idle (R20.2).</summary>
+/// <summary>The connections of all channels. It bounds their number, has their heartbeats sent, and closes those that are silent or idle (R20.2).</summary>
 internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
 {
     public const long HeartbeatPeriod = TimeSpan.TicksPerSecond;
@@ -60,15 +60,9 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
         {
             _heartbeatAt = NextHeartbeat;
             CloseWhere(connection => IsSilent(connection) || IsIdle(connection));
-
-            foreach (var connection in _connections.Where(one => one.Stage == ConnectionStage.Open).ToList())
-            {
-                var channel = connection.Channel!;
-                channel.IsStatusDue = true;
-                channel.IsPingDue = channel.Started.Count > 0;
-                messenger.Backpressure.AdmitWaiters(channel);
-                connection.Flush();
-            }
+            var open = _connections.Where(one => one.Stage == ConnectionStage.Open).ToList();
+            open.ForEach(connection => messenger.Backpressure.AdmitWaiters(connection.Channel!));
+            messenger.Heartbeats.Tick(open);
         }
 
         if (_connections.Count > 0)

@@ -6,6 +6,9 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
     // A receiver that sends nothing itself acknowledges after this many bytes, or with its next heartbeat.
     private const int AcknowledgeAfterBytes = 128 << 10;
 
+    /// <summary>Counts the records that have arrived on all connections, except for heartbeats and their echoes.</summary>
+    public long MessageCount { get; private set; }
+
     /// <summary>So many bytes arrived in the room of the connection's frames.</summary>
     public void Received(ChannelConnection connection, int count)
     {
@@ -119,8 +122,14 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             }
 
             channel.Received++;
-            channel.UnreportedBytes += ChannelRecords.HeadSize + body.Length + MessageBounds.Overhead;
             channel.UsedAt = state.Now;
+
+            // An echo is no reason for a status, because the next heartbeat acknowledges it.
+            if (kind != RecordKind.Echo)
+            {
+                MessageCount++;
+                channel.UnreportedBytes += ChannelRecords.HeadSize + body.Length + MessageBounds.Overhead;
+            }
         }
 
         if (
@@ -162,6 +171,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             && !channel.Lanes.Values.Any(lane => lane.HasGapBehindWaiter)
         )
         {
+            messenger.Heartbeats.Answer(channel);
             messenger.Backpressure.ReportMissed(channel);
             messenger.Writer.Append(channel, ChannelRecords.Echo(ping));
         }

@@ -52,10 +52,10 @@ internal sealed class NodeSubscription : ISwimSubscription
     }
 
     /// <inheritdoc cref="Subscriptions.RequestConfirmation"/>
-    public void RequestConfirmation()
+    public void RequestConfirmation(TimeSpan olderThan)
     {
         using var scope = _messenger.Driver.Enter();
-        scope.Messenger.Subscriptions.RequestConfirmation(_subscriber);
+        scope.Messenger.Subscriptions.RequestConfirmation(_subscriber, olderThan);
     }
 
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)

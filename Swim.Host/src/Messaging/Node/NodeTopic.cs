@@ -37,7 +37,7 @@ internal sealed class NodeTopic : ITopicReader
             ? [.. _messenger.ReceiversOf(Name).Where(other => !other.HasSameAddress(self))]
             : [];
 
-    public void RequestConfirmation() => _subscription.RequestConfirmation();
+    public void RequestConfirmation(TimeSpan olderThan) => _subscription.RequestConfirmation(olderThan);
 
     public void AdvertiseAliases(string capability, string[] aliases)
     {

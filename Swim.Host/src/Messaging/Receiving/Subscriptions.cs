@@ -134,13 +134,19 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         return TimeSpan.FromTicks(state.Now - Math.Max(oldest, readyAt));
     }
 
-    /// <summary>Pings the publishers of a subscription now, and not with the next status.</summary>
-    public void RequestConfirmation(Subscriber subscriber)
+    /// <summary>
+    /// Pings the publishers of a subscription that are late. The others are left alone, because one slow member would otherwise make all members
+    /// ping each other several times a second.
+    /// </summary>
+    public void RequestConfirmation(Subscriber subscriber, TimeSpan olderThan)
     {
-        foreach (var channel in subscriber.Inbox.Sources.Keys.Where(one => one.IsConnected).ToList())
+        var late = subscriber.Inbox.Sources.Keys.Where(one =>
+            one.IsConnected && state.Now - one.WholeAsOf > olderThan.Ticks
+        );
+
+        foreach (var channel in late.ToList())
         {
-            channel.IsPingDue = channel.Started.Count > 0;
-            messenger.Writer.SendStatus(channel);
+            messenger.Heartbeats.Send(channel);
         }
     }
 
@@ -196,8 +202,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
 
             if (!channel.IsLocal)
             {
-                channel.IsPingDue = true;
-                messenger.Writer.SendStatus(channel);
+                messenger.Heartbeats.Send(channel);
             }
 
             CheckReady(inbox);

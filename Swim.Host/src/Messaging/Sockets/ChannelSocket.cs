@@ -97,7 +97,10 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             if (count > 0)
             {
                 using var scope = _driver.Enter();
-                scope.Messenger.Reader.Received(_connection, count);
+                var reader = scope.Messenger.Reader;
+                var before = reader.MessageCount;
+                reader.Received(_connection, count);
+                _thread.ExpectsReply |= reader.MessageCount > before;
             }
             else if (error != SocketError.WouldBlock)
             {

@@ -15,7 +15,7 @@ internal sealed class MessengerDriver : IMessengerEffects
 {
     private readonly Lock _lock = new();
     private readonly Messenger _messenger;
-    private readonly IOwnThread _thread;
+    private readonly ISerialQueue _queue;
     private readonly DriverTimer _timer;
     private readonly ILogger _logger;
     private Dialer? _dial;
@@ -33,8 +33,8 @@ internal sealed class MessengerDriver : IMessengerEffects
         ILogger logger
     )
     {
-        _thread = scheduler.CreateThread("Swim messenger");
-        _timer = new DriverTimer(clock, _thread, Ring);
+        _queue = scheduler.CreateQueue();
+        _timer = new DriverTimer(clock, _queue, Ring);
         _logger = logger;
         _messenger = new Messenger(options, this, telemetry, logger, clock.GetUtcNow());
     }
@@ -73,7 +73,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     /// <summary>Has the messenger do something soon, in the order of the calls. It never waits for the lock.</summary>
-    public void Post(Action<Messenger> action) => _thread.Post(() => Run(action));
+    public void Post(Action<Messenger> action) => _queue.Post(() => Run(action));
 
     /// <summary>Has the messenger do something now, for a thread that must not get an exception.</summary>
     public void Run(Action<Messenger> action)

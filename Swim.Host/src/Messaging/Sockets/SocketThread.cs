@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 
 namespace Swim.Host;
@@ -19,12 +20,18 @@ internal interface IServedSocket
 
 /// <summary>
 /// R20.13: one thread for all sockets of a member's channels and of its checks of ports. The asynchronous operations of sockets cannot serve,
-/// because they complete on the thread pool. Only its own work may add and close sockets.
+/// because they complete on the thread pool. Only its own work may add and close sockets. It begins with its first work, and ends while it has
+/// no socket, so it needs no disposal.
 /// </summary>
-#pragma warning disable CA1001 // The socket that wakes it is closed with the last other one.
-internal sealed class SocketThread() : OwnThread("Swim channels")
+#pragma warning disable CA1001 // The socket that wakes it is closed with the last other one, and the event has no handle of the system.
+internal sealed class SocketThread : ISerialQueue
 #pragma warning restore CA1001
 {
+    private const int IdleMilliseconds = 2000;
+
+    // So many pieces of work run before the sockets get their turn.
+    private const int MaxInRow = 64;
+
     // How often it looks for work if the process has no handle left for a socket that wakes it.
     private const int UnwakeableMilliseconds = 10;
 
@@ -33,18 +40,50 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
 
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMicroseconds(50);
 
+    private readonly ConcurrentQueue<Action> _posted = [];
+    private readonly ManualResetEventSlim _event = new();
     private readonly Dictionary<Socket, IServedSocket> _served = [];
     private readonly List<Socket> _reading = [];
     private readonly List<Socket> _writing = [];
     private readonly List<Socket> _failed = [];
     private volatile Socket? _wake;
+    private volatile Activity _activity;
     private long _openWakeAt;
     private bool _hasSlept;
+
+    private enum Activity
+    {
+        Ended,
+        Running,
+        Sleeping,
+    }
 
     /// <summary>Opens the socket that wakes it, or returns null. Tests replace it.</summary>
     public Func<Socket?> TryOpenWake { get; init; } = WakeSocket.TryOpen;
 
-    protected override bool HasOtherDuties => _served.Count > 0;
+    /// <summary>A socket sets it when it has read a message. The thread then stays awake for a moment.</summary>
+    public bool ExpectsReply { get; set; }
+
+    private bool HasWork => !_posted.IsEmpty;
+
+    public void Post(Action work)
+    {
+        _posted.Enqueue(work);
+
+        // Either the thread sees the work before it sleeps, or this sees that it sleeps.
+        switch (Interlocked.Exchange(ref _activity, Activity.Running))
+        {
+            case Activity.Sleeping:
+                Wake();
+                break;
+            case Activity.Ended:
+                ThreadStarter.Shared.Start("Swim channels", Run);
+                break;
+        }
+    }
+
+    public ITimer CreateTimer(TimeProvider clock, Action ring) =>
+        ThreadStarter.Shared.CreateTimer(clock, Post, ring);
 
     public void Add(Socket socket, IServedSocket served) => _served.Add(socket, served);
 
@@ -60,8 +99,46 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
         }
     }
 
+    private void Run()
+    {
+        QueuedLog.MustNotWait = true;
+
+        for (var busyAt = Environment.TickCount64; ; )
+        {
+            for (var count = 0; count < MaxInRow && _posted.TryDequeue(out var work); count++)
+            {
+                work();
+                busyAt = Environment.TickCount64;
+            }
+
+            ServeSockets();
+
+            if (HasWork)
+            {
+                continue;
+            }
+
+            Interlocked.Exchange(ref _activity, Activity.Sleeping);
+
+            if (!HasWork)
+            {
+                if (_served.Count == 0 && Environment.TickCount64 - busyAt >= IdleMilliseconds && TryEnd())
+                {
+                    return;
+                }
+
+                Sleep();
+            }
+
+            _activity = Activity.Running;
+        }
+    }
+
+    private bool TryEnd() =>
+        Interlocked.CompareExchange(ref _activity, Activity.Ended, Activity.Sleeping) == Activity.Sleeping;
+
     /// <summary>It serves the sockets here and not in its sleep, so that the work which that posts needs no wake-up.</summary>
-    protected override void BeforeSleep()
+    private void ServeSockets()
     {
         if (!_hasSlept && HasWork)
         {
@@ -69,32 +146,34 @@ internal sealed class SocketThread() : OwnThread("Swim channels")
         }
 
         _hasSlept = false;
-        var hasRead = _reading.Exists(socket => socket != _wake);
         Serve();
         OpenWake();
 
-        // What was read often causes a write a moment later, such as a reply. Waking this thread for it would take longer than that moment.
-        for (var began = TimeProvider.System.GetTimestamp(); hasRead && !HasWork; Thread.Yield())
+        // A message often causes a write a moment later, such as a reply. Waking this thread for it would take longer than that moment.
+        for (var began = TimeProvider.System.GetTimestamp(); ExpectsReply && !HasWork; Thread.Yield())
         {
-            hasRead = TimeProvider.System.GetElapsedTime(began) < ReplyWait;
+            ExpectsReply = TimeProvider.System.GetElapsedTime(began) < ReplyWait;
         }
+
+        ExpectsReply = false;
     }
 
-    protected override void Sleep(int milliseconds)
+    private void Sleep()
     {
         if (_served.Count == 0)
         {
-            base.Sleep(milliseconds);
+            _event.Wait(IdleMilliseconds);
+            _event.Reset();
             return;
         }
 
-        Select(_wake is null ? Math.Min(milliseconds, UnwakeableMilliseconds) : milliseconds);
+        Select(_wake is null ? UnwakeableMilliseconds : IdleMilliseconds);
         _hasSlept = true;
     }
 
-    protected override void Wake()
+    private void Wake()
     {
-        base.Wake();
+        _event.Set();
 
         try
         {

@@ -5,7 +5,7 @@ namespace Swim.Caching;
 /// <summary>The other instances of a cache, as its member and its topic see them now.</summary>
 internal sealed class CacheInstances(IExtensionEffects effects)
 {
-    /// <summary>The others confirm their removals once a second. Without that for this long, they may have taken this instance for gone.</summary>
+    /// <summary>The others confirm their removals every second, or every two in a large cluster. Without that for this long, they may have taken this instance for gone.</summary>
     public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(2.5);
 
     /// <summary>What the member knows. It must have started.</summary>

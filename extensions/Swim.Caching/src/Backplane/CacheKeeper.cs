@@ -250,7 +250,7 @@ internal sealed class CacheKeeper : Extension
     {
         if (unconfirmed > _options.MaxStaleTime / 4)
         {
-            Topic.RequestConfirmation();
+            Topic.RequestConfirmation(olderThan: _options.MaxStaleTime / 4);
         }
 
         // Instances that start from now on do not send to a member that has left, nor wait for it.

@@ -46,6 +46,7 @@ internal sealed class RateLimitExtension : Extension
         );
     }
 
+    /// <summary>Any thread may use it for <see cref="PermitClient.TryDecideLocally"/>.</summary>
     public PermitClient Client { get; }
 
     /// <summary>Whether this instance counts its keys, and all others know that.</summary>
@@ -90,8 +91,12 @@ internal sealed class RateLimitExtension : Extension
         return limit;
     }
 
-    /// <summary>The request has its result on return, or gets it in a later callback.</summary>
-    public PermitRequest Acquire(
+    /// <summary>
+    /// Returns the request, and the task of its end unless it has its result already. Any thread may call this. It takes the extension's lock
+    /// only if the key's own lock is not enough (R27.11).
+    /// </summary>
+    public static (PermitRequest Request, Task? Ended) Acquire(
+        ExtensionDriver<RateLimitExtension> driver,
         LocalLimit limit,
         LimitKey key,
         LimitRule rule,
@@ -100,16 +105,32 @@ internal sealed class RateLimitExtension : Extension
         bool canWait
     )
     {
+        if (limit.FindKeyForLocalDecision(key, rule) is { } known)
+        {
+            var local = new PermitRequest(known, permits, queue, canWait);
+
+            if (driver.Shared.Client.TryDecideLocally(local, driver.ReadTicks()))
+            {
+                return (local, null);
+            }
+        }
+
+        using var scope = driver.Enter();
         limit.Rule = rule;
-        var request = new PermitRequest(LocalKeyOf(limit, key, rule), permits, queue, canWait);
+        var request = new PermitRequest(
+            scope.Extension.LocalKeyOf(limit, key, rule),
+            permits,
+            queue,
+            canWait
+        );
 
         if (canWait && limit.UnclaimedAttempt?.Key == request.Key)
         {
             limit.UnclaimedAttempt = null;
         }
 
-        Client.Acquire(request);
-        return request;
+        scope.Extension.Client.Acquire(request);
+        return (request, request.BeginWaiting());
     }
 
     /// <summary>Asks how many permits of a key are free. The request ends when its key knows that, or when the owner has not answered in time.</summary>
@@ -121,7 +142,10 @@ internal sealed class RateLimitExtension : Extension
     {
         var local = LocalKeyOf(limit, key, rule);
 
-        if (_roster.Counts(key) || (local.OpenQuestions == 0 && Now.Ticks >= local.AnsweredAt + RefreshTime))
+        if (
+            _roster.Counts(key)
+            || (local.OpenQuestions == 0 && Now.Ticks >= local.Known.Free.At + RefreshTime)
+        )
         {
             Client.Look(local);
         }
@@ -257,7 +281,7 @@ internal sealed class RateLimitExtension : Extension
             limit.Keys.Add(local = new LocalKey(limit, key, rule));
         }
 
-        local.UpdateRule(rule);
+        local.Known.UpdateRule(rule);
         PlanUpkeep();
         return local;
     }

@@ -35,6 +35,28 @@ public sealed class CountingTests : LimitedCluster
     }
 
     [Fact]
+    public void R27_11_A_free_permit_does_not_go_to_a_request_that_came_after_a_waiting_one()
+    {
+        var key = All[0].OwnedKey(Five, All);
+        Granted(4, Five, key, All[0]);
+        var waiting = All[0].Acquire(Five, key, permits: 2, queue: 2);
+
+        Assert.Equal(PermitResult.Refused, All[0].Acquire(Five, key, queue: 2).Result);
+        Assert.Null(waiting.Result);
+    }
+
+    [Fact]
+    public void R27_11_A_bucket_loses_no_token_to_a_request_whose_clock_was_read_earlier()
+    {
+        var rule = LimitRule.OfBucket(2, Second, 1);
+        var count = PermitCount.Create(VirtualLimits.KeyOf(rule, "key"), rule);
+        var take = new Take(count.Key, rule, 1, 0, WillRepeat: false);
+        count.Decide(take, asker: 0, now: 10 * Second.Ticks);
+
+        Assert.Equal(Verdict.Granted, count.Decide(take, asker: 0, now: 8 * Second.Ticks).Verdict);
+    }
+
+    [Fact]
     public void A_sliding_window_returns_the_permits_of_each_segment_when_that_leaves()
     {
         var rule = LimitRule.OfWindow(5, TimeSpan.FromSeconds(30), 3);

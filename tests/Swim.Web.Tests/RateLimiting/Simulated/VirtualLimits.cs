@@ -101,14 +101,18 @@ internal sealed class VirtualLimits
     private PermitRequest Request(LimitRule rule, string key, int permits, QueueRule? queue, string name)
     {
         using var scope = Driver.Enter();
-        return scope.Extension.Acquire(
-            scope.Extension.LimitOf(name),
-            KeyOf(rule, key, name),
-            rule,
-            permits,
-            queue ?? default,
-            canWait: queue is not null
-        );
+        var limit = scope.Extension.LimitOf(name);
+        return RateLimitExtension
+            .Acquire(
+                Driver,
+                limit,
+                KeyOf(rule, key, name),
+                rule,
+                permits,
+                queue ?? default,
+                canWait: queue is not null
+            )
+            .Request;
     }
 }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swim.Partitioning;
 
 namespace Swim.Web.RateLimiting;
@@ -20,7 +21,7 @@ internal sealed class KeyTable<T>(int capacity)
 {
     private const int Sample = 16;
 
-    private readonly Dictionary<UInt128, T> _byDigest = [];
+    private readonly ConcurrentDictionary<UInt128, T> _byDigest = new(concurrencyLevel: 1, capacity: 0);
     private readonly List<T> _entries = [];
     private int _hand;
     private ulong _draws;
@@ -29,12 +30,13 @@ internal sealed class KeyTable<T>(int capacity)
 
     public IReadOnlyList<T> Entries => _entries;
 
-    public T? Find(LimitKey key) => _byDigest.GetValueOrDefault(key.Digest);
+    /// <summary>Any thread may call this. The entry stays in the table while that thread holds the key's lock.</summary>
+    public T? Find(LimitKey key) => _byDigest.TryGetValue(key.Digest, out var entry) ? entry : null;
 
     /// <summary>Adds the entry of a new key, whether there is room or not.</summary>
     public void Add(T entry)
     {
-        _byDigest.Add(entry.Key.Digest, entry);
+        _byDigest[entry.Key.Digest] = entry;
         _entries.Add(entry);
     }
 
@@ -52,6 +54,7 @@ internal sealed class KeyTable<T>(int capacity)
         {
             // The sample is scattered, because neighbours have come at the same time, and so may all be at their limit.
             var next = (int)(KeyHash.Of(_draws++).Value % (ulong)Count);
+            using var held = KeyLocks.Enter(_entries[next].Key);
 
             if (_entries[next].WorthAt(now) is var worth && worth < least)
             {
@@ -74,6 +77,7 @@ internal sealed class KeyTable<T>(int capacity)
         for (var left = Math.Min(entries, Count); left > 0; left--)
         {
             var next = Advance();
+            using var held = KeyLocks.Enter(_entries[next].Key);
 
             if (_entries[next].WorthAt(now) == 0)
             {
@@ -83,7 +87,7 @@ internal sealed class KeyTable<T>(int capacity)
 
         if (Count == 0)
         {
-            _byDigest.TrimExcess();
+            _byDigest.Clear();
             _entries.TrimExcess();
         }
     }
@@ -92,6 +96,8 @@ internal sealed class KeyTable<T>(int capacity)
     {
         for (var place = Count - 1; place >= 0; place--)
         {
+            using var held = KeyLocks.Enter(_entries[place].Key);
+
             if (isRemoved(_entries[place]))
             {
                 RemoveAt(place);
@@ -104,7 +110,8 @@ internal sealed class KeyTable<T>(int capacity)
 
     private void RemoveAt(int place)
     {
-        _byDigest.Remove(_entries[place].Key.Digest);
+        using var held = KeyLocks.Enter(_entries[place].Key);
+        _byDigest.TryRemove(_entries[place].Key.Digest, out _);
         _entries[place] = _entries[^1];
         _entries.RemoveAt(Count - 1);
     }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Swim.Web.RateLimiting;
 
 /// <summary>The counts that this instance keeps for the cluster, in one table for each limit, so that a flood of keys harms only its own limit.</summary>
@@ -8,18 +10,34 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
     /// <summary>Several applications may be in one cluster, each with its own limits.</summary>
     public const int MaxTables = 1_024;
 
-    private readonly Dictionary<ulong, KeyTable<PermitCount>> _tables = [];
+    private readonly ConcurrentDictionary<ulong, KeyTable<PermitCount>> _tables = new(
+        concurrencyLevel: 1,
+        capacity: 0
+    );
 
-    public bool IsEmpty => _tables.Count == 0;
+    public bool IsEmpty => _tables.IsEmpty;
 
     public int KeysIn(ulong table) => _tables.GetValueOrDefault(table)?.Count ?? 0;
 
-    public Answer Decide(Take take, ulong asker, long now) =>
-        CountOf(take.Key, take.Rule, now).Decide(take, asker, now);
+    public Answer Decide(Take take, ulong asker, long now)
+    {
+        var count = CountOf(take.Key, take.Rule, now);
+        using var held = KeyLocks.Enter(take.Key);
+        return count.Decide(take, asker, now);
+    }
+
+    /// <summary>R27.11: any thread may call this. It returns null unless the key has a count with that rule.</summary>
+    public Answer? TryDecide(Take take, ulong asker, long now)
+    {
+        using var held = KeyLocks.Enter(take.Key);
+        var count = _tables.TryGetValue(take.Key.Table, out var table) ? table.Find(take.Key) : null;
+        return count?.Rule == take.Rule ? count.Decide(take, asker, now) : null;
+    }
 
     public void Add(PermitUse usage, long now)
     {
         var count = CountOf(usage.Key, usage.Rule, now);
+        using var held = KeyLocks.Enter(usage.Key);
         count.UsedAt(now);
         count.Add(usage, now);
     }
@@ -28,6 +46,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
     public void Import(PermitUse usage, long now)
     {
         var count = CountOf(usage.Key, usage.Rule, now);
+        using var held = KeyLocks.Enter(usage.Key);
         count.UsedAt(now);
         count.Import(usage, now);
     }
@@ -79,7 +98,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
 
             if (table.Count == 0)
             {
-                _tables.Remove(name);
+                _tables.TryRemove(name, out _);
             }
         }
     }
@@ -94,6 +113,8 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
 
         if (table?.Find(key) is { } known)
         {
+            using var held = KeyLocks.Enter(key);
+
             // The hash of a key covers the kind and the period, so only a damaged message can differ in these.
             if (
                 (known.Rule.Kind, known.Rule.Period, known.Rule.Segments)

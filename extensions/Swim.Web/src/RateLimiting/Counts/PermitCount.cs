@@ -156,7 +156,8 @@ internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(ke
 
     public override long UsedAt(long now)
     {
-        var steps = (now - _refilledAt) / Rule.StepTime;
+        // A thread may have read the clock before another one that has been here already.
+        var steps = Math.Max(0, now - _refilledAt) / Rule.StepTime;
         _refilledAt += steps * Rule.StepTime;
         return _used = Refilled(_used, steps);
     }

@@ -141,18 +141,14 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         context?.Features.Get<RequestAttempts>()?.TakeGrant(Key, permitCount, source.Warnings) == true;
 
     /// <summary>Returns the request, and the task of its end unless it has its result already.</summary>
-    private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait)
-    {
-        using var scope = source.Driver.Enter();
-        var request = scope.Extension.Acquire(source.Limit, Key, options.Rule, permits, queue, canWait);
-        return (request, request.Result is null ? request.Ended : null);
-    }
+    private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait) =>
+        RateLimitExtension.Acquire(source.Driver, source.Limit, Key, options.Rule, permits, queue, canWait);
 
     private (PermitRequest Request, Task? Ended) BeginLook()
     {
         using var scope = source.Driver.Enter();
         var request = scope.Extension.Look(source.Limit, Key, options.Rule);
-        return (request, request.Result is null ? request.Ended : null);
+        return (request, request.BeginWaiting());
     }
 
     /// <summary>The answer arrives on the member's own threads, so this wait needs no thread of the pool to end.</summary>

@@ -1,5 +1,8 @@
 namespace Swim.Web.RateLimiting;
 
+/// <summary>An attempt that has failed although the owner has granted it, with the time of that grant.</summary>
+internal sealed record UnclaimedAttempt(LocalKey Key, long At);
+
 /// <summary>A limit that the application has named at this instance.</summary>
 internal sealed class LocalLimit(string name, int maxKeys)
 {
@@ -12,15 +15,27 @@ internal sealed class LocalLimit(string name, int maxKeys)
 
     public KeyTable<LocalKey> Keys { get; } = new(maxKeys);
 
-    /// <summary>The rule of the latest request, for the dashboard.</summary>
+    /// <summary>The rule of a recent request, for the dashboard.</summary>
     public LimitRule Rule { get; set; }
 
-    /// <summary>The key of an attempt that has failed although the owner has granted it, and the time of that grant; null once a request has followed.</summary>
-    public (LocalKey Key, long At)? UnclaimedAttempt { get; set; }
+    /// <summary>It is null again once a request has followed the attempt.</summary>
+    public UnclaimedAttempt? UnclaimedAttempt { get; set; }
 
     public long Granted => Volatile.Read(ref _granted);
 
     public long Refused => Volatile.Read(ref _refused);
+
+    /// <summary>
+    /// R27.11: returns the key if a request for it may be decided without the extension's lock. Any thread may call this. Permits of
+    /// concurrency are excluded because they must be reported, and an unclaimed attempt because the next request must clear it.
+    /// </summary>
+    public LocalKey? FindKeyForLocalDecision(LimitKey key, LimitRule rule) =>
+        rule.Kind != LimitKind.Concurrency
+        && UnclaimedAttempt is null
+        && Keys.Find(key) is { WaitingRequests: 0 } known
+        && known.Rule == rule
+            ? known
+            : null;
 
     /// <summary>Any thread may call this.</summary>
     public void Count(bool isGranted) => Interlocked.Increment(ref isGranted ? ref _granted : ref _refused);
@@ -35,18 +50,24 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     // A key whose requests are closer together than this gets prefetched permits.
     private const long HotTime = 100 * TimeSpan.TicksPerMillisecond;
 
-    private long _prefetched;
-    private long _prefetchEndsAt;
     private int _nextPrefetch;
     private long? _askedAt;
-    private (int Permits, long Until) _refusal;
-    private FreePermits _free;
+    private volatile int _waitingRequests;
 
     public LocalLimit Limit => limit;
 
     public LimitKey Key => key;
 
-    public LimitRule Rule { get; private set; } = rule;
+    public KnownPermits Known { get; } = new(key, rule);
+
+    public LimitRule Rule => Known.Rule;
+
+    /// <summary>The requests that wait for an answer or in the queue. Any thread may read it.</summary>
+    public int WaitingRequests
+    {
+        get => _waitingRequests;
+        set => _waitingRequests = value;
+    }
 
     /// <summary>The permits of a concurrency limiter that the application has not released.</summary>
     public int Held { get; set; }
@@ -81,12 +102,11 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>The requests that wait for the answer to an earlier one; null if no request that could be queued has asked yet.</summary>
     public ArrivalLine? Arrivals { get; set; }
 
-    /// <summary>When the owner last answered; zero if it never has.</summary>
-    public long AnsweredAt => _free.At;
-
     /// <summary>When a window or a bucket has all its permits again; null if it has lacked none.</summary>
     public long? FullAt =>
-        Rule.Kind != LimitKind.Concurrency && _free.FullAt > _free.At ? _free.FullAt : null;
+        Known.Free is var free && free.FullAt > free.At && Rule.Kind != LimitKind.Concurrency
+            ? free.FullAt
+            : null;
 
     public double WorthAt(long now)
     {
@@ -95,37 +115,8 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
             return 1;
         }
 
-        var isNearLimit = now < _refusal.Until || PrefetchedAt(now) > 0;
-        var worth = Math.Max(isNearLimit ? 1 : 0, LocalQuota?.WorthAt(now) ?? 0);
-        return Math.Max(MostWorth * Math.Min(worth, 1), now < _free.FullAt ? double.Epsilon : 0);
-    }
-
-    /// <summary>Forgets the last refusal if the limit has changed.</summary>
-    public void UpdateRule(LimitRule latest)
-    {
-        if (latest != Rule)
-        {
-            Rule = latest;
-            _refusal = default;
-        }
-    }
-
-    public long PrefetchedAt(long now) => now < _prefetchEndsAt ? _prefetched : 0;
-
-    public bool TryTakePrefetched(int permits, long now)
-    {
-        var isEnough = PrefetchedAt(now) >= Math.Max(permits, 1);
-        _prefetched -= isEnough ? permits : 0;
-        return isEnough;
-    }
-
-    public void AddPrefetched(long permits, long endsAt, long now)
-    {
-        if (permits > 0)
-        {
-            _prefetched = PrefetchedAt(now) + permits;
-            _prefetchEndsAt = endsAt;
-        }
+        var worth = Math.Max(Known.CanDecideAt(now) ? 1 : 0, LocalQuota?.WorthAt(now) ?? 0);
+        return Math.Max(MostWorth * Math.Min(worth, 1), now < Known.Free.FullAt ? double.Epsilon : 0);
     }
 
     /// <summary>R27.2: the prefetch doubles while the key is hot, and halves with each question that comes late.</summary>
@@ -139,24 +130,10 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         return _nextPrefetch;
     }
 
-    /// <summary>Remembers an answer. No permit of a window or a bucket comes back early, so a refusal holds for as long as the owner has said.</summary>
-    public void Note(Answer answer, int permits, long now)
-    {
-        _free = FreePermits.Of(answer, Rule, now);
-
-        // A request that is refused although its permits are free waits behind another, whose refusal says more.
-        var isNews = answer.Remaining < Math.Max(permits, 1) || now >= _refusal.Until;
-
-        if (answer.Verdict == Verdict.Refused && Rule.Kind != LimitKind.Concurrency && isNews)
-        {
-            _refusal = (Math.Max(permits, 1), now + answer.Wait);
-        }
-    }
-
     public void Release(int permits)
     {
         Held -= permits;
-        _free = _free.Released(permits, Rule);
+        Known.NoteReleased(permits);
     }
 
     /// <summary>R27.4: decides without the owner.</summary>
@@ -172,9 +149,9 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         }
 
         // Until the period ends, the key cannot have more permits than the owner has last had left.
-        if (now < _free.Until && _free.Count < size)
+        if (Known.Free is var free && now < free.Until && free.Count < size)
         {
-            return new Answer(Verdict.Refused, 0, 0, _free.Until - now);
+            return new Answer(Verdict.Refused, 0, 0, free.Until - now);
         }
 
         LocalQuota ??= PermitCount.Create(Key, quota);
@@ -187,28 +164,17 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
 
         if (answer.Verdict == Verdict.Granted)
         {
-            _free = _free with { Count = Math.Max(0, _free.Count - permits) };
+            Known.NoteUsed(permits);
             Unreported = ((int)Math.Min(Rule.Limit, (long)Unreported.Permits + permits), now);
         }
 
         return answer;
     }
 
-    /// <summary>The ticks for which the owner would still refuse these permits; zero if that is not known.</summary>
-    public long RefusedFor(int permits, long now)
-    {
-        // A larger request would be refused too, but only in a fixed window is it known for how long.
-        var size = Math.Max(permits, 1);
-        var isKnown = Rule is { Kind: LimitKind.Window, Segments: 1 }
-            ? size >= _refusal.Permits
-            : size == _refusal.Permits;
-        return isKnown ? Math.Max(0, _refusal.Until - now) : 0;
-    }
-
     /// <summary>Estimates the free permits from the last answer, and from what this instance holds or has granted by itself.</summary>
     public long AvailableAt(long now)
     {
         var most = Rule.Limit - Held - (LocalQuota?.UsedAt(now) ?? 0);
-        return Math.Max(0, Math.Min(most, _free.CountAt(Rule, now) + PrefetchedAt(now)));
+        return Math.Max(0, Math.Min(most, Known.Free.CountAt(Rule, now) + Known.PrefetchedAt(now)));
     }
 }

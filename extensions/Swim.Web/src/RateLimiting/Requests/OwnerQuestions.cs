@@ -130,7 +130,7 @@ internal sealed class OwnerQuestions : ILinkUser
         var permits = question.Take.Permits;
         var wasOpen = Close(question);
         var isUnwanted = false;
-        key.Note(answer, permits, Now);
+        key.Known.Note(answer, permits, Now);
 
         if (answer.Verdict == Verdict.Granted)
         {
@@ -141,7 +141,11 @@ internal sealed class OwnerQuestions : ILinkUser
             // Permits of concurrency that a cancelled request has won would otherwise block the other instances until the next report.
             isUnwanted = isSpare && question.Request is { NeedsRelease: true };
             isSpare &= !isUnwanted;
-            key.AddPrefetched((long)answer.Prefetch + (isSpare ? permits : 0), sentAt + answer.Wait, Now);
+            key.Known.AddPrefetched(
+                (long)answer.Prefetch + (isSpare ? permits : 0),
+                sentAt + answer.Wait,
+                Now
+            );
 
             if (key.Rule.Kind == LimitKind.Concurrency)
             {

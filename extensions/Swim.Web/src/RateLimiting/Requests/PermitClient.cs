@@ -60,6 +60,25 @@ internal sealed class PermitClient
         }
     }
 
+    /// <summary>
+    /// R27.11: ends a request if that needs no message, no new count and no place in the queue. Any thread may call this, for a key from
+    /// <see cref="LocalLimit.FindKeyForLocalDecision"/>.
+    /// </summary>
+    public bool TryDecideLocally(PermitRequest request, long now)
+    {
+        switch (request.Key.Known.TryDecide(request.Permits, now) ?? TryDecideByKeptCount(request, now))
+        {
+            case { Verdict: Verdict.Granted }:
+                request.End(PermitResult.Granted);
+                return true;
+            case { } refusal when !request.FitsQueue:
+                request.End(PermitResult.Refused, refusal.Wait);
+                return true;
+            default:
+                return false;
+        }
+    }
+
     /// <summary>Asks the count for no permits, whatever the key's prefetched permits and its last refusal say.</summary>
     public PermitRequest Look(LocalKey key)
     {
@@ -130,7 +149,7 @@ internal sealed class PermitClient
 
         if (request.KeepsOrder && key.Queue?.Next is { } next)
         {
-            _queues.Refuse(request, Math.Max(key.RefusedFor(next.Permits, Now), PermitCount.PollTime));
+            _queues.Refuse(request, Math.Max(key.Known.RefusedFor(next.Permits, Now), PermitCount.PollTime));
             return;
         }
 
@@ -146,13 +165,9 @@ internal sealed class PermitClient
     {
         var key = request.Key;
 
-        if (key.TryTakePrefetched(request.Permits, Now))
+        if (key.Known.TryDecide(request.Permits, Now) is { } known)
         {
-            Grant(request);
-        }
-        else if (key.RefusedFor(request.Permits, Now) is > 0 and var wait)
-        {
-            _queues.Refuse(request, wait);
+            Conclude(request, known);
         }
         else if (_roster.Counts(key.Key))
         {
@@ -168,6 +183,20 @@ internal sealed class PermitClient
         }
     }
 
+    private Answer? TryDecideByKeptCount(PermitRequest request, long now)
+    {
+        if (
+            !_roster.Counts(request.Key.Key)
+            || _counts.TryDecide(request.TakeWith(prefetch: 0), _roster.Self.Id, now) is not { } answer
+        )
+        {
+            return null;
+        }
+
+        request.Key.Known.Note(answer, request.Permits, now);
+        return answer;
+    }
+
     private void DecideByCount(PermitRequest request)
     {
         var answer = _counts.Decide(request.TakeWith(prefetch: 0), _roster.Self.Id, Now);
@@ -178,7 +207,7 @@ internal sealed class PermitClient
             return;
         }
 
-        request.Key.Note(answer, request.Permits, Now);
+        request.Key.Known.Note(answer, request.Permits, Now);
         Conclude(request, answer);
     }
 
@@ -200,7 +229,7 @@ internal sealed class PermitClient
         }
         else if (question.Request is null && answer?.Verdict == Verdict.Granted)
         {
-            question.Key.Limit.UnclaimedAttempt ??= (question.Key, Now);
+            question.Key.Limit.UnclaimedAttempt ??= new(question.Key, Now);
         }
 
         question.Key.Arrivals?.Advance(Admit, Questions.Ask);

@@ -21,7 +21,7 @@ internal enum PermitResult
     Abandoned,
 }
 
-/// <summary>One call of the application for permits. It changes only under the extension's lock.</summary>
+/// <summary>One call of the application for permits. Once it waits, it changes only under the extension's lock.</summary>
 /// <param name="permits">The number of permits.</param>
 /// <param name="queue">The queue that it may wait in. That of an attempt has no room.</param>
 /// <param name="canWait">Whether it may wait for the owner's answer.</param>
@@ -72,8 +72,18 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     /// <summary>Whether it waits for the owner's answer.</summary>
     public bool IsAsking { get; set; }
 
-    /// <summary>Completes with the request. It must be read before that.</summary>
-    public Task Ended => (_ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    /// <summary>Returns null if the request has its result. Otherwise it counts as waiting from now on, and the task completes with it.</summary>
+    public Task? BeginWaiting()
+    {
+        if (Result is not null)
+        {
+            return null;
+        }
+
+        key.WaitingRequests++;
+        _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        return _ended.Task;
+    }
 
     public Take TakeWith(int prefetch) =>
         new(key.Key, key.Rule, permits, prefetch, WillRepeat: FitsQueue)
@@ -87,7 +97,13 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
         Result = result;
         RetryAfter = retryAfter;
         FullAt = key.FullAt;
-        Pool.Complete(_ended);
+
+        if (_ended is { } ended)
+        {
+            _ended = null;
+            key.WaitingRequests--;
+            Pool.Complete(ended);
+        }
     }
 }
 

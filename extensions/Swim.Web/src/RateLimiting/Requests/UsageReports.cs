@@ -73,7 +73,7 @@ internal sealed class UsageReports(
             var current = key.Limit.Keys.Find(key.Key) ?? key;
 
             // No call to the receiver is under way now, but a former owner may have granted permits whose answer has yet to come.
-            var possible = current.Held + current.PrefetchedAt(Now) + current.PermitsUnderWay;
+            var possible = current.Held + current.Known.PrefetchedAt(Now) + current.PermitsUnderWay;
             var held = (int)Math.Min(int.MaxValue, possible);
             current.IsReportProvisional = current.PermitsUnderWay > 0;
 
