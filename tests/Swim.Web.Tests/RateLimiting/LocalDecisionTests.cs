@@ -54,6 +54,41 @@ public sealed class LocalDecisionTests
         Assert.Equal(Limit, granted.Sum());
     }
 
+    [Fact]
+    public async Task R27_11_Two_limiters_of_one_key_each_decide_by_their_own_limit()
+    {
+        await using var sites = new LimitedSites();
+        await sites.StartAsync(1);
+        var limit = sites.All[0].Services.GetSwimRateLimit("tiers");
+        var (low, high) = (LimiterOf(10), LimiterOf(int.MaxValue));
+        await GrantedAsync(high, 10);
+
+        var granted = await Task.WhenAll(
+                Task.Run(() => GrantedAsync(low, 10 * Limit)),
+                Task.Run(() => GrantedAsync(high, 10 * Limit))
+            )
+            .Within("all requests are decided");
+
+        Assert.Equal([0, 10 * Limit], granted);
+
+        RateLimiter LimiterOf(int permits) =>
+            limit.CreateFixedWindowLimiter("key", new() { PermitLimit = permits, Window = Many.Window });
+    }
+
+    [Fact]
+    public async Task R27_11_The_dashboard_gets_the_rule_of_a_local_decision()
+    {
+        await using var sites = new LimitedSites();
+        await sites.StartAsync(1);
+        var limiter = LimitersOf(sites)[0];
+        limiter.GetStatistics();
+
+        await GrantedAsync(limiter, 1);
+
+        using var scope = NamedLimits.In(sites.All[0].Services).Driver.Enter();
+        Assert.Equal(Limit, scope.Extension.LimitOf("many").Rule.Limit);
+    }
+
     private static List<RateLimiter> LimitersOf(LimitedSites sites) =>
         sites.All.ConvertAll(site => site.Services.GetSwimRateLimit("many").CreateFixedWindowLimiter(Many));
 

@@ -105,24 +105,29 @@ internal sealed class RateLimitExtension : Extension
         bool canWait
     )
     {
-        if (limit.FindKeyForLocalDecision(key, rule) is { } known)
+        // The lock is held throughout, because another limiter with the same key could otherwise change the key's rule in between.
+        using (KeyLocks.Enter(key))
         {
-            var local = new PermitRequest(known, permits, queue, canWait);
-
-            if (driver.Shared.Client.TryDecideLocally(local, driver.ReadTicks()))
+            if (limit.FindKeyForLocalDecision(key, rule) is { } known)
             {
-                return (local, null);
+                var local = new PermitRequest(known, permits, queue, canWait);
+
+                if (driver.Shared.Client.TryDecideLocally(local, driver.ReadTicks()))
+                {
+                    limit.LatestKey = known;
+                    return (local, null);
+                }
             }
         }
 
         using var scope = driver.Enter();
-        limit.Rule = rule;
         var request = new PermitRequest(
             scope.Extension.LocalKeyOf(limit, key, rule),
             permits,
             queue,
             canWait
         );
+        limit.LatestKey = request.Key;
 
         if (canWait && limit.UnclaimedAttempt?.Key == request.Key)
         {

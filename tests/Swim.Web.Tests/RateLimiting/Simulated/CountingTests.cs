@@ -46,14 +46,16 @@ public sealed class CountingTests : LimitedCluster
     }
 
     [Fact]
-    public void R27_11_A_bucket_loses_no_token_to_a_request_whose_clock_was_read_earlier()
+    public void R27_11_A_request_whose_clock_was_read_earlier_loses_no_token_and_waits_no_longer()
     {
         var rule = LimitRule.OfBucket(2, Second, 1);
         var count = PermitCount.Create(VirtualLimits.KeyOf(rule, "key"), rule);
         var take = new Take(count.Key, rule, 1, 0, WillRepeat: false);
         count.Decide(take, asker: 0, now: 10 * Second.Ticks);
 
+        Assert.Equal(1, count.UsedAt(8 * Second.Ticks));
         Assert.Equal(Verdict.Granted, count.Decide(take, asker: 0, now: 8 * Second.Ticks).Verdict);
+        Assert.Equal(Second.Ticks, count.Decide(take, asker: 0, now: 8 * Second.Ticks).Wait);
     }
 
     [Fact]

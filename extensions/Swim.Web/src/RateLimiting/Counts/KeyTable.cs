@@ -67,6 +67,15 @@ internal sealed class KeyTable<T>(int capacity)
             return null;
         }
 
+        // A local decision may have used the entry since it was sampled.
+        using var chosen = KeyLocks.Enter(_entries[place].Key);
+        least = _entries[place].WorthAt(now);
+
+        if (least >= 1)
+        {
+            return null;
+        }
+
         RemoveAt(place);
         return least;
     }

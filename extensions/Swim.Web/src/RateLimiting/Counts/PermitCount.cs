@@ -7,6 +7,7 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
     public const long PollTime = 20 * TimeSpan.TicksPerMillisecond;
 
     private WaitingLine? _line;
+    private long _decidedAt;
 
     public LimitKey Key => key;
 
@@ -41,6 +42,8 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
 
     public Answer Decide(Take take, ulong asker, long now)
     {
+        // The extension reads the clock before it takes the key's lock, so a local decision with a later time may have come first.
+        now = _decidedAt = Math.Max(now, _decidedAt);
         var free = Rule.Limit - UsedAt(now);
         var needed = Math.Max(take.Permits, 1);
         var open = free - (_line?.PermitsAheadOf(asker, now) ?? 0);
@@ -156,7 +159,7 @@ internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(ke
 
     public override long UsedAt(long now)
     {
-        // A thread may have read the clock before another one that has been here already.
+        // A local decision with a later time may have come first.
         var steps = Math.Max(0, now - _refilledAt) / Rule.StepTime;
         _refilledAt += steps * Rule.StepTime;
         return _used = Refilled(_used, steps);

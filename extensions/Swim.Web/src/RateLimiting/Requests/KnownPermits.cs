@@ -119,6 +119,6 @@ internal sealed class KnownPermits(LimitKey key, LimitRule rule)
         var isKnown = _rule is { Kind: LimitKind.Window, Segments: 1 }
             ? size >= _refusal.Permits
             : size == _refusal.Permits;
-        return isKnown ? Math.Max(0, _refusal.Until - now) : 0;
+        return isKnown ? Math.Max(0, _refusal.Until - Math.Max(now, _free.At)) : 0;
     }
 }

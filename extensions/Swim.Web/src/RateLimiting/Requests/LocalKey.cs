@@ -15,8 +15,11 @@ internal sealed class LocalLimit(string name, int maxKeys)
 
     public KeyTable<LocalKey> Keys { get; } = new(maxKeys);
 
-    /// <summary>The rule of a recent request, for the dashboard.</summary>
-    public LimitRule Rule { get; set; }
+    /// <summary>The key of the latest request. Any thread may set it.</summary>
+    public LocalKey? LatestKey { get; set; }
+
+    /// <summary>The rule of the latest request, for the dashboard.</summary>
+    public LimitRule Rule => LatestKey?.Rule ?? default;
 
     /// <summary>It is null again once a request has followed the attempt.</summary>
     public UnclaimedAttempt? UnclaimedAttempt { get; set; }
@@ -26,7 +29,7 @@ internal sealed class LocalLimit(string name, int maxKeys)
     public long Refused => Volatile.Read(ref _refused);
 
     /// <summary>
-    /// R27.11: returns the key if a request for it may be decided without the extension's lock. Any thread may call this. Permits of
+    /// R27.11: returns the key if a request for it may be decided under the key's lock alone, which the caller holds. Permits of
     /// concurrency are excluded because they must be reported, and an unclaimed attempt because the next request must clear it.
     /// </summary>
     public LocalKey? FindKeyForLocalDecision(LimitKey key, LimitRule rule) =>

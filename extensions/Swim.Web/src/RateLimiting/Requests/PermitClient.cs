@@ -61,7 +61,7 @@ internal sealed class PermitClient
     }
 
     /// <summary>
-    /// R27.11: ends a request if that needs no message, no new count and no place in the queue. Any thread may call this, for a key from
+    /// R27.11: ends a request if that needs no message, no new count and no place in the queue. The caller holds the lock of a key from
     /// <see cref="LocalLimit.FindKeyForLocalDecision"/>.
     /// </summary>
     public bool TryDecideLocally(PermitRequest request, long now)
@@ -226,10 +226,6 @@ internal sealed class PermitClient
             }
 
             _queues.ServeAfter(request);
-        }
-        else if (question.Request is null && answer?.Verdict == Verdict.Granted)
-        {
-            question.Key.Limit.UnclaimedAttempt ??= new(question.Key, Now);
         }
 
         question.Key.Arrivals?.Advance(Admit, Questions.Ask);
