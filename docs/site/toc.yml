@@ -6,157 +6,34 @@ items:
   - name: Start
     expanded: true
     items:
-      - name: How Swim works
-        href: docs/how-it-works.md
       - name: Getting started
         href: docs/getting-started.md
-      - name: From one instance to three
+      - name: How Swim works
+        href: docs/how-it-works.md
+      - name: Scaling out ASP.NET Core
         href: docs/scale-out.md
-      - name: Moving from Redis
+      - name: Migrating from Redis
         href: docs/moving-from-redis.md
-      - name: Settings
-        href: docs/settings.md
-      - name: Aspire
-        href: docs/aspire.md
-      - name: Testing a service
-        href: docs/testing.md
       - name: The shop sample
         href: samples/Shop/README.md
-  - name: Use it
+  - name: The SWIM library
+    expanded: true
     items:
-      - name: Membership changes
+      - name: Membership and its events
         href: docs/membership.md
-      - name: Caches
-        href: docs/caching.md
-        items:
-          - name: Second levels and keyed caches
-            href: docs/cache-levels.md
-          - name: FusionCache and the output cache
-            href: docs/other-caches.md
-      - name: Jobs
-        href: docs/jobs.md
-        items:
-          - name: Options, runs and leaders
-            href: docs/job-options.md
-          - name: A lock of your own
-            href: docs/job-locks.md
-      - name: A worker for each key
-        href: docs/workers.md
-      - name: Logins
-        href: docs/logins.md
-      - name: SignalR
-        href: docs/signalr.md
-      - name: Who is online
-        href: docs/presence.md
-      - name: Rate limits
-        href: docs/rate-limits.md
-      - name: Calling a service by name
-        href: docs/discovery.md
-      - name: Readiness
-        href: docs/readiness.md
-  - name: Share data
-    items:
-      - name: Which way to choose
-        href: docs/choosing.md
-      - name: Messages, calls and topics
-        href: docs/messages.md
-        items:
-          - name: How messages are delivered
-            href: docs/delivery.md
-      - name: Names, tags and shared state
-        href: docs/sharing.md
-      - name: Events and queries
-        href: docs/events.md
-      - name: Sharding
-        href: docs/ownership.md
-      - name: Forwarding requests
-        href: docs/forwarding.md
-      - name: No sticky sessions
-        href: docs/affinity.md
-        items:
-          - name: Blazor Server
-            href: docs/blazor.md
-  - name: Deploy it
-    items:
-      - name: Production checklist
-        href: docs/production.md
-      - name: Where it can run
-        href: docs/hosting.md
-      - name: Addresses, ports and seeds
-        href: docs/addresses.md
-      - name: Seeds from a database
-        href: docs/database-seeds.md
-      - name: A database as witness
-        href: docs/witness.md
-      - name: Kubernetes and systemd
-        href: deploy/README.md
-      - name: Stopping and restarting
-        href: docs/operating.md
-      - name: Upgrading
-        href: docs/upgrading.md
-      - name: Detection time
-        href: docs/configuration.md
-      - name: What each failure costs
-        href: docs/partitions.md
-      - name: Limits
-        href: docs/limits.md
-      - name: Platforms
-        href: docs/platforms.md
-  - name: Secure it
-    items:
-      - name: Encryption and keys
-        href: docs/keys.md
-      - name: What a stranger can do
-        href: docs/security.md
-  - name: Monitor it
-    items:
-      - name: Health and hints
-        href: docs/health.md
-      - name: Metrics and traces
-        href: docs/telemetry.md
-      - name: Logs
-        href: docs/logs.md
-  - name: Fix it
-    items:
-      - name: Troubleshooting
-        href: docs/troubleshooting.md
-      - name: Why a member went down
-        href: docs/why.md
-      - name: Changing a running cluster
-        href: docs/commands.md
-      - name: The dashboard
-        href: docs/dashboard.md
-        items:
-          - name: Adding a page
-            href: docs/dashboard-pages.md
-  - name: The swim tool
-    items:
-      - name: Commands
-        href: tools/Swim.Cli/README.md
-      - name: swim help joining
-        href: docs/help/joining.md
-      - name: swim help presets
-        href: docs/help/presets.md
-      - name: swim help encryption
-        href: docs/help/encryption.md
-      - name: swim help flapping
-        href: docs/help/flapping.md
-      - name: swim help why
-        href: docs/help/why.md
-      - name: swim help recording
-        href: docs/help/recording.md
-      - name: swim help exit-codes
-        href: docs/help/exit-codes.md
-  - name: Embed it
-    items:
-      - name: Your own transport, identity and broadcasts
+      - name: Embedding SWIM
         href: docs/embedding.md
       - name: .NET and Rust in one cluster
         href: docs/interop.md
-  - name: Trust it
-    items:
-      - name: Correctness
+      - name: Correctness and platforms
         href: docs/correctness.md
+        items:
+          - name: The TLA+ models
+            href: tla/README.md
+          - name: Experiments
+            href: spec/experiments.md
+          - name: Scenarios
+            href: spec/scenarios/README.md
       - name: Performance
         href: spec/performance.md
         items:
@@ -166,12 +43,94 @@ items:
             href: spec/messages-performance.md
           - name: SignalR
             href: spec/signalr-performance.md
-      - name: Experiments
-        href: spec/experiments.md
-      - name: Scenarios
-        href: spec/scenarios/README.md
-      - name: The TLA+ models
-        href: tla/README.md
+  - name: Features
+    expanded: true
+    items:
+      - name: Cache invalidation
+        href: docs/caching.md
+      - name: FusionCache, L2 and other caches
+        href: docs/other-caches.md
+      - name: Leader election and jobs
+        href: docs/jobs.md
+      - name: Job reference and cron
+        href: docs/job-options.md
+      - name: Keyed workers
+        href: docs/workers.md
+      - name: SignalR backplane
+        href: docs/signalr.md
+      - name: Presence
+        href: docs/presence.md
+      - name: Logins and Data Protection
+        href: docs/logins.md
+      - name: Rate limiting
+        href: docs/rate-limits.md
+      - name: Sharding and consistent hashing
+        href: docs/ownership.md
+      - name: Request forwarding
+        href: docs/forwarding.md
+      - name: Session affinity and Blazor
+        href: docs/affinity.md
+      - name: Service discovery
+        href: docs/discovery.md
+      - name: Messages, pub/sub and RPC
+        href: docs/messages.md
+      - name: Metadata, state and events
+        href: docs/sharing.md
+  - name: Operating
+    expanded: true
+    items:
+      - name: Production and graceful shutdown
+        href: docs/production.md
+      - name: Networking and hosting
+        href: docs/addresses.md
+      - name: Kubernetes and systemd
+        href: deploy/README.md
+      - name: Quorum witness and database seeds
+        href: docs/witness.md
+      - name: Security and encryption
+        href: docs/security.md
+      - name: Failure detection and split brain
+        href: docs/partitions.md
+      - name: Dashboard and commands
+        href: docs/dashboard.md
+      - name: Troubleshooting
+        href: docs/troubleshooting.md
+      - name: Tests and Aspire
+        href: docs/testing.md
+      - name: Upgrading
+        href: docs/upgrading.md
+  - name: Reference
+    expanded: true
+    items:
+      - name: Settings
+        href: docs/settings.md
+      - name: Log entries
+        href: docs/logs.md
+      - name: Metrics and traces
+        href: docs/telemetry.md
+      - name: Limits
+        href: docs/limits.md
+      - name: Glossary
+        href: docs/glossary.md
+      - name: The swim tool
+        href: tools/Swim.Cli/README.md
+        items:
+          - name: swim help joining
+            href: docs/help/joining.md
+          - name: swim help presets
+            href: docs/help/presets.md
+          - name: swim help encryption
+            href: docs/help/encryption.md
+          - name: swim help flapping
+            href: docs/help/flapping.md
+          - name: swim help why
+            href: docs/help/why.md
+          - name: swim help recording
+            href: docs/help/recording.md
+          - name: swim help exit-codes
+            href: docs/help/exit-codes.md
+      - name: Changelog
+        href: CHANGELOG.md
   - name: Specification
     items:
       - name: Membership protocol
@@ -210,15 +169,13 @@ items:
         href: spec/conformance.md
       - name: Test vectors
         href: spec/vectors/README.md
-  - name: Change it
+  - name: Contributing
     items:
       - name: Architecture
         href: ARCHITECTURE.md
-      - name: Contributing
+      - name: How to contribute
         href: CONTRIBUTING.md
       - name: Testing the guides
         href: tests/Swim.Guides/README.md
       - name: Released versions
         href: tests/Released/README.md
-      - name: Changelog
-        href: CHANGELOG.md

@@ -63,16 +63,16 @@ let tests =
                     Expect.equal (text "cause" explained) cause (text "summary" explained)
                     Expect.stringContains (text "summary" explained) words "in words"
 
-                    let page = RepositoryFiles.Read("docs", "why.md")
+                    let page = RepositoryFiles.Read("docs", "troubleshooting.md")
 
                     if List.contains cause [ "crashed"; "left"; "paused" ] || happens = "at 5s restart 3" then
-                        Expect.stringContains page $"| `{happens}` | {words}" "docs/why.md has its row"
+                        Expect.stringContains page $"| `{happens}` | {words}" "The manual has its row"
 
                     if cause = "lost-link" then
                         let printed = Tool.succeed $"why 10.0.0.1:3 --recording {trace}"
 
                         for shown in [ happens; words; List.last printed.Lines ] do
-                            Expect.stringContains page shown "docs/why.md shows what the tool says"
+                            Expect.stringContains page shown "The manual shows what the tool says"
 
                     Expect.isGreaterThan
                         (explained.GetProperty("steps").GetArrayLength())

@@ -6,6 +6,7 @@ namespace Swim.Guides;
 internal sealed partial class GuideParser
 {
     private const string SaveAs = "save as ";
+    private const string InsertInto = "insert into ";
     private const string NotRun = "not run, because ";
     private const string InClone = "in the clone";
     private const string NoCluster = "the members do not meet";
@@ -101,6 +102,13 @@ internal sealed partial class GuideParser
             return [new WriteFile(line, name, content)];
         }
 
+        if (Take(InsertInto) is { } place)
+        {
+            return place.Split(" before ", 2) is [var file, var text]
+                ? [new InsertLines(line, file, text, content)]
+                : throw new GuideException($"Write '{InsertInto}FILE before TEXT' at line {line}.");
+        }
+
         var lines = content.Replace("\\\n", "").Split('\n');
 
         return language switch
@@ -123,7 +131,7 @@ internal sealed partial class GuideParser
         foreach (var command in lines.Where(command => command.Length > 0))
         {
             steps.Add(
-                Member().IsMatch(command)
+                LastingCommand().IsMatch(command)
                     ? new StartTerminal(line, command, isInClone)
                     : new RunCommand(line, command, null, isInClone)
             );
@@ -192,8 +200,8 @@ internal sealed partial class GuideParser
     [GeneratedRegex(@"^(?! *<!-- test: .* -->$).*<!--\s*[Tt]est.*", RegexOptions.Multiline)]
     private static partial Regex MistypedInstruction();
 
-    [GeneratedRegex(@"^(\w+=\S+ )*(dotnet run|swim agent)\b")]
-    private static partial Regex Member();
+    [GeneratedRegex(@"^(\w+=\S+ )*(dotnet run|swim agent|nginx)\b")]
+    private static partial Regex LastingCommand();
 
     [GeneratedRegex(@"^(a terminal|terminal (?<number>\d+)) prints$")]
     private static partial Regex Prints();

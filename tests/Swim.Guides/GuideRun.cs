@@ -62,6 +62,7 @@ internal sealed partial class GuideRun(
         {
             WriteProgram program => WriteProgramAsync(program.Code),
             WriteFile file => WriteFileAsync(file.Name, file.Content),
+            InsertLines insertion => InsertAsync(insertion),
             RunCommand command => RunCommandAsync(command),
             StartTerminal start => StartTerminalAsync(start),
             AwaitCluster => _terminals.AwaitClusterAsync(),
@@ -87,6 +88,21 @@ internal sealed partial class GuideRun(
         return Directory.Exists(Path.GetDirectoryName(path))
             ? File.WriteAllTextAsync(path, content, stop)
             : throw new GuideException($"The page has not made the folder of {name}.");
+    }
+
+    private async Task InsertAsync(InsertLines step)
+    {
+        var path = Path.Combine(_folder, step.Name);
+        List<string> lines = File.Exists(path) ? [.. await File.ReadAllLinesAsync(path, stop)] : [];
+        var place = lines.FindIndex(line => line.Contains(step.Before, StringComparison.Ordinal));
+
+        if (place < 0)
+        {
+            throw new GuideException($"{step.Name} has no line with '{step.Before}'.");
+        }
+
+        lines.Insert(place, step.Content);
+        await File.WriteAllLinesAsync(path, lines, stop);
     }
 
     private async Task StartPostgresAsync()

@@ -8,11 +8,14 @@ internal sealed record WriteProgram(int Line, string Code) : Step(Line);
 
 internal sealed record WriteFile(int Line, string Name, string Content) : Step(Line);
 
+/// <summary>Puts lines into a file, before the first line that contains a text.</summary>
+internal sealed record InsertLines(int Line, string Name, string Before, string Content) : Step(Line);
+
 /// <summary>Runs a command to its end. If the page shows no output, the command must exit with 0.</summary>
 internal sealed record RunCommand(int Line, string Command, ExpectedOutput? Output, bool IsInClone)
     : Step(Line);
 
-/// <summary>Starts a member in a terminal of its own, where it keeps running.</summary>
+/// <summary>Starts a member or a proxy in a terminal of its own, where it keeps running.</summary>
 internal sealed record StartTerminal(int Line, string Command, bool IsInClone) : Step(Line);
 
 /// <summary>Waits until all running terminals have logged each other as up.</summary>

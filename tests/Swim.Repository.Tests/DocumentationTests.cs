@@ -52,11 +52,11 @@ public sealed partial class DocumentationTests
     [Theory]
     [InlineData("caching.md", "Prices")]
     [InlineData("jobs.md", "NightlyJob")]
-    [InlineData("aspire.md", "AspireService")]
+    [InlineData("testing.md", "AspireService")]
     [InlineData("../extensions/Swim.Aspire.Hosting/README.md", "AspireCluster")]
     [InlineData("discovery.md", "CallByName")]
     [InlineData("discovery.md", "Gateway")]
-    [InlineData("aspire.md", "AspireCluster")]
+    [InlineData("testing.md", "AspireCluster")]
     public void The_program_of_a_guide_is_the_sample_that_is_built(string guide, string sample)
     {
         var page = RepositoryFiles.Read("docs", guide);

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 
 namespace Swim.Repository.Tests;
 
@@ -12,22 +10,7 @@ namespace Swim.Repository.Tests;
 [Trait("Tier", "Long")]
 public sealed partial class SnippetTests
 {
-    private const string ConsoleUsings =
-        "System System.Collections.Generic System.IO System.Linq System.Net.Http System.Threading System.Threading.Tasks";
-
-    private const string WebUsings =
-        "Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Http Microsoft.Extensions.Configuration "
-        + "Microsoft.Extensions.DependencyInjection Microsoft.Extensions.Hosting Microsoft.Extensions.Logging";
-
     private static readonly string Own = typeof(SnippetTests).Assembly.Location;
-
-    private static readonly MetadataReference[] References =
-    [
-        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
-            .Split(Path.PathSeparator)
-            .Where(file => file != Own)
-            .Select(file => MetadataReference.CreateFromFile(file)),
-    ];
 
     // An AppHost needs its SDK. Those of the pages are a sample, which Swim.Aspire.Tests starts.
     public static TheoryData<string, int> Snippets =>
@@ -50,9 +33,8 @@ public sealed partial class SnippetTests
 
         // Beside the libraries, where the runtime looks for them.
         var program = Path.Combine(AppContext.BaseDirectory, "Snippet.dll");
-        var usings = GlobalUsings(isService ? $"{ConsoleUsings} {WebUsings}" : ConsoleUsings);
         var hasWebPackage = UsesWebPackage().IsMatch(RepositoryFiles.Read(page));
-        File.WriteAllBytes(program, Compile(code, hasWebPackage ? usings + WebPackage.GlobalUsings : usings));
+        File.WriteAllBytes(program, SnippetCompiler.Compile(code, isService, hasWebPackage));
         await RunAsync(
             program,
             block.Groups["output"] is { Success: true } output ? output.Value
@@ -84,49 +66,7 @@ public sealed partial class SnippetTests
         );
 
     private static void CompileWithWebPackage(string code) =>
-        Compile(code, GlobalUsings($"{ConsoleUsings} {WebUsings}") + WebPackage.GlobalUsings);
-
-    private static string GlobalUsings(string namespaces) =>
-        string.Concat(namespaces.Split(' ').Select(name => $"global using {name};"));
-
-    /// <summary>Returns the compiled program, and fails the test if there is a warning.</summary>
-    private static byte[] Compile(string code, string globalUsings)
-    {
-        string[] sources = [code, globalUsings];
-        var options = new CSharpCompilationOptions(
-            OutputKind.ConsoleApplication,
-            nullableContextOptions: NullableContextOptions.Enable
-        );
-        var compilation = CSharpCompilation.Create(
-            "Snippet",
-            sources.Select(source => CSharpSyntaxTree.ParseText(source)),
-            References,
-            options
-        );
-        CSharpGeneratorDriver
-            .Create(JsonGenerator())
-            .RunGeneratorsAndUpdateCompilation(compilation, out var generated, out _);
-        using var program = new MemoryStream();
-        var result = generated.Emit(program);
-
-        // The SDK too passes over libraries that were compiled for an earlier runtime.
-        Offenders.AssertNone(
-            result
-                .Diagnostics.Where(found =>
-                    found.Severity >= DiagnosticSeverity.Warning && found.Id is not ("CS1701" or "CS1702")
-                )
-                .Select(found => found.ToString())
-        );
-        return program.ToArray();
-    }
-
-    /// <summary>The SDK's generator for a JsonSerializerContext, which the project file copies beside the tests.</summary>
-    private static IIncrementalGenerator JsonGenerator()
-    {
-        const string Name = "System.Text.Json.SourceGeneration";
-        var assembly = Assembly.LoadFrom(Path.Combine(AppContext.BaseDirectory, $"{Name}.dll"));
-        return (IIncrementalGenerator)assembly.CreateInstance($"{Name}.JsonSourceGenerator")!;
-    }
+        SnippetCompiler.Compile(code, isService: true, hasWebPackage: true);
 
     private static async Task RunAsync(string program, string expected)
     {
@@ -173,7 +113,7 @@ public sealed partial class SnippetTests
         }
     }
 
-    [GeneratedRegex(@"Swim\.Web|getting-started\.md#1-a-service|#following-the-other-guides")]
+    [GeneratedRegex(@"Swim\.Web|getting-started\.md#1-create-a-service|#following-the-other-guides")]
     private static partial Regex UsesWebPackage();
 
     [GeneratedRegex(@"```csharp\n(?<code>.*?)```(\s*```text\n(?<output>.*?)```)?", RegexOptions.Singleline)]

@@ -13,7 +13,7 @@ internal static class Exemptions
     );
     public static readonly Exemption SlowFallback = new(
         "docs/addresses.md",
-        "The first message takes a second, or six if a firewall begins to drop an open connection."
+        "The first message takes a second, or six seconds if a firewall begins to drop an open connection."
     );
     public static readonly Exemption RejectedCalls = new(
         "docs/addresses.md",
@@ -21,7 +21,7 @@ internal static class Exemptions
     );
     public static readonly Exemption ForgedEnd = new("docs/caching.md", "A running instance [looks crashed]");
     public static readonly Exemption ThreadShortage = new(
-        "docs/health.md",
+        "docs/troubleshooting.md",
         "a running member [delays the work that needs them]"
     );
 
@@ -79,7 +79,7 @@ internal static class Exemptions
         "All instances that knew the last holder are gone, and the new holder's clock is behind."
     );
     public static readonly Exemption StarvedHolder = new(
-        "docs/jobs.md",
+        "docs/job-options.md",
         "the token's callbacks and the code after an `await` wait for the pool"
     );
     public static readonly Exemption EndBesideSilence = new(
@@ -87,8 +87,8 @@ internal static class Exemptions
         "crashes or shuts down while another instance does not answer, and a majority remains"
     );
     public static readonly Exemption StopBeforeReplacement = new(
-        "docs/jobs.md",
-        "If further instances crash or stop before a holder has replaced it"
+        "docs/job-options.md",
+        "If further instances crash or stop before a holder has replaced the silent voter"
     );
     public static readonly Exemption StarvedWorker = new(
         "docs/workers.md",
@@ -100,7 +100,7 @@ internal static class Exemptions
     );
     public static readonly Exemption DatabaseLoss = new(
         "docs/witness.md",
-        "One that loses more during a partition, or that leaves two primaries, can let both halves run a job."
+        "A failover that loses more during a partition, or that leaves two primaries, can let both halves run a job."
     );
 
     // Caches
@@ -122,7 +122,7 @@ internal static class Exemptions
     );
     public static readonly Exemption CacheWitnessUnreached = new(
         "docs/witness.md",
-        "The same happens if it changes data, and takes over four seconds to renew its row."
+        "if that instance changes data, and takes over four seconds to renew its row."
     );
     public static readonly Exemption CacheOutage = new(
         "docs/caching.md",
@@ -130,12 +130,15 @@ internal static class Exemptions
     );
     public static readonly Exemption CacheMissedCrash = new(
         "docs/caching.md",
-        "An instance that starts before the crash is detected treats it as a lost machine."
+        "An instance that starts before the crash is detected treats the crash as a lost machine"
     );
-    public static readonly Exemption CacheClockJump = new("docs/caching.md", "Its clock jumps forward.");
+    public static readonly Exemption CacheClockJump = new(
+        "docs/caching.md",
+        "The instance's clock jumps forward."
+    );
     public static readonly Exemption CacheChangesAtOnce = new(
         "docs/caching.md",
-        "unless one stops within two seconds of another's start"
+        "unless one instance stops within two seconds of another instance's start"
     );
     public static readonly Exemption CacheSlowJoin = new(
         "docs/addresses.md",
@@ -171,7 +174,7 @@ internal static class Exemptions
     );
     public static readonly Exemption PresencePause = new(
         "docs/presence.md",
-        "It does not count the pause against their users"
+        "does not count the pause against the users of the other instances"
     );
     public static readonly Exemption PresenceNewcomer = new(
         "docs/presence.md",
@@ -204,14 +207,14 @@ internal static class Exemptions
     );
     public static readonly Exemption KeyRingStarved = new(
         "docs/logins.md",
-        "A request's two seconds pass on the thread pool, so it waits longer while that is starved."
+        "The timeout of a request runs on the thread pool, so a request waits longer while the pool is starved."
     );
     public static readonly Exemption RotationApart = new(
-        "docs/keys.md",
+        "docs/security.md",
         "Check `swim members` before you rotate."
     );
     public static readonly Exemption MessagesForgotten = new(
-        "docs/delivery.md",
+        "docs/messages.md",
         "lost while the two members were apart for longer than `RemoveDownAfter`"
     );
 

@@ -13,16 +13,15 @@ public sealed partial class ExemptionTests
         ["ignores its token beyond the host's `ShutdownTimeout`"] = "Simulated runs obey their token.",
         ["all the others were replaced meanwhile"] =
             "It needs a long partition, which has its own exception.",
-        ["You [remove](commands.md#remove) instances"] = "It is no fault, but an operator's mistake.",
+        ["You [remove](dashboard.md#remove-a-lost-member) instances"] =
+            "It is no fault, but an operator's mistake.",
         ["An instance [has no lease]"] = "All simulated instances have one.",
-        ["Instances of release 0.1.0-alpha.0.698 or earlier"] = "Swim.Compatibility.Tests runs the releases.",
         ["A deployment changes the job's `Name`"] = "It is no fault, but the application's choice.",
         ["An instance restarts without seeds."] = "All simulated instances have seeds.",
         ["An instance that looks crashed and cannot reach the database"] =
             "The exceptions for a firewall and for a reused address apply in an outage of the database.",
         ["If no side has half of the instances"] = "It costs the time of a takeover without a majority.",
         ["A tie is decided once for each partition."] = "It costs the time of a takeover without a majority.",
-        ["Instances are healthy, or start and stop normally"] = "This row is the guarantee itself.",
         ["An instance takes requests before it has joined."] = "Simulated instances have a readiness probe.",
     };
 
@@ -49,12 +48,12 @@ public sealed partial class ExemptionTests
     }
 
     [Theory]
-    [InlineData("docs/jobs.md", "### The exceptions of every lease", 3)]
+    [InlineData("docs/jobs.md", "### Exceptions of every lease", 3)]
     [InlineData("docs/jobs.md", "### Further exceptions of the default mode", 3)]
     [InlineData("docs/job-options.md", "## Rare exceptions")]
-    [InlineData("docs/caching.md", "### Limits")]
-    [InlineData("docs/witness.md", "## Limits")]
-    [InlineData("docs/rate-limits.md", "## How exact it is")]
+    [InlineData("docs/caching.md", "## Limits")]
+    [InlineData("docs/witness.md", "### Limits of the witness")]
+    [InlineData("docs/rate-limits.md", "## Failures")]
     public void Each_exception_in_a_list_of_the_manual_is_one_of_the_checkers_or_is_not_met(
         string page,
         string heading,

@@ -194,8 +194,9 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
     /// <summary>The statement of the page, for teams whose applications may not create tables.</summary>
     private protected string DocumentedTable() =>
         RepositoryFiles
-            .Read("docs", "database-seeds.md")
-            .Split("```sql")[1]
+            .Read("docs", "witness.md")
+            .Split("```sql")
+            .Single(block => block.StartsWith("\nCREATE TABLE swim_seeds", StringComparison.Ordinal))
             .Split("```")[0]
             .Replace("swim_seeds", Table);
 

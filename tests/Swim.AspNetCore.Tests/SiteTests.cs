@@ -1,0 +1,68 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.AspNetCore.Tests;
+
+/// <summary>
+/// The site of the manual works in a real browser. These tests are explicit, because they need the output of <c>docs/build</c>.
+/// <c>.ci/run</c> runs them after that script.
+/// </summary>
+[Trait("Tier", "Long")]
+public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
+{
+    [Theory(Explicit = true)]
+    [InlineData("invalidation", "caching")]
+    [InlineData("quorum", "witness")]
+    [InlineData("split brain", "partitions")]
+    [InlineData("leader election", "jobs")]
+    [InlineData("distributed lock", "jobs")]
+    [InlineData("consistent hashing", "ownership")]
+    [InlineData("heartbeat", "how-it-works")]
+    [InlineData("backpressure", "messages")]
+    [InlineData("graceful shutdown", "production")]
+    public async Task The_first_result_for_a_usual_term_is_its_guide(string term, string guide)
+    {
+        await using var site = await ServeAsync();
+        var page = await chromium.OpenAsync($"{site.Urls.Single()}/index.html");
+
+        await page.Locator("#search-query:enabled").FillAsync(term);
+        var first = await page.Locator("#search-results .item-title a").First.GetAttributeAsync("href");
+
+        Assert.Contains($"/docs/{guide}.html", first);
+        await chromium.ClosePagesAsync();
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("how-it-works", 3)]
+    [InlineData("caching", 1)]
+    [InlineData("jobs", 1)]
+    [InlineData("forwarding", 1)]
+    public async Task The_diagrams_of_a_guide_are_drawn(string guide, int count)
+    {
+        await using var site = await ServeAsync();
+        var page = await chromium.OpenAsync($"{site.Urls.Single()}/docs/{guide}.html");
+
+        // Mermaid also draws a picture for a syntax error, but gives that picture another role.
+        var diagrams = page.Locator(".mermaid svg[aria-roledescription]:not([aria-roledescription=error])");
+        await diagrams.Nth(count - 1).WaitForAsync();
+
+        await Chromium.KeepAsync(page, $"site-{guide}", isWhole: false);
+        await chromium.ClosePagesAsync();
+    }
+
+    private static async Task<WebApplication> ServeAsync()
+    {
+        var folder = RepositoryFiles.PathOf("artifacts", "site");
+        Assert.True(Directory.Exists(folder), "There is no site. Make it with docs/build.");
+
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { WebRootPath = folder });
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+
+        var site = builder.Build();
+        site.UseStaticFiles();
+        await site.StartAsync(Deadline.Token);
+        return site;
+    }
+}

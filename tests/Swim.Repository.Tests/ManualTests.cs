@@ -1,0 +1,76 @@
+namespace Swim.Repository.Tests;
+
+/// <summary>The manual has the form that CONTRIBUTING.md asks for.</summary>
+public sealed partial class ManualTests
+{
+    private static readonly string[] HeadingsOfFeature =
+    [
+        "Use",
+        "Guarantee",
+        "Failures",
+        "Options",
+        "Limits",
+    ];
+
+    private const string ReleasedPages =
+        "affinity aspire caching commands dashboard discovery embedding forwarding getting-started interop jobs keys logins operating "
+        + "other-caches ownership partitions presence production rate-limits scale-out security sharing signalr why";
+
+    // This page continues the page on jobs, which has those headings.
+    private const string JobReference = "docs/job-options.md";
+
+    [Fact]
+    public void The_page_of_each_feature_begins_with_the_same_headings()
+    {
+        var features = RepositoryFiles
+            .Read("docs/site/toc.yml")
+            .Split("- name: Features\n")[1]
+            .Split("\n  - name:")[0];
+        var pages = PageName().Matches(features).Select(name => name.Value).Except([JobReference]).ToList();
+
+        Assert.Contains("docs/caching.md", pages);
+        Offenders.AssertNone(
+            from page in pages.Append("docs/membership.md")
+            let headings = Heading().Matches(RepositoryFiles.Read(page)).Select(heading => heading.Value)
+            where !headings.Take(HeadingsOfFeature.Length).SequenceEqual(HeadingsOfFeature)
+            select page
+        );
+    }
+
+    [Fact]
+    public void Only_the_changelog_and_the_page_on_upgrading_name_a_release() =>
+        Offenders.AssertNone(
+            from page in RepositoryFiles.Files(".", ".md").Except(["CHANGELOG.md", "docs/upgrading.md"])
+            from version in Version().Matches(RepositoryFiles.Read(page))
+            select $"{page}: {version}"
+        );
+
+    /// <summary>The READMEs of released packages name these pages. No released log entry or output of the tool names a page.</summary>
+    [Fact]
+    public void Each_page_that_a_released_package_names_exists() =>
+        Offenders.AssertNone(
+            ReleasedPages.Split(' ').Where(name => !File.Exists(RepositoryFiles.PathOf("docs", $"{name}.md")))
+        );
+
+    [Theory]
+    [InlineData("docs/aspire.md", "(testing.md#a-local-cluster-with-aspire)")]
+    [InlineData("docs/commands.md", "(dashboard.md#remove-a-lost-member)")]
+    [InlineData("docs/keys.md", "(security.md#change-the-keys)")]
+    [InlineData("docs/operating.md", "\n## Hints\n")]
+    [InlineData("docs/security.md", "\n## Change the keys\n")]
+    [InlineData("docs/sharing.md", "\n### What members believe\n")]
+    [InlineData("docs/why.md", "(troubleshooting.md#why-did-a-member-go-down)")]
+    public void A_released_link_to_a_section_or_a_moved_page_leads_to_its_subject(
+        string page,
+        string subject
+    ) => Assert.Contains(subject, RepositoryFiles.Read(page), StringComparison.Ordinal);
+
+    [GeneratedRegex(@"docs/[\w-]+\.md")]
+    private static partial Regex PageName();
+
+    [GeneratedRegex(@"(?<=^## ).*", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"\d+\.\d+\.\d+-alpha\.[\d.]*\d")]
+    private static partial Regex Version();
+}
