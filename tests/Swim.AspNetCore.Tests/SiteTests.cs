@@ -29,7 +29,7 @@ public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
         await page.Locator("#search-query:enabled").FillAsync(term);
         var first = await page.Locator("#search-results .item-title a").First.GetAttributeAsync("href");
 
-        Assert.Contains($"/docs/{guide}.html", first);
+        Assert.StartsWith($"docs/{guide}.html", first);
         await chromium.ClosePagesAsync();
     }
 
