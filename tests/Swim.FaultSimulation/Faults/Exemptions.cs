@@ -80,7 +80,7 @@ internal static class Exemptions
     );
     public static readonly Exemption StarvedHolder = new(
         "docs/job-options.md",
-        "the token's callbacks and the code after an `await` wait for the pool"
+        "the token's callbacks and the code after an `await` run only when the pool has a free thread"
     );
     public static readonly Exemption EndBesideSilence = new(
         "docs/jobs.md",

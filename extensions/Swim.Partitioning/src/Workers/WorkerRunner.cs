@@ -151,7 +151,7 @@ internal sealed class WorkerRunner : LeasedExtension
     {
         if (Member.Options is not { Streams: true })
         {
-            _refusal = "They need leases, and so TCP. Turn the setting Streams on";
+            _refusal = "They need leases, and so messages. Turn the setting Streams on";
             return;
         }
 
