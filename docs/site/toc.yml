@@ -143,25 +143,25 @@ items:
         href: spec/correspondence.md
       - name: Wire format
         href: spec/wire-format.md
-      - name: Security
+      - name: Rules of security
         href: spec/security.md
-      - name: Messaging
+      - name: Rules of messaging
         href: spec/messaging.md
-      - name: Caching
+      - name: Rules of caching
         href: spec/caching.md
-      - name: Leases
+      - name: Rules of leases
         href: spec/leases.md
-      - name: Keyed workers
+      - name: Rules of keyed workers
         href: spec/workers.md
-      - name: Database witness
+      - name: Rules of the witness
         href: spec/witness.md
-      - name: Ownership
+      - name: Rules of ownership
         href: spec/ownership.md
-      - name: SignalR backplane
+      - name: Rules of the SignalR backplane
         href: spec/signalr.md
-      - name: Presence
+      - name: Rules of presence
         href: spec/presence.md
-      - name: Rate limits
+      - name: Rules of rate limits
         href: spec/rate-limits.md
       - name: Recording format
         href: spec/recording-format.md
