@@ -138,7 +138,7 @@ internal static class Exemptions
     );
     public static readonly Exemption CacheChangesAtOnce = new(
         "docs/caching.md",
-        "unless one instance stops within two seconds of another instance's start"
+        "Caches can be cleared if one instance stops within two seconds of another instance's start"
     );
     public static readonly Exemption CacheSlowJoin = new(
         "docs/addresses.md",
