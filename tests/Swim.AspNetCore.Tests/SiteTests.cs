@@ -9,6 +9,7 @@ namespace Swim.AspNetCore.Tests;
 /// <c>.ci/run</c> runs them after that script.
 /// </summary>
 [Trait("Tier", "Long")]
+[Trait("Needs", "Site")]
 public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
 {
     [Theory(Explicit = true)]
