@@ -159,8 +159,7 @@ internal sealed partial class GuideRun(
     /// </summary>
     private async Task RunAndCheckAsync(string command, string where, ExpectedOutput? expected)
     {
-        var needsFeed =
-            command.StartsWith("dotnet ", StringComparison.Ordinal) && !DotnetRun().IsMatch(command);
+        var needsFeed = command.Split(' ')[0] is "dotnet" or "npm" && !DotnetRun().IsMatch(command);
         var mayRepeat = !needsFeed && !command.Contains(" -X ", StringComparison.Ordinal);
         var waited = Stopwatch.StartNew();
         var outcome = await RunOnceAsync();
