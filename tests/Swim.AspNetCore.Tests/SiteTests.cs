@@ -1,6 +1,4 @@
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.AspNetCore.Tests;
 
@@ -25,7 +23,7 @@ public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
     public async Task The_first_result_for_a_usual_term_is_its_guide(string term, string guide)
     {
         await using var site = await ServeAsync();
-        var page = await chromium.OpenAsync($"{site.Urls.Single()}/index.html");
+        var page = await chromium.OpenAsync($"{site.Url}/index.html");
 
         await page.Locator("#search-query:enabled").FillAsync(term);
         var first = await page.Locator("#search-results .item-title a").First.GetAttributeAsync("href");
@@ -42,7 +40,7 @@ public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
     public async Task The_diagrams_of_a_guide_are_drawn(string guide, int count)
     {
         await using var site = await ServeAsync();
-        var page = await chromium.OpenAsync($"{site.Urls.Single()}/docs/{guide}.html");
+        var page = await chromium.OpenAsync($"{site.Url}/docs/{guide}.html");
 
         // Mermaid also draws a picture for a syntax error, but gives that picture another role.
         var diagrams = page.Locator(".mermaid svg[aria-roledescription]:not([aria-roledescription=error])");
@@ -52,18 +50,13 @@ public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
         await chromium.ClosePagesAsync();
     }
 
-    private static async Task<WebApplication> ServeAsync()
+    private static Task<TestWebHost> ServeAsync()
     {
         var folder = RepositoryFiles.PathOf("artifacts", "site");
         Assert.True(Directory.Exists(folder), "There is no site. Make it with docs/build.");
 
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { WebRootPath = folder });
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-
-        var site = builder.Build();
-        site.UseStaticFiles();
-        await site.StartAsync(Deadline.Token);
-        return site;
+        var site = new TestWebHost(new WebApplicationOptions { WebRootPath = folder });
+        site.App.UseStaticFiles();
+        return site.StartedAsync();
     }
 }

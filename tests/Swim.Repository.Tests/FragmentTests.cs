@@ -7,7 +7,7 @@ namespace Swim.Repository.Tests;
 [Trait("Tier", "Long")]
 public sealed partial class FragmentTests
 {
-    // These variables belong to the rest of the reader's program. They are fields, so that a fragment can declare a variable of the same name.
+    // These names belong to the rest of the reader's program. The variables are fields, so that a fragment can declare a variable of the same name.
     private const string RestOfProgram = """
         global using static RestOfProgram;
 
@@ -20,18 +20,31 @@ public sealed partial class FragmentTests
             public static Microsoft.AspNetCore.RateLimiting.RateLimiterOptions limits = null!;
             public static StackExchange.Redis.IConnectionMultiplexer redis = null!;
             public static string connectionString = "";
+            public static Swim.ICodec<Server> codec = null!;
+        }
+
+        sealed record Server(string Name, uint Generation) : Swim.IIdentity<Server>
+        {
+            public bool HasSameAddress(Server other) => throw null!;
+            public int GetAddressHashCode() => throw null!;
+            public bool WinsAddressConflict(Server other) => throw null!;
+            public bool TryRenew(out Server renewed) => throw null!;
         }
         """;
 
     // A fragment may declare a function that only the rest of the program calls.
     private const string AllowUnusedFunctions = "#pragma warning disable CS8321\n";
 
-    // SampleTests compares the fragments on embedding with their samples, which are built.
+    private static readonly string Samples = string.Concat(
+        RepositoryFiles.Files("samples", ".cs").Select(file => RepositoryFiles.Read(file))
+    );
+
+    // A fragment that is part of a sample is built with that sample.
     public static TheoryData<string, int> Fragments =>
         [
             .. from page in RepositoryFiles.Files(".", ".md")
-            where page != "docs/embedding.md"
             from block in Fragment().Matches(RepositoryFiles.Read(page)).Index()
+            where !Samples.Contains(block.Item.Groups["code"].Value, StringComparison.Ordinal)
             select (page, block.Index + 1),
         ];
 

@@ -47,6 +47,7 @@ internal sealed class Messenger
     public ConnectionTable Connections { get; }
 
     public Heartbeats Heartbeats { get; }
+
     public Handshakes Handshakes { get; }
 
     public ChannelDialer Dialer { get; }

@@ -248,9 +248,11 @@ internal sealed class CacheKeeper : Extension
 
     private void TakeConfirmation(TimeSpan unconfirmed)
     {
-        if (unconfirmed > _options.MaxStaleTime / 4)
+        var lateAfter = _options.MaxStaleTime / 4;
+
+        if (unconfirmed > lateAfter)
         {
-            Topic.RequestConfirmation(olderThan: _options.MaxStaleTime / 4);
+            Topic.RequestConfirmation(olderThan: lateAfter);
         }
 
         // Instances that start from now on do not send to a member that has left, nor wait for it.

@@ -117,9 +117,9 @@ internal sealed class KeyTable<T>(int capacity)
     // It moves towards the first entry, so that the last one, which fills a gap, has been looked at already.
     private int Advance() => _hand = (_hand > 0 && _hand <= Count ? _hand : Count) - 1;
 
+    /// <summary>The caller holds the lock of the entry's key.</summary>
     private void RemoveAt(int place)
     {
-        using var held = KeyLocks.Enter(_entries[place].Key);
         _byDigest.TryRemove(_entries[place].Key.Digest, out _);
         _entries[place] = _entries[^1];
         _entries.RemoveAt(Count - 1);
