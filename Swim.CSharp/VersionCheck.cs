@@ -55,16 +55,19 @@ file static class VersionCheck
             return;
         }
 
-        AssemblyLoadEventHandler check = (_, loaded) => Check(loaded.LoadedAssembly, context);
-        AppDomain.CurrentDomain.AssemblyLoad += check;
-
-        // The handler would otherwise keep a plug-in from being unloaded.
-        context.Unloading += _ => AppDomain.CurrentDomain.AssemblyLoad -= check;
-
         foreach (var assembly in AppDomain.CurrentDomain.GetAssemblies())
         {
             Check(assembly, context);
         }
+
+        AssemblyLoadEventHandler check = (_, loaded) => Check(loaded.LoadedAssembly, context);
+
+        // The handler would otherwise keep a plug-in from being unloaded.
+        context.Unloading += _ => AppDomain.CurrentDomain.AssemblyLoad -= check;
+
+        // This must be the last statement. A thread that loads an assembly calls the handler, and so waits until this initializer has
+        // ended. If the initializer then needed that assembly, both threads would wait forever.
+        AppDomain.CurrentDomain.AssemblyLoad += check;
     }
 
     private static void Check(Assembly other, AssemblyLoadContext context)

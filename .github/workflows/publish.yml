@@ -37,6 +37,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In the default folder, one of the runner's own SDKs could be chosen instead.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - run: dotnet pack Swim.sln -p:PackForAllSystems=true -o artifacts/packages
       - uses: actions/upload-artifact@v7
         with:
@@ -71,6 +74,8 @@ jobs:
           git config --global --add safe.directory '*'
           apt-get update -q
           apt-get install -y -q --no-install-recommends clang libicu72 zlib1g-dev
+      # In the default folder, one of the runner's own SDKs could be chosen instead. Only the shell knows the path inside a container.
+      - run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x

@@ -1,5 +1,5 @@
-# Runs the property tests, the fault simulations and the fuzzers with fresh seeds every night. This workflow is checked with actionlint,
-# but has not run yet.
+# Runs the property tests, the fault simulations and the fuzzers with fresh seeds every night, and audits the dependencies.
+# This workflow is checked with actionlint, but has not run yet.
 name: Soak
 
 on:
@@ -27,6 +27,27 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In the default folder, one of the runner's own SDKs could be chosen instead.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - run: .ci/soak "$MINUTES"
         env:
           MINUTES: ${{ inputs.minutes || 60 }}
+
+  audit:
+    name: Audit the packages
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+        env:
+          # In the default folder, one of the runner's own SDKs could be chosen instead.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
+      # Warnings are errors, so a known vulnerability of any direct or transitive package fails the restore.
+      - run: dotnet restore Swim.sln -p:NuGetAudit=true -p:NuGetAuditMode=all
+      - run: dotnet restore tests/Swim.Peers -p:NuGetAudit=true -p:NuGetAuditMode=all

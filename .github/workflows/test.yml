@@ -72,6 +72,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In the default folder, one of the runner's own SDKs could be chosen instead.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - run: .ci/net11
 
   sql-server:
@@ -97,6 +100,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+        env:
+          # In the default folder, one of the runner's own SDKs could be chosen instead.
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - run: .ci/sql-server
         env:
           SWIM_SQL_SERVER: Server=127.0.0.1,1433;User ID=sa;Password=Only-for-tests-1;TrustServerCertificate=true
@@ -130,5 +136,6 @@ jobs:
       - name: Get TLC, with which .ci/run checks the quick models and the traces, or fail
         run: tla/check --find-tlc
       - name: Run TLC directly, as the README does
-        run: java -jar "$(tla/check --find-tlc)" tla/membership/SwimRefutable.tla
+        working-directory: tla/membership
+        run: java -jar "$(../check --find-tlc)" SwimRefutable.tla
       - run: .ci/run ${{ inputs.full && '--full' || '' }}

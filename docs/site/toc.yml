@@ -23,6 +23,8 @@ items:
         href: docs/membership.md
       - name: Embedding SWIM
         href: docs/embedding.md
+      - name: Migrating from memberlist and Serf
+        href: docs/moving-from-memberlist.md
       - name: .NET and Rust in one cluster
         href: docs/interop.md
       - name: Correctness and platforms
@@ -30,6 +32,8 @@ items:
         items:
           - name: The TLA+ models
             href: tla/README.md
+          - name: Checks of each guarantee
+            href: spec/verification.md
           - name: Experiments
             href: spec/experiments.md
           - name: Scenarios
@@ -43,6 +47,8 @@ items:
             href: spec/messages-performance.md
           - name: SignalR
             href: spec/signalr-performance.md
+          - name: Failures
+            href: spec/failures.md
   - name: Features
     expanded: true
     items:
@@ -56,6 +62,8 @@ items:
         href: docs/job-options.md
       - name: Keyed workers
         href: docs/workers.md
+      - name: Distributed locks and fencing
+        href: docs/locks.md
       - name: SignalR backplane
         href: docs/signalr.md
       - name: Presence

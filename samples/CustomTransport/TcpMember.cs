@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
@@ -15,6 +16,8 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
     // Packets that may wait for the loop.
     private const int MaxQueuedPackets = 1024;
 
+    private static readonly TimeSpan AnnouncePeriod = TimeSpan.FromSeconds(1);
+
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
 
@@ -26,6 +29,9 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
     private readonly Task _running;
     private int _queuedPackets;
     private int _disposed;
+    private bool _hasDropped;
+    private long _lastBeat;
+    private long? _lateAt;
 
     public TcpMember(SwimConfig config, Action<string> print)
     {
@@ -35,6 +41,7 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
         var randomSeed = (ulong)Random.Shared.NextInt64();
         _instance = new SwimInstance<NodeIdentity>(identity, config, NodeIdentityCodec.Instance, randomSeed);
         _running = Task.WhenAll(RunAsync(), AcceptAsync());
+        Beat();
     }
 
     public NodeIdentity Identity => _instance.Identity;
@@ -42,7 +49,7 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
     /// <summary>The active members in the latest snapshot. Any thread may read it.</summary>
     public IReadOnlyList<MemberRecord<NodeIdentity>> Members => _instance.Members;
 
-    public void Join(IPEndPoint seed) => Do(() => _instance.Announce(NodeIdentity.Unknown(seed), this));
+    public void Join(IPEndPoint seed) => Do(() => AnnounceWhileAlone(seed));
 
     public void Leave() => Do(() => _instance.LeaveCluster(this));
 
@@ -53,13 +60,7 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
     }
 
     public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) =>
-        _ = Task.Delay(after, _stop.Token)
-            .ContinueWith(
-                _ => Do(() => _instance.HandleTimer(timer, this)),
-                CancellationToken.None,
-                TaskContinuationOptions.OnlyOnRanToCompletion,
-                TaskScheduler.Default
-            );
+        DoAfter(after, () => _instance.HandleTimer(timer, this));
 
     public void Notify(in SwimEvent<NodeIdentity> occurred) =>
         _print($"{Identity.Port}: {occurred.Kind} {occurred.Identity.EndPoint}");
@@ -81,12 +82,61 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
     // The channel is never completed, so it takes every action.
     private void Do(Action action) => _work.Writer.TryWrite(action);
 
+    private void DoAfter(TimeSpan time, Action action) =>
+        _ = Task.Delay(time, _stop.Token)
+            .ContinueWith(
+                _ => Do(action),
+                CancellationToken.None,
+                TaskContinuationOptions.OnlyOnRanToCompletion,
+                TaskScheduler.Default
+            );
+
+    // An announcement is one packet, which can be lost or can arrive before the seed runs.
+    private void AnnounceWhileAlone(IPEndPoint seed)
+    {
+        if (_instance.ConnectionState == ConnectionState.Idle)
+        {
+            _instance.Announce(NodeIdentity.Unknown(seed), this);
+        }
+
+        DoAfter(AnnouncePeriod, () => AnnounceWhileAlone(seed));
+    }
+
+    // The beat passes through the loop like a timer, so a missing beat shows a pause of the process or a long queue.
+    private void Beat()
+    {
+        _lastBeat = Stopwatch.GetTimestamp();
+        DoAfter(_instance.Config.ProbeRtt, Beat);
+    }
+
+    // A member that runs late has not read the answers to its probes, and must not suspect others because of that.
+    private void ReportHealth()
+    {
+        var hasDropped = Interlocked.Exchange(ref _hasDropped, false);
+
+        if (hasDropped || Stopwatch.GetElapsedTime(_lastBeat) > 2 * _instance.Config.ProbeRtt)
+        {
+            if (_lateAt is null)
+            {
+                _instance.ObserveHealth(false, this);
+            }
+
+            _lateAt = Stopwatch.GetTimestamp();
+        }
+        else if (_lateAt is { } lateAt && Stopwatch.GetElapsedTime(lateAt) > _instance.Config.ProbePeriod)
+        {
+            _lateAt = null;
+            _instance.ObserveHealth(true, this);
+        }
+    }
+
     // A packet that finds too many others waiting is dropped, which the protocol tolerates as loss.
     private void Received(byte[] packet)
     {
         if (Interlocked.Increment(ref _queuedPackets) > MaxQueuedPackets)
         {
             Interlocked.Decrement(ref _queuedPackets);
+            Volatile.Write(ref _hasDropped, true);
             return;
         }
 
@@ -105,6 +155,7 @@ internal sealed class TcpMember : ISwimRuntime<NodeIdentity>, IAsyncDisposable
         {
             await foreach (var action in _work.Reader.ReadAllAsync(_stop.Token))
             {
+                ReportHealth();
                 action();
             }
         }

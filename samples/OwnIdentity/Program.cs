@@ -59,5 +59,9 @@ internal sealed record Server(string Name, uint Generation) : IIdentity<Server>
         return Generation < uint.MaxValue;
     }
 
+    // Only the generation comes from the rival, so any further fields stay those of this process.
+    public bool TryRenewAbove(Server rival, out Server renewed) =>
+        (this with { Generation = rival.Generation }).TryRenew(out renewed);
+
     public override string ToString() => $"{Name}#{Generation}";
 }

@@ -26,6 +26,8 @@ let join () : unit =
             printfn $"member 1 knew {first.Members.Count} others, and now knows {next.Members.Count}"
         | _ -> ()
 
+join ()
+
 /// What can happen to a member. FsCheck makes lists of these, and shrinks a list that fails.
 type Action =
     /// The member hears of another one: its address, incarnation and status.
@@ -86,7 +88,6 @@ let isSilentAfterLeaving (trace: Action list) : bool =
     play trace
     |> Seq.forall (fun step -> not (step.Before.HasLeft && step.Effects |> Seq.exists _.IsSend))
 
-join ()
 let config: Config = Config.QuickThrowOnFailure.WithMaxTest 1000
 Check.One(config.WithName "no invariant breaks", breaksNoInvariant)
 Check.One(config.WithName "a member that has left is silent", isSilentAfterLeaving)

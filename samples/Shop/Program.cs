@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Shop;
 
@@ -7,8 +8,11 @@ builder.Services.AddAuthentication().AddCookie();
 builder.Services.AddSingleton<Catalog>();
 builder.Services.AddSingleton(new Instance(builder.Configuration["Swim:Name"] ?? "shop"));
 
-// A login or a form from one instance is valid at all of them.
-builder.Services.AddDataProtection().PersistKeysToSwim();
+// A login or a form from one instance is valid at all of them. The name keeps the logins of staging out of production.
+builder
+    .Services.AddDataProtection()
+    .SetApplicationName($"shop-{builder.Environment.EnvironmentName}")
+    .PersistKeysToSwim();
 
 // A chat message reaches the clients of all instances.
 builder.Services.AddSignalR().AddSwim();

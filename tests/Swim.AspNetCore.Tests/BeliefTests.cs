@@ -60,6 +60,7 @@ public sealed class BeliefTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_member_in_the_path_is_listed_although_all_agree_on_it()
     {
         await using var server = await DashboardServer.StartAsync(_cluster);

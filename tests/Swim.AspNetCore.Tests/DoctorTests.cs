@@ -93,6 +93,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_that_is_joining_or_has_left_does_not_call_the_cluster_ready()
     {
         using var silent = new System.Net.Sockets.UdpClient(new IPEndPoint(IPAddress.Loopback, 0));

@@ -81,6 +81,7 @@ public sealed class EventTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task No_more_streams_than_allowed_and_one_that_ends_makes_room()
     {
         await using var server = await DashboardServer.StartAsync(_cluster, new() { MaxEventStreams = 1 });

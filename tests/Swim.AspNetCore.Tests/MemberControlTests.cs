@@ -57,6 +57,7 @@ public sealed class MemberControlTests : TwoMembers
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_joins_and_after_its_crash_and_removal_is_shown_as_left_by_the_other()
     {
         Config = SwimConfig.Local();

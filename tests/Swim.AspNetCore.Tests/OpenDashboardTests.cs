@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.AspNetCore.Tests;
@@ -89,6 +90,24 @@ public sealed class OpenDashboardTests
         });
 
         Assert.StartsWith("The dashboard at /admin/open ", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public async Task A_dashboard_in_a_route_group_is_warned_of_when_the_routes_are_built()
+    {
+        await using var host = new TestWebHost();
+        host.Builder.WebHost.UseServer(new AddressOnlyServer(AllAddresses));
+        host.AddMember();
+        host.App.MapGroup("/admin").MapSwim();
+        await host.StartAsync(Deadline.Token);
+        Assert.Empty(host.Log.Of("Swim.AspNetCore"));
+
+        _ = host.Services.GetRequiredService<EndpointDataSource>().Endpoints;
+
+        Assert.StartsWith(
+            "The dashboard at /admin/swim ",
+            Assert.Single(host.Log.Of("Swim.AspNetCore")).Message
+        );
     }
 
     [Theory]

@@ -18,6 +18,7 @@ public sealed class OwnRouteTests : TwoMembers
     [InlineData("GET", "/swim/pages", "pages")]
     [InlineData("GET", "/swim/pages/{id?}", "pages/7")]
     [InlineData("GET", "/swim/tables.js", "tables.js")]
+    [Trait("Tier", "Slow")]
     public async Task An_own_route_with_the_path_of_a_later_route_answers(
         string method,
         string own,

@@ -205,6 +205,7 @@ public sealed class LoadTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_hit_does_not_allocate()
     {
         await using var only = await Instance.StartAsync();

@@ -70,6 +70,7 @@ public sealed class MemoryCacheTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_entry_keeps_its_expiry_and_its_callbacks()
     {
         await using var only = await Instance.StartAsync();

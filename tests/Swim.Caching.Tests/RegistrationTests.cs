@@ -15,6 +15,7 @@ public sealed class RegistrationTests
     [InlineData("a key=with, signs", "before")]
     [InlineData(LongKey, "before")]
     [InlineData(DayOfWeek.Monday, "before")]
+    [Trait("Tier", "Slow")]
     public async Task A_keyed_cache_shares_removals_with_the_caches_of_its_key(object key, string when)
     {
         var setup = new Setup
@@ -78,6 +79,7 @@ public sealed class RegistrationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_keyed_cache_stays_local_without_a_warning_if_keyed_caches_are_not_included()
     {
         var setup = new Setup

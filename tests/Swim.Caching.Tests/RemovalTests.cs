@@ -94,6 +94,7 @@ public sealed class RemovalTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Slow")]
     public async Task Removals_travel_to_and_from_an_instance_with_Streams_off(bool otherHasStreams)
     {
         await using var first = new Instance(

@@ -12,6 +12,7 @@ public sealed class StartAndStopTests
     [InlineData(true, true)]
     [InlineData(false, false)]
     [InlineData(true, false)]
+    [Trait("Tier", "Slow")]
     public async Task The_removal_of_a_tool_that_ends_at_once_arrives(bool removesBeforeStart, bool stops)
     {
         await using var first = await Instance.StartAsync();
@@ -43,6 +44,7 @@ public sealed class StartAndStopTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Slow")]
     public async Task A_tool_that_reaches_no_seed_warns_if_it_has_removed_something(bool removes)
     {
         using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));

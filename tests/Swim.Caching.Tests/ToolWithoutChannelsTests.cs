@@ -57,6 +57,7 @@ public sealed class ToolWithoutChannelsTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_tool_that_ends_before_it_has_the_tags_of_the_others_warns()
     {
         // The service answers no sync and the clock of the tool stands still, so the tool's wait for the first sync does not end.

@@ -8,6 +8,7 @@ public sealed class WaitingTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Slow")]
     public Task No_old_value_is_read_in_300_rounds(bool hasSecondLevel)
     {
         var shared = new SharedLevel
@@ -38,6 +39,7 @@ public sealed class WaitingTests
     [InlineData("key", true)]
     [InlineData("key", false)]
     [InlineData("a", false)]
+    [Trait("Tier", "Slow")]
     public async Task A_removal_waits_for_repairs_and_then_removes_the_copies(string how, bool isOwnWrite)
     {
         var shared = new SharedLevel();

@@ -32,6 +32,23 @@ internal sealed class Release
             .Select(version => new Release(version)),
     ];
 
+    /// <summary>
+    /// The releases that run beside today's code: the oldest and the newest, or all with <c>SWIM_RELEASES=all</c>. So a normal run does not get
+    /// longer with each release.
+    /// </summary>
+    public static IReadOnlyList<Release> Mixed =>
+        Environment.GetEnvironmentVariable("SWIM_RELEASES") switch
+        {
+            null or "" => [All[0], All[^1]],
+            "all" => All,
+            var other => throw new InvalidOperationException(
+                $"SWIM_RELEASES is '{other}'. Write all, or leave it out."
+            ),
+        };
+
+    /// <summary>The versions of <see cref="Mixed"/>, for theories.</summary>
+    public static TheoryData<string> MixedVersions => [.. Mixed.Select(release => release.Version)];
+
     /// <summary>The versions of all releases, for theories.</summary>
     public static TheoryData<string> Versions => [.. All.Select(release => release.Version)];
 

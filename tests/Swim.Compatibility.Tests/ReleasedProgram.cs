@@ -12,9 +12,9 @@ internal sealed class ReleasedProgram(string libraries, string file)
     /// <summary>The program of the first release with today's libraries.</summary>
     public static ReleasedProgram Today => Release.All[0].WithLibrariesOfToday;
 
-    /// <summary>One program for each version of the libraries: those of the releases, the oldest first, and then today's.</summary>
+    /// <summary>One program for each version of the libraries: those of the mixed releases, the oldest first, and then today's.</summary>
     public static IReadOnlyList<ReleasedProgram> All =>
-        [.. Release.All.Select(release => release.WithOwnLibraries), Today];
+        [.. Release.Mixed.Select(release => release.WithOwnLibraries), Today];
 
     public string Libraries => libraries;
 
@@ -38,6 +38,8 @@ internal sealed class ReleasedProgram(string libraries, string file)
         [
             .. Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"),
             .. NativeLibraries(),
+            // An update downgrades no other package, and the releases brought a later FSharp.Core than Swim needs now.
+            Path.Combine(Folder, "FSharp.Core.dll"),
             file,
             Path.ChangeExtension(file, "runtimeconfig.json"),
         ];

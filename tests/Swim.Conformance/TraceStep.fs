@@ -20,6 +20,8 @@ type TraceStep =
     | Leave
     | Reuse
     | Assume of ModelId
+    /// R17.8: the host applies a record about this address, which a leaving member has handed over.
+    | Apply of int * ModelRecord
     /// The probe period of a default member is over: the members that a roll call declares Down, in that order, and
     /// the address that is probed next, with the number of that probe.
     | ProbePeriod of silent: int list * target: int option * number: uint32
@@ -143,6 +145,8 @@ module TraceStep =
         | ChangeIdentity identity when rules.Identities.SameIdentity(before.Identity, identity) ->
             TraceStep.Nothing
         | ChangeIdentity identity -> TraceStep.Assume(name identity)
+        | ApplyMany(updates, true) when updates.Count = 1 ->
+            TraceStep.Apply((name updates[0].Identity).Address, Abstraction.recordOf name updates[0])
         // Without local health what the host observes changes nothing (R14.4).
         | HealthObserved _ when rules.Config.MaxLocalHealth = 0 -> TraceStep.Nothing
         // Without digests no member syncs, so nothing follows (R16.2).
@@ -199,6 +203,7 @@ module TraceStep =
         | TimerFired(AskDown _) when not (sent MessageKind.Announce).IsEmpty ->
             TraceStep.AnnounceDown(sent MessageKind.Announce)
         | TimerFired(SyncDue _)
+        | ChangeState(StateChange.Fetch, _)
         | StreamFailed _ -> TraceStep.Sync
         | HealthObserved isHealthy -> TraceStep.Health isHealthy
         | PacketReceived _

@@ -195,6 +195,13 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
         | TraceStep.Gossip addresses, _ -> writeAddresses addresses
         | TraceStep.Announce id, _
         | TraceStep.Assume id, _ -> writeId id
+        | TraceStep.Apply(address, record), _ ->
+            json.WriteStartArray()
+            json.WriteStringValue(string address)
+            json.WriteNumberValue record.Generation
+            json.WriteNumberValue record.Incarnation
+            json.WriteStringValue record.Status
+            json.WriteEndArray()
         | _ -> json.WriteNullValue()
 
     let nameOf (step: TraceStep) =
@@ -217,6 +224,7 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
         | TraceStep.Leave -> "Leave"
         | TraceStep.Reuse -> "Reuse"
         | TraceStep.Assume _ -> "Assume"
+        | TraceStep.Apply _ -> "Apply"
         | TraceStep.Nothing -> "Nothing"
 
     let stateOf (address: int) (state: State<'Id>) =

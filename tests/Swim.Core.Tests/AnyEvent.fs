@@ -94,7 +94,7 @@ let private item (dice: Dice) : SharedItem<TestId> =
             ]
 
     let key = if kind = SharedItemKind.Metadata then "" else $"key {dice.Below 3}"
-    let length = dice.Pick [ 0; 5; 2000 ]
+    let length = dice.Pick [ 0; 5; 5; 1024; 1025; 2000; 65_536 ]
     let content = if dice.Chance 20 then ReadOnlyMemory.Empty else Given.payload length
     SharedItem(kind, key, identity dice, uint64 (dice.Below 4), length, content)
 
@@ -219,9 +219,10 @@ let private operation (dice: Dice) (core: CheckedMember) : Event<TestId> =
             Share(
                 dice.Pick [ SharedItemKind.Metadata; SharedItemKind.State; SharedItemKind.Event ],
                 $"key {dice.Below 3}",
-                Given.payload (dice.Pick [ 0; 20; 2000 ])
+                Given.payload (dice.Pick [ 0; 20; 20; 1024; 1025; 2000; 65_536 ])
             )
             AnswerEvent(item dice, Given.payload 5)
+            ChangeState(dice.Pick(List.ofArray (Enum.GetValues<StateChange>())), item dice)
             StreamFailed(core.State.Sync.Peer |> ValueOption.defaultValue (anyMember dice core))
             BroadcastAccepted(topic, Given.payload length)
             BroadcastsHandled

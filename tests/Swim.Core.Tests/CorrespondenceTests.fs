@@ -67,7 +67,8 @@ let private isDeclared (name: string) =
         && Regex.IsMatch(text, $@"^    (static )?member (\w+\.)?{part}\b", RegexOptions.Multiline)
 
     let inCSharp (_, text: string) =
-        Regex.IsMatch(text, $@"(class|struct) {owner}\b") && Regex.IsMatch(text, $@" {part}[(<]")
+        Regex.IsMatch(text, $@"(class|struct|record) {owner}\b")
+        && Regex.IsMatch(text, $@" {part}[(<]")
 
     List.exists inFSharp fsharp || List.exists inType fsharp || List.exists inCSharp csharp
 
@@ -199,7 +200,7 @@ let private amendmentTests =
     [
         testCase "has a row for each amendment"
         <| fun () ->
-            let amends (rule: string) = Regex.IsMatch(rule, @"^R1[234]\.|^R16\.[13]$|^R17\.[12]$")
+            let amends (rule: string) = Regex.IsMatch(rule, @"^R1[234]\.|^R16\.[13]$|^R17\.[12678]$")
             let amendments = List.filter amends rulesOfTheProtocol
             Expect.equal (Set [ for cells in rows -> (names cells[0]).Head ]) (Set amendments) "amendments"
 

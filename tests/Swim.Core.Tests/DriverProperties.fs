@@ -141,9 +141,10 @@ let tests =
         "A driver"
         [
             traces "has the states and effects of Protocol.step, and never changes them afterwards" None
-            traces "is as it was after an identity threw" (Some(fun _ _ -> raise (TimeoutException())))
+            long traces "is as it was after an identity threw" (Some(fun _ _ -> raise (TimeoutException())))
 
-            traces
+            long
+                traces
                 "shows the state before the step to an identity that reads it during the step"
                 (Some(fun driver before -> Expect.equal (Digest.ofState driver.State) before "the state"))
         ]

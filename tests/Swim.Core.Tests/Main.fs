@@ -31,6 +31,7 @@ let private all =
             CorrectionRules.tests
             SharingRules.tests
             SharingBoundRules.tests
+            HandoverRules.tests
             StrangerRules.tests
             DriverRules.tests
             DriverProperties.tests

@@ -3,6 +3,7 @@ using Swim.Benchmarks;
 namespace Swim.Features.Tests;
 
 /// <summary>What the works of the benchmarks may allocate. Unlike their time, that is the same on a busy machine.</summary>
+[Trait("Tier", "Slow")]
 public sealed class AllocationTests
 {
     // The bytes of an operation among 10 members, and among 10,000.

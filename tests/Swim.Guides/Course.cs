@@ -62,7 +62,7 @@ internal sealed class Course(Options options, CancellationToken stop)
         var watch = Stopwatch.StartNew();
         await using var shell = await Shell.OpenAsync(workplace.Variables, stop);
         await using var run = new GuideRun(workplace, shell, folder, stop);
-        var failure = await run.RunAsync(guide.Steps);
+        var failure = await run.RunAsync(guide);
         var verdict =
             $"{guide.Name}: {guide.CommandCount} commands pass, in {watch.Elapsed.TotalSeconds:0} s";
 

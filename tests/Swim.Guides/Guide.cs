@@ -1,7 +1,7 @@
 namespace Swim.Guides;
 
 /// <summary>A page and its steps.</summary>
-internal sealed record Guide(string Name, List<Step> Steps)
+internal sealed record Guide(string Name, string Text, List<Step> Steps)
 {
     public int CommandCount => Steps.Count(step => step is RunCommand or StartTerminal);
 
@@ -11,7 +11,8 @@ internal sealed record Guide(string Name, List<Step> Steps)
 
         try
         {
-            return new Guide(name, GuideParser.Parse(File.ReadAllText(path)));
+            var text = File.ReadAllText(path);
+            return new Guide(name, text, GuideParser.Parse(text));
         }
         catch (GuideException error)
         {
@@ -21,5 +22,5 @@ internal sealed record Guide(string Name, List<Step> Steps)
 
     /// <summary>The beginning of this guide, up to and with its first program.</summary>
     public Guide UpToProgram() =>
-        new($"the beginning of {Name}", Steps[..(Steps.FindIndex(step => step is WriteProgram) + 1)]);
+        new($"the beginning of {Name}", Text, Steps[..(Steps.FindIndex(step => step is WriteProgram) + 1)]);
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Swim.TestKit;
@@ -22,9 +23,9 @@ internal sealed partial class GuideRun(
     public List<string> Transcript { get; } = [];
 
     /// <summary>Returns null, or what went wrong at which line.</summary>
-    public async Task<string?> RunAsync(IEnumerable<Step> steps)
+    public async Task<string?> RunAsync(Guide guide)
     {
-        var failure = await TakeAllAsync(steps);
+        var failure = await TakeAllAsync(guide);
         Transcript.AddRange(_terminals.Describe());
         return failure;
     }
@@ -39,14 +40,15 @@ internal sealed partial class GuideRun(
         }
     }
 
-    private async Task<string?> TakeAllAsync(IEnumerable<Step> steps)
+    private async Task<string?> TakeAllAsync(Guide guide)
     {
-        foreach (var step in steps)
+        foreach (var step in guide.Steps)
         {
             try
             {
                 await TakeAsync(step);
                 _terminals.RequireNoCrash();
+                _terminals.RequireNoWarningBeyond(guide.Text);
             }
             catch (GuideException error)
             {
@@ -110,6 +112,12 @@ internal sealed partial class GuideRun(
         // A socket file can be reached from every network namespace.
         _postgres = await PostgresServer.StartAsync(hasSocketFile: true);
         shell.Variables["ConnectionStrings__Shop"] = _postgres.SocketConnectionString;
+
+        var parts = new DbConnectionStringBuilder { ConnectionString = _postgres.SocketConnectionString };
+        shell.Variables["PGHOST"] = $"{parts["Host"]}";
+        shell.Variables["PGPORT"] = $"{parts["Port"]}";
+        shell.Variables["PGUSER"] = $"{parts["Username"]}";
+        shell.Variables["PGDATABASE"] = $"{parts["Database"]}";
     }
 
     private async Task StartTerminalAsync(StartTerminal step)

@@ -13,6 +13,7 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
     private readonly List<Terminal> _all = [];
     private readonly SemaphoreSlim _changed = new(0);
     private Terminal? _lastMatched;
+    private bool _hasFault;
 
     private List<Terminal> Running => _all.FindAll(terminal => !terminal.Exit.IsCompleted);
 
@@ -84,6 +85,24 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
         }
     }
 
+    /// <summary>
+    /// Throws if Swim has logged a warning that the page does not show. A page shows a warning by its first words, or by the id of its
+    /// production check. Once the page has killed or paused a process, the others may warn about that.
+    /// </summary>
+    public void RequireNoWarningBeyond(string page)
+    {
+        var unexpected =
+            from terminal in _all
+            from warning in Warning().Matches(string.Join('\n', terminal.Lines))
+            where !_hasFault && !page.Contains(warning.Groups["start"].Value, StringComparison.Ordinal)
+            select warning.Value;
+
+        if (unexpected.FirstOrDefault() is { } first)
+        {
+            throw new GuideException($"The page does not show this warning:\n{first}");
+        }
+    }
+
     public async Task SignalAsync(string signal, string target)
     {
         var targets = target switch
@@ -92,6 +111,7 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
             "it" => [_lastMatched ?? throw new GuideException("No terminal has been expected to print.")],
             _ => [Numbered(target)],
         };
+        _hasFault |= signal is "KILL" or "STOP";
         await Task.WhenAll(targets.Select(terminal => terminal.SignalAsync(signal)));
 
         if (signal is "INT" or "KILL")
@@ -119,6 +139,7 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
 
         _all.Clear();
         _lastMatched = null;
+        _hasFault = false;
     }
 
     public async ValueTask DisposeAsync() => await CloseAllAsync();
@@ -142,6 +163,9 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
             }
         }
     }
+
+    [GeneratedRegex(@"^(warn|fail|crit): Swim.*\n +(?<start>[^:\n]{1,30}).*", RegexOptions.Multiline)]
+    private static partial Regex Warning();
 
     // What a service logs, and what an agent prints.
     [GeneratedRegex(@"Member up:|member-up")]

@@ -20,7 +20,7 @@ type Scale<'Id> =
 
 let id (scale: Scale<'Id>) (other: 'Id) : Value = Number(scale.IdOf other)
 
-let private idOrNone (scale: Scale<'Id>) (other: 'Id option) : Value =
+let idOrNone (scale: Scale<'Id>) (other: 'Id option) : Value =
     other |> Option.map (id scale) |> Option.defaultValue (Number 0L)
 
 let ids (scale: Scale<'Id>) (others: 'Id seq) : Value = many (Seq.map (id scale) others)
@@ -185,6 +185,8 @@ let state (scale: Scale<'Id>) (lease: LeaseState<'Id>) : (string * Value) list =
         "stopping", ids scale lease.Roster.Stopping
         "seen", ids scale lease.Roster.Seen
         "strangers", ids scale lease.Roster.Strangers
+        "met", ids scale lease.Roster.Met
+        "formerVoters", ids scale lease.Roster.FormerVoters
     ]
 
 /// The claims and releases that a step sends, each with its receivers.

@@ -189,6 +189,11 @@ type internal Concretion(transition: Value) =
             "replaceable", Facts.Replaceable
             "strict", Facts.Strict
             "superseded", Facts.Superseded
+            "suspected", Facts.Suspected
+            "older", Facts.Older
+            "watched", Facts.Watched
+            "heirs", Facts.MayBeHeir
+            "refuted", Facts.Refuted
         ]
         |> List.filter (fun (name, _) -> Array.contains other (ids (fieldsOf transition?view).[name]))
         |> List.fold (fun all (_, fact) -> all ||| fact) Facts.None
@@ -225,6 +230,8 @@ type internal Concretion(transition: Value) =
                     Ended = marks before?ended
                     Stopping = List.ofArray (ids before?stopping)
                     Seen = List.ofArray (ids before?seen)
+                    Met = List.ofArray (ids before?met)
+                    FormerVoters = ids before?formerVoters
                     OldestSince = Some 0L
                 }
             Pace = { fresh.Pace with WaitingSince = Some 0L }
@@ -255,6 +262,12 @@ type internal Concretion(transition: Value) =
                     MaxPartitionTime = Some(ticks times?silent)
                 }
             Candidates = ids view?candidates |> Array.sortBy (fun other -> other <> numberOf view?me)
+            Census =
+                {
+                    Instances =
+                        ids view?instances |> Array.sortBy (fun other -> other <> numberOf view?oldest)
+                    SilentCandidates = ids view?silentCandidates
+                }
             Surroundings =
                 {
                     Self = numberOf view?me
@@ -266,7 +279,9 @@ type internal Concretion(transition: Value) =
                     HasOlderStranger = false
                     OpenWitnessVote = idOrNone view?openWitnessVote
                     WonWitnessVotes = ids view?wonWitnessVotes
-                    OlderOutOfReach = [||]
+                    OutOfReach = ids view?outOfReach
+                    IsWitnessUndecided = isTrue view?isWitnessUndecided
+                    UnmetSeeds = if isTrue view?hasUnmetSeeds then [| 0L |] else [||]
                     FactsOf = Func<int64, Facts> factsOf
                 }
             MayPoll = false

@@ -40,7 +40,8 @@ module private Inputs =
             match founding with
             | None -> "quorum"
             | Some { Grounds = Grounds.NoVoters } -> "noVoters"
-            | Some _ -> "alone"
+            | Some { Grounds = Grounds.Alone } -> "alone"
+            | Some { Grounds = Grounds.WithoutRemoved _ } -> "removed"
 
         if (numberIn after).IsSome && numberIn after <> numberIn before then
             record [ "grounds", Text grounds; "willing", ids scale asked ]
@@ -110,6 +111,17 @@ module private Inputs =
                 "replaceable", having Facts.Replaceable
                 "strict", having Facts.Strict
                 "superseded", having Facts.Superseded
+                "suspected", having Facts.Suspected
+                "older", having Facts.Older
+                "watched", having Facts.Watched
+                "heirs", having Facts.MayBeHeir
+                "refuted", having Facts.Refuted
+                "instances", ids scale input.Census.Instances
+                "oldest", Array.tryHead input.Census.Instances |> idOrNone scale
+                "silentCandidates", ids scale input.Census.SilentCandidates
+                "outOfReach", ids scale around.OutOfReach
+                "isWitnessUndecided", Flag around.IsWitnessUndecided
+                "hasUnmetSeeds", Flag(around.UnmetSeeds.Length > 0)
                 "openWitnessVote", witnessVote around.OpenWitnessVote
                 "wonWitnessVotes", witnessVotes around.WonWitnessVotes
             ]
@@ -212,7 +224,17 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
         let op, argument = Inputs.event scale claimOf happened after
         renewals <- repeated scale renewals after.Effects
         let shown = outcome scale after renewals
-        Seq.iter (idOf >> ignore) (Seq.append input.Candidates input.Surroundings.Strangers)
+
+        [
+            input.Candidates
+            input.Surroundings.Strangers
+            input.Surroundings.OutOfReach
+            input.Census.Instances
+            input.Census.SilentCandidates
+        ]
+        |> Seq.concat
+        |> Seq.iter (idOf >> ignore)
+
         let present = Inputs.view scale input (List.ofSeq members.Keys)
 
         for effect in after.Effects do

@@ -4,11 +4,19 @@ module Swim.Mutants.HostTrials
 #load "Mutants.fs"
 
 open System
+open System.Diagnostics
 open System.IO
 open System.Text.RegularExpressions
 open Swim.Mutants.Mutants
 
-type Options = { Lists: string list; Traces: bool; Workers: int; Words: string list }
+type Options =
+    {
+        Lists: string list
+        Traces: bool
+        Workers: int
+        Recent: int option
+        Words: string list
+    }
 
 /// The lists of all suites, in their folders and in those of their features.
 let listsOfSuites: string list =
@@ -26,6 +34,7 @@ let rec parseOptions (arguments: string list) : Options =
             Traces = false
             // Many tests wait for a timer or a deadline, so there are more workers than cores.
             Workers = Environment.ProcessorCount + 1
+            Recent = None
             Words = []
         }
     | "--list" :: file :: rest -> { parseOptions rest with Lists = [ file ] }
@@ -35,8 +44,9 @@ let rec parseOptions (arguments: string list) : Options =
             Traces = true
         }
     | "--workers" :: count :: rest -> { parseOptions rest with Workers = int count }
+    | "--recent" :: count :: rest -> { parseOptions rest with Recent = Some(int count) }
     | word :: _ when word.StartsWith "--" ->
-        failwith $"{word} is no option. Write [--list FILE] [--traces] [--workers N] [WORD...]"
+        failwith $"{word} is no option. Write [--list FILE] [--traces] [--workers N] [--recent N] [WORD...]"
     | word :: rest ->
         let options = parseOptions rest
         { options with Words = word :: options.Words }
@@ -73,4 +83,28 @@ let isChosen (trial: Trial) : bool =
     let head = $"{trial.Mutant.Rule} {trial.Mutant.File}: {trial.Mutant.Name}"
     options.Words.IsEmpty || options.Words |> List.exists head.Contains
 
-let trials: Trial list = allTrials |> List.filter isChosen |> List.sortBy _.Suite
+/// The names of the source files that the last 200 commits have changed, the latest first.
+let recentFiles () : string list =
+    let arguments = [ "log"; "-200"; "--name-only"; "--format="; "--"; "*.cs"; "*.fs"; ":!tests" ]
+    let start = ProcessStartInfo("git", arguments, RedirectStandardOutput = true)
+    start.WorkingDirectory <- $"{__SOURCE_DIRECTORY__}/../.."
+    use git = Process.Start start
+
+    git.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+    |> Seq.map Path.GetFileNameWithoutExtension
+    |> Seq.distinct
+    |> List.ofSeq
+
+/// Takes mutants of the most recently changed files. A file gives at most three, and those are its newest, so that the sample covers several files.
+let sample (count: int) (candidates: Trial list) : Trial list =
+    let ofFile (file: string) : Trial list =
+        candidates
+        |> List.filter (fun trial -> trial.Mutant.File = file)
+        |> List.rev
+        |> List.truncate 3
+
+    recentFiles () |> List.collect ofFile |> List.truncate count
+
+let trials: Trial list =
+    let chosen = List.filter isChosen allTrials
+    Option.foldBack sample options.Recent chosen |> List.sortBy _.Suite

@@ -8,10 +8,11 @@
 //
 // After a build of the solution:
 //
-//     dotnet fsi tests/Swim.Mutants/host.fsx [--list FILE] [--traces] [--workers N] [WORD...]
+//     dotnet fsi tests/Swim.Mutants/host.fsx [--list FILE] [--traces] [--workers N] [--recent N] [WORD...]
 //
 // With --traces it tries those of traces.txt, and expects a model to refuse the traces that the named test writes.
 // With words, only the mutants whose first line contains one of them are tried, for example those of one file.
+// With --recent it tries N mutants of the files that the latest commits have changed.
 #load "HostBuild.fsx"
 
 open System
@@ -57,7 +58,7 @@ type Worker(suite: string, deadlineSeconds: int) =
     /// The folder into which the tests write their traces.
     member _.Traces: string = traces
 
-    /// Runs tests with a mutant, or with none for 0. Of a class, only the quick tests run.
+    /// Runs tests with a mutant, or with none for 0. Of a class, the tests that are marked Long do not run.
     member _.Run(mutant: int, tests: string list) : Outcome =
         let filters =
             tests

@@ -44,7 +44,8 @@ public sealed class BoundTests
         // What is waited for has a token or a timeout of its own.
         "RemovalSender.cs: publishing",
         "ReportedJobs.cs: fetch(member)",
-        "SwimService.Stopping.cs: finishing",
+        "MemberStop.cs: drain()",
+        "MemberStop.cs: finishing",
         "ClusterHybridCache.Changes.cs: change",
         "ClusterHybridCache.Changes.cs: removing",
         "ClusterHybridCache.Changes.cs: room",

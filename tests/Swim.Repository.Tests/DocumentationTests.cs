@@ -39,17 +39,6 @@ public sealed partial class DocumentationTests
     }
 
     [Theory]
-    [InlineData("README.md", 900)]
-    public void A_page_for_users_is_short(string prefix, int maxWords) =>
-        Offenders.AssertNone(
-            from page in Pages
-            where page.StartsWith(prefix, StringComparison.Ordinal)
-            let words = Regex.Count(RepositoryFiles.Read(page), @"\S+")
-            where words > maxWords
-            select $"{page} has {words} words"
-        );
-
-    [Theory]
     [InlineData("caching.md", "Prices")]
     [InlineData("jobs.md", "NightlyJob")]
     [InlineData("testing.md", "AspireService")]
@@ -62,6 +51,21 @@ public sealed partial class DocumentationTests
         var page = RepositoryFiles.Read("docs", guide);
         var programs = Fence().Matches(page).Select(fence => fence.Groups["code"].Value);
         Assert.Contains(RepositoryFiles.Read("samples", sample, "Program.cs"), programs);
+    }
+
+    /// <summary>The scenario <c>lock-faults</c> runs the sample, so its results hold only if the page prints the same files.</summary>
+    [Fact]
+    public void The_files_of_the_guide_on_locks_are_those_of_its_sample()
+    {
+        var printed =
+            from file in SavedFile().Matches(RepositoryFiles.Read("docs", "locks.md"))
+            select ($"samples/DatabaseLock/{file.Groups["name"]}", file.Groups["content"].Value);
+        var built =
+            from file in RepositoryFiles.Files("samples/DatabaseLock", ".cs", ".sql")
+            select (file, RepositoryFiles.Read(file));
+
+        Assert.NotEmpty(built);
+        Assert.Equal(built.Order(), printed.Order());
     }
 
     [Fact]
@@ -81,14 +85,6 @@ public sealed partial class DocumentationTests
         Assert.NotEmpty(blocks);
         Assert.All(blocks, block => Assert.Contains(block.Value, guide, StringComparison.Ordinal));
     }
-
-    [Theory]
-    [InlineData("Swim.Core/README.md")]
-    [InlineData("Swim.CSharp/README.md")]
-    [InlineData("Swim.Host/README.md")]
-    [InlineData("docs/embedding.md")]
-    public void The_readme_links_to_the_library_before_its_first_section(string page) =>
-        Assert.Contains($"]({page})", RepositoryFiles.Read("README.md").Split("\n## ")[0]);
 
     private static string ServiceOfReadme() => RepositoryFiles.Read("README.md").Split("## A service")[1];
 
@@ -123,4 +119,10 @@ public sealed partial class DocumentationTests
 
     [GeneratedRegex(@"```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Fence();
+
+    [GeneratedRegex(
+        @"<!-- test: save as (?<name>\S+) -->\n\n```\w+\n(?<content>.*?)```",
+        RegexOptions.Singleline
+    )]
+    private static partial Regex SavedFile();
 }

@@ -12,14 +12,17 @@ public sealed class ExtensionApiTests
         "IMemberHealthCheck",
         "MemberContexts",
         // They are values of the view, or read a snapshot.
+        "KnownSeeds",
         "Leaving",
         "MemberNames",
         "MemberOffer",
+        "MemberSilence",
         "MemberTags",
         "MemberTraits",
         "Moment",
         "OfferRefusal",
         "Seniority",
+        "ServiceTag",
         "Standing",
         "Standings",
         // They are what the database witness has concluded, and the way to ask it.
@@ -28,6 +31,7 @@ public sealed class ExtensionApiTests
         "WatchedRow",
         "WitnessVotes",
         // They are the production checks, and what the doctor asks of them.
+        "ApplicationStart",
         "BeliefsFormat",
         "Checkup",
         "CheckupFinding",

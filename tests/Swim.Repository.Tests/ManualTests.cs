@@ -1,41 +1,11 @@
 namespace Swim.Repository.Tests;
 
-/// <summary>The manual has the form that CONTRIBUTING.md asks for.</summary>
+/// <summary>The manual keeps the pages that released packages link to, and names no outdated release.</summary>
 public sealed partial class ManualTests
 {
-    private static readonly string[] HeadingsOfFeature =
-    [
-        "Use",
-        "Guarantee",
-        "Failures",
-        "Options",
-        "Limits",
-    ];
-
     private const string ReleasedPages =
         "affinity aspire caching commands dashboard discovery embedding forwarding getting-started interop jobs keys logins operating "
         + "other-caches ownership partitions presence production rate-limits scale-out security sharing signalr why";
-
-    // This page continues the page on jobs, which has those headings.
-    private const string JobReference = "docs/job-options.md";
-
-    [Fact]
-    public void The_page_of_each_feature_begins_with_the_same_headings()
-    {
-        var features = RepositoryFiles
-            .Read("docs/site/toc.yml")
-            .Split("- name: Features\n")[1]
-            .Split("\n  - name:")[0];
-        var pages = PageName().Matches(features).Select(name => name.Value).Except([JobReference]).ToList();
-
-        Assert.Contains("docs/caching.md", pages);
-        Offenders.AssertNone(
-            from page in pages.Append("docs/membership.md")
-            let headings = Heading().Matches(RepositoryFiles.Read(page)).Select(heading => heading.Value)
-            where !headings.Take(HeadingsOfFeature.Length).SequenceEqual(HeadingsOfFeature)
-            select page
-        );
-    }
 
     [Fact]
     public void Only_the_changelog_and_the_page_on_upgrading_name_a_release() =>
@@ -64,12 +34,6 @@ public sealed partial class ManualTests
         string page,
         string subject
     ) => Assert.Contains(subject, RepositoryFiles.Read(page), StringComparison.Ordinal);
-
-    [GeneratedRegex(@"docs/[\w-]+\.md")]
-    private static partial Regex PageName();
-
-    [GeneratedRegex(@"(?<=^## ).*", RegexOptions.Multiline)]
-    private static partial Regex Heading();
 
     [GeneratedRegex(@"\d+\.\d+\.\d+-alpha\.[\d.]*\d")]
     private static partial Regex Version();

@@ -15,6 +15,18 @@ public sealed class PortabilityTests
         Assert.Equal("major", (string?)sdk["rollForward"]);
     }
 
+    /// <summary>The first SDK of a major version gives a new F# project the FSharp.Core of its own number.</summary>
+    [Fact]
+    public void The_core_needs_no_later_FSharp_Core_than_the_oldest_SDK_brings()
+    {
+        var sdk = (string?)JsonNode.Parse(RepositoryFiles.Read("global.json"))!["sdk"]!["version"];
+
+        Assert.Contains(
+            $"""Include="FSharp.Core" Version="{sdk}" """,
+            RepositoryFiles.Read("Directory.Packages.props")
+        );
+    }
+
     /// <summary>Windows knows ids such as Europe/Berlin only through ICU, which invariant globalization leaves out.</summary>
     [Fact]
     public void A_program_that_asks_for_a_time_zone_by_its_id_has_globalization()

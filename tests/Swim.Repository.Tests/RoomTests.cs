@@ -36,6 +36,7 @@ public sealed class RoomTests
         ["Member"] = ["Options", "Telemetry", "Wire"],
         ["Diagnosis"] = BelowFeatures,
         ["Identity"] = BelowFeatures,
+        ["Handover"] = BelowFeatures,
         ["Joining"] = BelowFeatures,
         ["Keys"] = BelowFeatures,
         ["Messaging"] = BelowFeatures,
@@ -60,14 +61,14 @@ public sealed class RoomTests
         ["Witness"] = [.. BelowFeatures, "Extending"],
         ["Node"] =
         [
+            .. BelowFeatures,
             "Diagnosis",
             "Extending",
+            "Handover",
             "Identity",
             "Joining",
             "Keys",
-            "Member",
             "Messaging",
-            "Options",
             "Recording",
             "Remembering",
             "Removing",
@@ -75,8 +76,6 @@ public sealed class RoomTests
             "Sharing",
             "Signing",
             "Sockets",
-            "Telemetry",
-            "Wire",
         ],
         ["Pages"] = ["Messaging", "Node", "Options", "Telemetry", "Wire"],
         ["Hosting"] =

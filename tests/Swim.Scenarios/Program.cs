@@ -1,5 +1,6 @@
 using Swim.Scenarios.JobFaults;
 using Swim.Scenarios.Kubernetes;
+using Swim.Scenarios.LockFaults;
 using Swim.Scenarios.Outages;
 using Swim.Scenarios.Platforms;
 
@@ -10,6 +11,7 @@ const string Usage = """
 
       platforms    takes three members through most features once, on any system
       job-faults   checks the leases of jobs under network faults, as root on Linux
+      lock-faults  checks the recipe for a lock in PostgreSQL under faults, as root on Linux
       outages      measures what faults cost beside Redis, as root on Linux
       kubernetes   checks the shop through updates and faults; .ci/kubernetes starts it
     """;
@@ -21,6 +23,7 @@ try
         {
             ["platforms", .. var rest] => PlatformsCommand.RunAsync(rest),
             ["job-faults", .. var rest] => JobFaultsCommand.RunAsync(rest),
+            ["lock-faults", .. var rest] => LockFaultsCommand.RunAsync(rest),
             ["outages", .. var rest] => OutagesCommand.RunAsync(rest),
             ["kubernetes", .. var rest] => KubernetesCommand.RunAsync(rest),
 

@@ -11,5 +11,34 @@ public sealed class Folder : IDisposable
     /// <summary>The names of the files in it.</summary>
     public IEnumerable<string> Files => _folder.EnumerateFiles().Select(file => file.Name);
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    /// <summary>Deletes a folder within it, with all its contents.</summary>
+    public void Delete(string name) => WhenClosed(() => Directory.Delete(this[name], recursive: true));
+
+    /// <summary>Renames a file, in place of any file with the new name.</summary>
+    public void Move(string name, string newName) =>
+        WhenClosed(() => File.Move(this[name], this[newName], overwrite: true));
+
+    public void Dispose() => Delete("");
+
+    /// <summary>Windows cannot delete or replace an open file, and a member may have one open for a moment, even just after its stop.</summary>
+    private static void WhenClosed(Action change)
+    {
+        if (!OperatingSystem.IsWindows() || !SpinWait.SpinUntil(TryChange, Deadline.Generous))
+        {
+            change();
+        }
+
+        bool TryChange()
+        {
+            try
+            {
+                change();
+                return true;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                return false;
+            }
+        }
+    }
 }

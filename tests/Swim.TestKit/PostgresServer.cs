@@ -22,29 +22,34 @@ public sealed class PostgresServer : IAsyncDisposable
     );
     private readonly bool _hasSocketFile;
     private readonly bool _countsStatements;
+    private readonly Machine? _machine;
     private int _port;
 
-    private PostgresServer(bool hasSocketFile, bool countsStatements) =>
-        (_hasSocketFile, _countsStatements) = (hasSocketFile, countsStatements);
+    private PostgresServer(bool hasSocketFile, bool countsStatements, Machine? machine) =>
+        (_hasSocketFile, _countsStatements, _machine) = (hasSocketFile, countsStatements, machine);
 
     public static bool IsInstalled => Programs is not null;
 
-    public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username=swim;Database=postgres";
+    public string ConnectionString => $"Host={Address};Port={_port};Username=swim;Database=postgres";
 
     /// <summary>Connects through the socket file, if the server was started with one.</summary>
     public string SocketConnectionString => $"Host={_data};Port={_port};Username=swim;Database=postgres";
 
     private static bool IsRoot => !OperatingSystem.IsWindows() && Environment.IsPrivilegedProcess;
 
+    private string Address => _machine?.Address ?? "127.0.0.1";
+
     /// <summary>Completes when the server accepts connections.</summary>
     /// <param name="hasSocketFile">Also listens on a Unix socket, which needs a short temporary folder without a blank.</param>
     /// <param name="countsStatements">Loads the library of the extension <c>pg_stat_statements</c>.</param>
+    /// <param name="machine">The network namespace in which it listens, in place of the loopback address. That needs root.</param>
     public static async Task<PostgresServer> StartAsync(
         bool hasSocketFile = false,
-        bool countsStatements = false
+        bool countsStatements = false,
+        Machine? machine = null
     )
     {
-        var server = new PostgresServer(hasSocketFile, countsStatements);
+        var server = new PostgresServer(hasSocketFile, countsStatements, machine);
         var failure = await server.RunAsync(
             "initdb",
             "--auth=trust",
@@ -54,9 +59,15 @@ public sealed class PostgresServer : IAsyncDisposable
         );
         Assert.True(failure is null, $"initdb has failed: {failure}");
 
+        if (machine is not null)
+        {
+            File.AppendAllText(Path.Combine(server._data, "pg_hba.conf"), "host all all samenet trust\n");
+        }
+
         // Another process can take the port before the server does.
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
+            server._port = RedisServer.FreePort();
             failure = await server.ListenAsync();
 
             if (failure is null)
@@ -69,9 +80,19 @@ public sealed class PostgresServer : IAsyncDisposable
         throw new InvalidOperationException($"PostgreSQL did not start: {failure}");
     }
 
+    /// <summary>Ends the server without a checkpoint, as a crash does.</summary>
+    public Task StopAsync() => RunAsync("pg_ctl", "stop", "--mode=immediate");
+
+    /// <summary>Starts a stopped server with the same data and port.</summary>
+    public async Task StartAgainAsync()
+    {
+        var failure = await ListenAsync();
+        Assert.True(failure is null, $"PostgreSQL did not start again: {failure}");
+    }
+
     public async ValueTask DisposeAsync()
     {
-        await RunAsync("pg_ctl", "stop", "--mode=immediate");
+        await StopAsync();
         Directory.Delete(_data, recursive: true);
     }
 
@@ -87,11 +108,10 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private async Task<string?> ListenAsync()
     {
-        _port = RedisServer.FreePort();
         var log = Path.Combine(_data, "server.log");
         var sockets = _hasSocketFile ? _data : "";
         var settings =
-            $"-p {_port} -c listen_addresses=127.0.0.1 -c unix_socket_directories={sockets} -c fsync=off"
+            $"-p {_port} -c listen_addresses={Address} -c unix_socket_directories={sockets} -c fsync=off"
             + (_countsStatements ? " -c shared_preload_libraries=pg_stat_statements" : "");
         var failure = await RunAsync("pg_ctl", "start", "--wait", "--log", log, "--options", settings);
         return failure is not null && File.Exists(log) ? await File.ReadAllTextAsync(log) : failure;
@@ -100,13 +120,18 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Runs a program of PostgreSQL. Returns null, or its errors if it has failed.</summary>
     private async Task<string?> RunAsync(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(Programs!, program), [.. arguments, "--pgdata", _data])
+        // Only root can enter a namespace, so the user changes after that.
+        string[] prefix = _machine is null
+            ? []
+            : [.. _machine.Enter, "setpriv", "--reuid=daemon", "--regid=daemon", "--clear-groups"];
+        string[] command = [.. prefix, Path.Combine(Programs!, program), .. arguments, "--pgdata", _data];
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             WorkingDirectory = Path.GetDirectoryName(_data),
             // PostgreSQL does not run as root.
-            UserName = IsRoot ? "daemon" : "",
+            UserName = IsRoot && _machine is null ? "daemon" : "",
         };
         using var process = Process.Start(start)!;
         _ = process.StandardOutput.ReadToEndAsync();
@@ -114,4 +139,9 @@ public sealed class PostgresServer : IAsyncDisposable
         await process.WaitForExitAsync().Within($"{program} ends", Deadline.Longest);
         return process.ExitCode == 0 ? null : await errors.Within($"{program} says why it has failed");
     }
+
+    /// <summary>A network namespace.</summary>
+    /// <param name="Enter">The words that go before a command to run it there.</param>
+    /// <param name="Address">Its IP address.</param>
+    public sealed record Machine(string[] Enter, string Address);
 }

@@ -20,16 +20,23 @@ public static class RepositoryFiles
             .Split("\n## ")
             .Single(section => section.StartsWith($"{heading}\n", StringComparison.Ordinal));
 
-    /// <summary>Every file under a directory, generated and hidden ones left out, relative to the root.</summary>
+    /// <summary>Every file under a directory, without generated and hidden ones. The paths begin at the root, and have slashes on every system.</summary>
     public static IEnumerable<string> Files(string directory, params string[] extensions) =>
-        Directory
-            .EnumerateFiles(PathOf(directory), "*", SearchOption.AllDirectories)
-            .Select(path => Path.GetRelativePath(Root, path))
-            .Where(path => extensions.Contains(Path.GetExtension(path)))
-            .Where(path =>
-                !path.Split(Path.DirectorySeparatorChar)
-                    .Any(part => Generated.Contains(part) || (part.Length > 1 && part[0] == '.'))
-            );
+        Below(new DirectoryInfo(PathOf(directory)))
+            .Where(file => extensions.Contains(file.Extension))
+            .Select(file => Path.GetRelativePath(Root, file.FullName).Replace('\\', '/'));
+
+    private static IEnumerable<FileInfo> Below(DirectoryInfo directory) =>
+        directory
+            .EnumerateFiles()
+            .Where(IsWritten)
+            .Concat(directory.EnumerateDirectories().Where(IsWritten).SelectMany(Below));
+
+    // TLC writes a module such as Swim_TTrace_1.tla beside a model in which it has found a counterexample.
+    private static bool IsWritten(FileSystemInfo entry) =>
+        !Generated.Contains(entry.Name)
+        && !entry.Name.StartsWith('.')
+        && !entry.Name.Contains("_TTrace_", StringComparison.Ordinal);
 
     private static string FindRoot()
     {

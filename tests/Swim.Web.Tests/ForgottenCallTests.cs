@@ -32,6 +32,7 @@ public sealed class ForgottenCallTests
     [InlineData("blazor sticky", "login-keys-local")]
     [InlineData("blazor Development", "")]
     [InlineData("blazor alone", "")]
+    [Trait("Tier", "Slow")]
     public async Task A_deployed_application_is_warned_only_of_what_it_needs_and_gets_no_hint(
         string features,
         string ids
@@ -73,9 +74,11 @@ public sealed class ForgottenCallTests
     }
 
     [Theory]
-    [InlineData("AddClusterPresence()", typeof(ISwimPresence), null)]
-    [InlineData("AddClusterPresence()", typeof(SwimCircuitPresence), null)]
-    [InlineData(null, typeof(ISwimPresence), "AddClusterPresence")]
+    [InlineData("AddClusterPresence()", typeof(ISwimPresence), "IsOnlineAsync")]
+    [InlineData("AddClusterPresence()", typeof(SwimCircuitPresence), "Join")]
+    [InlineData(null, typeof(ISwimPresence), "IsOnlineAsync AddClusterPresence")]
+    [InlineData(null, typeof(ISwimPresence), null)]
+    [InlineData(null, typeof(SwimRateLimitExtensions), null)]
     [InlineData(null, typeof(SwimRateLimit), null)]
     [InlineData("AddClusterRateLimits()", typeof(SwimRateLimitExtensions), "AddSwimFixedWindowLimiter")]
     [InlineData(null, typeof(SwimRateLimitExtensions), "AddClusterRateLimits")]
@@ -126,12 +129,12 @@ public sealed class ForgottenCallTests
         var code = program.DefineMethod("Main", MethodAttributes.Static).GetILGenerator();
         code.Emit(OpCodes.Ldtoken, used);
 
-        if (called is not null)
+        foreach (var wanted in called?.Split(' ') ?? [])
         {
             Type[] owners = [used, typeof(SwimPresenceBuilderExtensions)];
             code.Emit(
                 OpCodes.Ldtoken,
-                owners.SelectMany(type => type.GetMethods()).First(method => method.Name == called)
+                owners.SelectMany(type => type.GetMethods()).First(method => method.Name == wanted)
             );
         }
 

@@ -61,7 +61,7 @@ function nameLine(names, { op, at, argument, after, out, notes, changes = [] }) 
   out.forEach(packet);
 
   if (op === "Receive") packet(argument);
-  else if (["Expire", "Forget", "Announce", "Assume"].includes(op)) names.add(argument[0], argument[1]);
+  else if (["Expire", "Forget", "Announce", "Assume", "Apply"].includes(op)) names.add(argument[0], argument[1]);
   else if (op === "Nack") names.add(...argument.origin);
   else if (op === "Unbury") names.add(argument, 0);
   else if (Array.isArray(argument)) argument.forEach((each) => names.add(each, 0));
@@ -182,6 +182,7 @@ class Writer {
       case "Forget":
       case "Announce":
       case "Assume":
+      case "Apply":
         return this.id(argument);
       case "Unbury":
         return String(this.at(argument));

@@ -118,6 +118,7 @@ const ARGUMENTS = {
   Leave: nothing,
   Reuse: nothing,
   Assume: identity,
+  Apply: tuple(address, generation, incarnation, status),
   Nothing: nothing,
 };
 

@@ -38,11 +38,13 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
      heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}, superseded |-> {},
-     isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openWitnessVote |-> 0, wonWitnessVotes |-> {}]
+     isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openWitnessVote |-> 0, wonWitnessVotes |-> {},
+     instances |-> others, oldest |-> IF 1 \in others THEN 1 ELSE m, suspected |-> {}, silentCandidates |-> {}, watched |-> {}, hasUnmetSeeds |-> FALSE,
+     outOfReach |-> {}, isWitnessUndecided |-> FALSE, older |-> 1..(m - 1), heirs |-> {}, refuted |-> {}]
 
 Init ==
     /\ members = [m \in Members |-> [NewMember(m) EXCEPT !.jobs = 1]]
-    /\ views = [m \in Members |-> NewView(m, Founders \cup {m})]
+    /\ views = [m \in Members |-> NewView(m, IF m \in Founders THEN Founders ELSE {m})]
     /\ started = Founders /\ down = {} /\ cut = {} /\ calls = {} /\ clock = 0
     /\ lastNumber = 0 /\ hasNumberFallen = FALSE
     /\ latest = [op |-> "none"]
@@ -103,19 +105,26 @@ MayDiscount(s) ==
     \/ s.me \in Strict \/ s.me \notin Replaceable \/ VotersOf(s) \cap Gone(s) = {}
     \/ \A other \in Running : ~IsNewer(members[other].electorate.version, s.electorate.version)
 
-(* R22.7: the first electorate is safe only if its founder knows of all members that run. *)
+(* R24.3: a member with a witness sees the rows of the others that have one.  Members start in the order of their numbers. *)
+WithRows(m, view) ==
+    LET unreached == IF m \in Witnessed THEN (Running \cap Witnessed) \ (view.active \cup view.left) ELSE {}
+    IN  [view EXCEPT !.outOfReach = unreached, !.heirs = unreached]
+
+(* R22.7: a founder with a partial view is safe if all members have a witness.  LeaseFounding shows what holds without one. *)
+IsSafeToFound(willing) == Running \subseteq willing \/ Members \subseteq Witnessed
+
 GroundsOf(s, view, willing) ==
     IF ClaimHasQuorum(s, willing, 0) THEN (IF MayDiscount(s) THEN "quorum" ELSE "none")
-    ELSE IF MayBegin(s, view, willing) THEN (IF Running \subseteq willing THEN "noVoters" ELSE "none")
+    ELSE IF MayBegin(s, view, willing) THEN (IF IsSafeToFound(willing) THEN "noVoters" ELSE "none")
     ELSE IF MayInherit(s, view, willing) THEN (IF MayDiscount(s) THEN "noVoters" ELSE "none")
-    ELSE IF "alone" \in Lies /\ (~view.isStrict \/ view.removed = {}) /\ s.electorate.new.tiebreaker \notin view.candidates \ willing THEN "alone"
+    ELSE IF "alone" \in Lies /\ view.removed \cap willing = {} /\ view.removed \cap VotersOf(s) = {} /\ s.electorate.new.tiebreaker \notin view.candidates \ willing THEN "alone"
     ELSE "none"
 
 Highest == CHOOSE n \in {members[v].highest : v \in Members} : \A v \in Members : members[v].highest <= n
 
 (* A poll binds no one, so a claim may follow whatever the others would now answer. *)
 Compete(m) ==
-    LET view == [views[m] EXCEPT !.timeOfDay = IF ClocksAgree THEN Highest + 2 ELSE 1]
+    LET view == [WithRows(m, views[m]) EXCEPT !.timeOfDay = IF ClocksAgree THEN Highest + 2 ELSE 1]
     IN  \E s \in {BeforeClaims(members[m], view)} :
         \E willing \in {Addressees(s, view), {other \in Addressees(s, view) : Reaches(m, other)}} :
         \E choice \in {[grounds |-> GroundsOf(s, view, willing), willing |-> willing]} :
@@ -138,9 +147,15 @@ See(m, view) == view # views[m] /\ Take(m, view, NoInput, "Tick", 0, LAMBDA unus
 
 Without(view, leaver) == [view EXCEPT !.left = @ \cup {leaver}, !.active = @ \ {leaver}, !.candidates = @ \ {leaver}]
 
+(* R22.5: an instance that was active and is no longer counts as silent, unless it has left. *)
+WithActive(view, now) ==
+    LET silent == ((view.watched \cup view.active) \ now) \ (view.left \cup view.ended)
+        all == now \cup silent
+    IN  [view EXCEPT !.active = now, !.candidates = now, !.watched = silent, !.silentCandidates = silent,
+                     !.instances = all, !.oldest = IF all = {} THEN 0 ELSE CHOOSE first \in all : \A later \in all : first <= later]
+
 Notice(m) ==
-    \/ \E present \in {Running, {other \in Running : Reaches(m, other)}} :
-        See(m, [views[m] EXCEPT !.active = present \ views[m].left, !.candidates = present \ views[m].left])
+    \/ \E present \in {Running, {other \in Running : Reaches(m, other)}} : See(m, WithActive(views[m], present \ views[m].left))
     \/ \E other \in down : See(m, [views[m] EXCEPT !.ended = @ \cup {other}])
     \/ \E other \in down : members[other].jobs = 0 /\ See(m, [views[m] EXCEPT !.left = @ \cup {other}])
     \/ \E other \in Members : other \in views[other].left /\ See(m, Without(views[m], other))
@@ -169,6 +184,8 @@ Err(m) ==
         \/ "ended" \in Lies /\ See(m, [views[m] EXCEPT !.ended = @ \cup {other}, !.heard = @ \ {other}])
         \/ "ended" \in Lies /\ See(m, [views[m] EXCEPT !.rejected = IF other \in @ THEN @ \ {other} ELSE @ \cup {other}])
         \/ other \in Named(members[m].ended) /\ See(m, [views[m] EXCEPT !.ended = @ \ {other}, !.heard = @ \cup {other}])
+        \/ other \in members[m].formerVoters /\ "ended" \in Lies
+           /\ See(m, [views[m] EXCEPT !.ended = @ \ {other}, !.refuted = IF other \in @ THEN @ \ {other} ELSE @ \cup {other}])
         \/ "removed" \in Lies /\ See(m, [views[m] EXCEPT !.removed = @ \cup {other}])
 
 -----------------------------------------------------------------------------
@@ -189,7 +206,7 @@ Upset(nowStarted, nowDown, nowCut) ==
     /\ UNCHANGED <<members, views, calls, clock, lastNumber, hasNumberFallen>>
 
 Disturb ==
-    \/ \E m \in Members \ started : Upset(started \cup {m}, down, cut)
+    \/ \E m \in Members \ started : 1..(m - 1) \subseteq started /\ \E side \in {cut, cut \cup {m}} : Upset(started \cup {m}, down, side)
     \/ \E m \in Mortal \cap Running : lastNumber > 0 /\ Upset(started, down \cup {m}, cut)
     \/ \E m \in Running : lastNumber > 0 /\ Upset(started, down, cut \cup {m})
     \/ cut # {} /\ Upset(started, down, {})

@@ -17,7 +17,7 @@ SortOf(step) ==
           step.after.tenure.left > s.tenure.left, s.runs,
           step.view.isStrict /\ (step.view.left \ Gone(s) # {} \/ step.view.ended # {}),
           s.role = "holding" /\ Outvoted(s, step.view, s.electorate.new, Answering(s)) # {},
-          s.electorate.new.witnessVote = 0, step.after.electorate.new.witnessVote = 0, s.electorate.new.witnessVote \in step.after.wonWitnessVotes>>
+          IsRevived(step.view, s.formerVoters), s.electorate.new.witnessVote = 0, step.after.electorate.new.witnessVote = 0, s.electorate.new.witnessVote \in step.after.wonWitnessVotes>>
 
 (* Register 1 counts the printed steps of each sort. *)
 ASSUME TLCSet(1, <<>> :> 0)

@@ -3,7 +3,7 @@
 (* the electorate and releases (R22.1 to R22.5).  `Step` is the function   *)
 (* LeaseProtocol.step.  A poll binds no one, so the model keeps none.  That *)
 (* one begins, or what it has led to, is a `choice` in the step's input.   *)
-EXTENDS LeaseVoter
+EXTENDS LeaseVoter, LeaseRivals
 
 Sides(s) == {s.electorate.new, s.electorate.old}
 
@@ -124,7 +124,7 @@ Hold(s, e) ==
     LET holder == [s EXCEPT !.tenure.isYielding = @ \/ ~IsCandidate(s, e)]
         changed == IF MayRelease(holder, e) THEN holder ELSE Change(Renew(holder, e), e)
     IN  IF s.role # "holding" THEN s
-        ELSE IF HasRunOut(s) \/ IsWalledIn(s, e) THEN Lose(s)
+        ELSE IF HasRunOut(s) \/ IsWalledIn(s, e) \/ IsRevived(e, s.formerVoters) THEN Lose(s)
         ELSE IF MayRelease(changed, e) THEN Lose(changed) ELSE changed
 
 Release(s, e, n) ==
@@ -193,10 +193,13 @@ BeginClaim(s, e, others, firstSide, sideBefore) ==
 -----------------------------------------------------------------------------
 (* New electorates (Founder, R22.5).  `willing` are the members that have granted the poll. *)
 NoteMembers(s, e) ==
-    IF NeedsFirstElectorate(s)
-    THEN [s EXCEPT !.seen = (@ \cup e.candidates) \ (Gone(s) \cup e.left \cup e.superseded \cup Bystanders(s, e)),
-                   !.strangers = ((@ \cup e.strangers) \cap e.nameless) \ (Gone(s) \cup e.left \cup e.superseded)]
-    ELSE [s EXCEPT !.seen = {}, !.strangers = {}]
+    LET allSeen == (s.seen \cup e.candidates) \ (Gone(s) \cup e.left \cup e.superseded \cup Bystanders(s, e))
+    IN  IF NeedsFirstElectorate(s)
+        THEN [s EXCEPT !.seen = allSeen, !.met = @ \cap allSeen,
+                       !.strangers = ((@ \cup e.strangers) \cap e.nameless) \ (Gone(s) \cup e.left \cup e.superseded)]
+        ELSE [s EXCEPT !.seen = {}, !.met = {}, !.strangers = {}]
+
+IsClearedByWitness(s, e) == ~e.isWitnessUndecided /\ ShownByWitness(e, VotersOf(s), Gone(s), s.met) = {}
 
 FirstVoters(s) == {s.me} \cup (s.seen \ s.stopping)
 
@@ -204,6 +207,8 @@ MayBegin(s, e, willing) ==
     /\ NeedsFirstElectorate(s)
     /\ e.candidates \subseteq willing
     /\ 2 * Cardinality(FirstVoters(s) \cap willing) > Cardinality(FirstVoters(s))
+    /\ SilentRivals(e, Gone(s), s.met, willing) = {}
+    /\ IsClearedByWitness(s, e)
 
 MayInherit(s, e, willing) ==
     /\ ~NeedsFirstElectorate(s)
@@ -218,15 +223,23 @@ Found(s, e, grounds, willing) ==
 
 NoChoice == [grounds |-> "none", willing |-> {}]
 
-(* R25.1: a strict member continues without a quorum only if an operator has removed the others. *)
-MayGoAlone(s, e, willing) == ~e.isStrict \/ (e.removed # {} /\ VotersOf(s) \subseteq (Gone(s) \cup willing \cup e.removed))
+(* R22.8: an operator has removed each voter that does not answer, and no seed may be a successor of those. *)
+MayDropRemoved(s, e, willing) ==
+    /\ e.removed # {} /\ VotersOf(s) \subseteq (Gone(s) \cup willing \cup e.removed)
+    /\ ~e.hasUnmetSeeds
+    /\ NeedsFirstElectorate(s) => SilentRivals(e, Gone(s), s.met, willing) \subseteq e.removed
+
+(* R25.1: a strict member never continues without a quorum by itself. *)
+MayGoAlone(e) == ~e.isStrict
 
 (* The long waits of the grounds "alone" are not modelled, nor that of a member whose electorate may be outdated. *)
 MayClaim(s, e, choice) ==
     /\ s.role = "waiting" /\ IsCandidate(s, e) /\ IsFreeFor(s, s.me) /\ s.me \in choice.willing
+    /\ ~IsRevived(e, s.formerVoters)
     /\ CASE choice.grounds = "quorum"   -> ClaimHasQuorum(s, choice.willing, 0)
          [] choice.grounds = "noVoters" -> MayBegin(s, e, choice.willing) \/ MayInherit(s, e, choice.willing)
-         [] OTHER                       -> choice.grounds = "alone" /\ MayGoAlone(s, e, choice.willing)
+         [] choice.grounds = "removed"  -> MayDropRemoved(s, e, choice.willing) /\ IsClearedByWitness(s, e)
+         [] OTHER                       -> choice.grounds = "alone" /\ MayGoAlone(e) /\ IsClearedByWitness(s, e)
 
 Claim(s, e, choice) ==
     IF s.role = "claiming" THEN JudgeClaim(s, e)

@@ -45,7 +45,7 @@ NewMember(id) ==
     [me |-> id, role |-> "waiting", claim |-> NoClaim, tenure |-> NoTenure, jobs |-> 0, runs |-> 0,
      promise |-> NoPromise, cutShort |-> NoPromise, heard |-> 0, highest |-> 0, highestGranted |-> 0, released |-> 0, longestPromise |-> 0,
      electorate |-> NoElectorate, progress |-> Version(0, 0), left |-> {}, ended |-> {}, stopping |-> {}, seen |-> {}, strangers |-> {},
-     wonWitnessVotes |-> {}, asks |-> {}, reply |-> NoReply]
+     met |-> {}, formerVoters |-> {}, wonWitnessVotes |-> {}, asks |-> {}, reply |-> NoReply]
 
 (* `passed` is the time by the monotonic clock.  Sleep shortens only a claim and a lease. *)
 Aged(s, passed, slept) ==
@@ -96,11 +96,14 @@ Revive(s, e) ==
         THEN [Lose(s) EXCEPT !.ended = living, !.promise = cut, !.cutShort = NoPromise]
         ELSE [s EXCEPT !.ended = living, !.cutShort = cut]
 
-(* R25.1: a strict member believes no end. *)
+(* R25.1: a strict member believes no end.  R22.9: a member with a witness remembers the voters before an end. *)
 NoteGone(s, e, leavers, enders) ==
-    [s EXCEPT
-        !.left = Marked(s.left, leavers \cap OfInterest(s)),
-        !.ended = IF e.isStrict THEN s.ended ELSE Marked(s.ended, (enders \cap OfInterest(s)) \ (e.heard \cup {s.me}))]
+    LET believed == IF e.isStrict THEN {} ELSE (enders \cap OfInterest(s)) \ (e.heard \cup {s.me} \cup Named(s.ended))
+        isNewList == s.me \in e.witnessed /\ believed \cap VotersOf(s) # {} /\ ~(VotersOf(s) \subseteq s.formerVoters)
+    IN  [s EXCEPT
+            !.left = Marked(s.left, leavers \cap OfInterest(s)),
+            !.ended = Marked(s.ended, believed),
+            !.formerVoters = IF isNewList THEN VotersOf(s) ELSE @]
 
 ForgetOthers(s, e) ==
     [s EXCEPT
@@ -134,6 +137,7 @@ TakeElectorate(s, told) ==
 
 TakeNews(s, e, sender, told) ==
     [TakeProgress(NoteGone(TakeElectorate(s, told.electorate), e, told.left \ {s.me}, told.ended), told.progress) EXCEPT
+        !.met = @ \cup ({sender} \cap s.seen),
         !.stopping = IF told.isStopping /\ sender \in e.candidates THEN @ \cup {sender} ELSE @ \ {sender}]
 
 TakeReply(s, e, sender, answer) == TakeNews(NoteNumber(s, answer.highest), e, sender, answer.news)

@@ -66,6 +66,7 @@ StepOf(n, me, line) ==
          [] op = "Leave"             -> Leave(me)
          [] op = "Reuse"             -> Reuse(me)
          [] op = "Assume"            -> Assume(Start(me), arg[2])
+         [] op = "Apply"             -> Adjust(Merge(Start(me), arg[1], Rec(arg[2], arg[3], arg[4])))
          [] OTHER                    -> Start(me)
 
 (* The event of the line, for the step properties of Swim.                 *)
@@ -73,7 +74,7 @@ EventOfLine(line) ==
     CASE line.op = "Receive"                                -> EventOf(Meant(Packets[line.arg.packet]))
       [] line.op = "Expire"                                 -> "expire"
       [] line.op = "Forget"                                 -> "forget"
-      [] line.op \in {"Announce", "Leave", "Reuse", "Assume"} -> "caller"
+      [] line.op \in {"Announce", "Leave", "Reuse", "Assume", "Apply"} -> "caller"
       [] OTHER                                              -> "own"
 
 -----------------------------------------------------------------------------

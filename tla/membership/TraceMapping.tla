@@ -386,6 +386,11 @@ RemovalTimer(step, timer) ==
     LET forgotten == Recorded(step, Then(step, Forget(step.state, timer)), timer.a, NoId)
     IN IF timer.a \in step.extra.alone THEN [forgotten EXCEPT !.state.tomb[timer.a] = NoTomb] ELSE forgotten
 
+(* R17.8: the host applies a record that a leaving member has handed over. *)
+Applied(step, line) ==
+    LET record == Rec(line.arg[2], line.arg[3], line.arg[4])
+    IN Adjusted(Weighed(step, Merge(step, line.arg[1], record), line, line.arg[1], record, NoId, TRUE))
+
 (* The steps whose conditions are in this module and not in MayTake.       *)
 IsMapped(line) == line.op \in {"Probe", "SendIndirectProbe", "Nack"}
 
@@ -398,6 +403,7 @@ MappedStep(n, step, line) ==
       [] line.op = "Expire"            -> SuspicionTimer(step, TimerOf(line.arg))
       [] line.op = "Forget"            -> RemovalTimer(step, TimerOf(line.arg))
       [] line.op = "Health"            -> Observe(step, line.arg)
+      [] line.op = "Apply"             -> Applied(step, line)
       [] OTHER                         -> Settled(step, Then(step, StepOf(n, step.state, line)))
 
 (* The parts that only the lines of default members have.                  *)

@@ -46,16 +46,34 @@ public interface IIdentity<TSelf> : IEquatable<TSelf>
     /// </summary>
     /// <remarks>
     /// A member needs this when it restarts with a clock that is behind, so that others know a newer identity
-    /// at its address. The default implementation renews the rival. Implement the method if your identities
-    /// hold more than an address and a generation.
+    /// at its address. The default implementation renews this identity until it wins, at most 4,096 times.
+    /// If that is not enough, it renews the rival, and so takes over the rival's other fields. Implement the
+    /// method if your identities hold more than an address and a generation.
     /// </remarks>
     /// <param name="rival">Another identity with the same address, which wins over this one.</param>
     /// <param name="renewed">The new identity.</param>
     /// <returns>False if this kind of identity cannot renew itself, or no identity wins over the rival.</returns>
     bool TryRenewAbove(TSelf rival, [MaybeNullWhen(false)] out TSelf renewed)
     {
-        renewed = default;
-        return TryRenew(out _) && rival.TryRenew(out renewed);
+        // The rival comes from the network, so its lead must not decide how long a step takes.
+        const int MaxRenewals = 4096;
+
+        if (!TryRenew(out renewed))
+        {
+            return false;
+        }
+
+        for (var count = 1; renewed.Equals(rival) || !renewed.WinsAddressConflict(rival); count++)
+        {
+            var latest = renewed;
+
+            if (count == MaxRenewals || !latest.TryRenew(out renewed))
+            {
+                return rival.TryRenew(out renewed);
+            }
+        }
+
+        return true;
     }
 
     /// <summary>

@@ -30,8 +30,8 @@ public interface ISwimRuntime<TIdentity>
     /// <see cref="SwimInstance{TIdentity}.HandleStreamData"/>.
     /// </summary>
     /// <remarks>
-    /// The default implementation returns false, and members then sync by datagrams. If delivery fails later,
-    /// call <see cref="SwimInstance{TIdentity}.StreamFailed"/>.
+    /// The default implementation returns false, and members then sync by datagrams. A shared item that does
+    /// not fit into a datagram then never arrives. If delivery fails later, call <see cref="SwimInstance{TIdentity}.StreamFailed"/>.
     /// </remarks>
     /// <param name="destination">The member to send it to.</param>
     /// <param name="data">The bytes of the packet, valid only during the call.</param>

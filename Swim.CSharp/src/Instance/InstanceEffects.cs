@@ -26,8 +26,13 @@ internal sealed class InstanceEffects<TIdentity>(
     /// <summary>Sees what is sent, if set.</summary>
     public IInstanceWatcher<TIdentity>? Watcher { get; set; }
 
+    public IPacketTap<TIdentity>? Tap { get; set; }
+
     /// <summary>What the broadcast handler threw when it last failed on data from the network, if ever.</summary>
     public Exception? LastBroadcastException { get; private set; }
+
+    /// <summary>The last item whose content needed a stream that the runtime did not provide.</summary>
+    public SharedItem<TIdentity>? LastItemWithoutStream { get; private set; }
 
     /// <summary>The member whose packet over a stream causes the effects, while it is one.</summary>
     public TIdentity? Asking { get; set; }
@@ -65,6 +70,12 @@ internal sealed class InstanceEffects<TIdentity>(
     }
 
     public SwimError Send(in Packet<TIdentity> packet) =>
+        Packet.header(packet).Kind == MessageKind.ItemRequest
+        && Tap?.TakesRequest(packet.Header.Destination, packet.Items) == true
+            ? SwimError.None
+            : Write(packet);
+
+    public SwimError Write(in Packet<TIdentity> packet) =>
         packet.Channel == PacketChannel.Stream
             ? SendOverStream(packet)
             : Send(packet, _buffer.AsSpan(0, _maxPacketSize));
@@ -96,7 +107,7 @@ internal sealed class InstanceEffects<TIdentity>(
 
             if (packet.Channel == PacketChannel.Stream)
             {
-                WriteToStream(header.Destination, buffer[..length]);
+                WriteToStream(packet, buffer[..length]);
             }
             else
             {
@@ -118,17 +129,21 @@ internal sealed class InstanceEffects<TIdentity>(
         return SwimError.None;
     }
 
-    private void WriteToStream(in TIdentity destination, ReadOnlySpan<byte> data)
+    private void WriteToStream(in Packet<TIdentity> packet, ReadOnlySpan<byte> data)
     {
-        if (
-            !_runtime!.TrySendOverStream(
-                destination,
-                data,
-                Asking is { } asking && asking.Equals(destination)
-            )
-        )
+        var destination = packet.Header.Destination;
+        var isAnswer = Asking is { } asking && asking.Equals(destination);
+
+        if (_runtime!.TrySendOverStream(destination, data, isAnswer))
         {
-            _unreachable.Enqueue(destination);
+            return;
+        }
+
+        _unreachable.Enqueue(destination);
+
+        if (packet.Header.Kind is MessageKind.ItemRequest or MessageKind.Items)
+        {
+            LastItemWithoutStream = packet.Items.MaxBy(item => item.Length);
         }
     }
 

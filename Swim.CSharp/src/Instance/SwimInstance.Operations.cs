@@ -6,6 +6,10 @@ namespace Swim;
 public sealed partial class SwimInstance<TIdentity>
 {
     /// <summary>Sends a request to join the cluster that <paramref name="destination"/> belongs to.</summary>
+    /// <remarks>
+    /// The request is one packet, which can be lost. Repeat the call about once a second while
+    /// <see cref="ConnectionState"/> is Idle.
+    /// </remarks>
     /// <param name="destination">The member to ask. Only its address needs to be right.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="SwimException">
@@ -101,6 +105,7 @@ public sealed partial class SwimInstance<TIdentity>
     /// Passes a custom broadcast to the local broadcast handler, and queues it for gossip if the handler
     /// reports it as new.
     /// </summary>
+    /// <remarks>The queue has no bound, so slow down while <see cref="CustomBroadcastBacklog"/> grows.</remarks>
     /// <param name="data">
     /// The broadcast, from 1 to <see cref="MaxBroadcastSize"/> bytes; it is copied.
     /// </param>
@@ -248,6 +253,11 @@ public sealed partial class SwimInstance<TIdentity>
 
         ref readonly var header = ref Packet.header(packet);
         _listener.Received(header.Kind, data.Length);
+
+        if (header.Kind >= MessageKind.Broadcast && Tap?.TakesReceived(packet, runtime) == true)
+        {
+            return SwimError.None;
+        }
 
         if (channel == PacketChannel.Stream)
         {

@@ -9,7 +9,7 @@ public sealed partial class SwimInstance<TIdentity>
 {
     /// <summary>Replaces the local member's metadata, and replicates it to all members.</summary>
     /// <remarks>A member that misses the gossip receives the metadata with a later sync.</remarks>
-    /// <param name="content">The content, of at most 65,536 bytes.</param>
+    /// <param name="content">The content, of at most 65,536 bytes. Without streams it must fit into one packet, which by default leaves about 1,000 bytes.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="ArgumentException">The content is too long.</exception>
     /// <exception cref="SwimException">
@@ -26,7 +26,7 @@ public sealed partial class SwimInstance<TIdentity>
     /// If members set the same key concurrently, all members end up with the same one of the values.
     /// </remarks>
     /// <param name="key">The key, of 1 to 80 characters.</param>
-    /// <param name="value">The value, of at most 65,536 bytes.</param>
+    /// <param name="value">The value, of at most 65,536 bytes. Without streams it must fit into one packet, which by default leaves about 1,000 bytes.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="ArgumentException">The key or the value is out of bounds.</exception>
     /// <exception cref="SwimException">
@@ -40,7 +40,7 @@ public sealed partial class SwimInstance<TIdentity>
     /// Publishes an event by gossip. Each member, including the local one, receives it once.
     /// </summary>
     /// <param name="name">The name of the event, of 1 to 80 characters.</param>
-    /// <param name="payload">The content, of at most 65,536 bytes.</param>
+    /// <param name="payload">The content, of at most 65,536 bytes. Without streams it must fit into one packet, which by default leaves about 1,000 bytes.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="ArgumentException">The name or the payload is out of bounds.</exception>
     /// <exception cref="SwimException">
@@ -52,7 +52,7 @@ public sealed partial class SwimInstance<TIdentity>
 
     /// <summary>Sends an answer to an event. Only the member that published the event receives it.</summary>
     /// <param name="asked">The event, as <see cref="ISwimRuntime{TIdentity}.Deliver"/> was given it.</param>
-    /// <param name="answer">The answer, of at most 65,536 bytes.</param>
+    /// <param name="answer">The answer, of at most 65,536 bytes. Without streams it must fit into one packet, which by default leaves about 1,000 bytes.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="ArgumentException">The item is not an event, or the answer is too long.</exception>
     /// <exception cref="SwimException">
@@ -77,26 +77,6 @@ public sealed partial class SwimInstance<TIdentity>
 
         Ask(Event<TIdentity>.NewAnswerEvent(asked, Copied(answer)), runtime);
     }
-
-    /// <summary>R17.4: sets a key, with a mark in place of the owner.</summary>
-    internal void SetMarkedState(
-        string key,
-        TIdentity mark,
-        ReadOnlyMemory<byte> value,
-        ISwimRuntime<TIdentity> runtime
-    ) =>
-        Change(
-            StateChange.Say,
-            new SharedItem<TIdentity>(
-                SharedItemKind.State,
-                Checked(key),
-                mark,
-                0,
-                value.Length,
-                Copied(value)
-            ),
-            runtime
-        );
 
     /// <summary>R17.4: takes a state and passes it on, if it is newer than the known one and has room.</summary>
     internal void Restate(SharedItem<TIdentity> state, ISwimRuntime<TIdentity> runtime) =>

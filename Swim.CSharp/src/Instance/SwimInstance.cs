@@ -216,4 +216,13 @@ public sealed partial class SwimInstance<TIdentity>
     /// The last exception that the broadcast handler threw on data from the network; null if it threw none.
     /// </summary>
     public Exception? LastBroadcastException => _effects.LastBroadcastException;
+
+    /// <summary>
+    /// The last shared item that the local member could not fetch or send, because it does not fit into a
+    /// datagram and the runtime provided no stream; null if there was none.
+    /// </summary>
+    /// <remarks>
+    /// The member that lacks the item reports it, with its key and length. An answer is reported by its sender.
+    /// </remarks>
+    public SharedItem<TIdentity>? LastItemWithoutStream => _effects.LastItemWithoutStream;
 }

@@ -179,6 +179,16 @@ public sealed class SwimSnapshot<TIdentity>
     /// <summary>Whether the member joined, and may still lack what the others know (R16.4).</summary>
     internal bool IsInFirstSync => _state.Sync.IsJoining;
 
+    internal SharedData<TIdentity> Data => new(_state, _identities);
+
+    /// <summary>Gets the member whose answer to a sync this one awaits.</summary>
+    internal bool TryGetSyncPeer(out TIdentity peer)
+    {
+        var isSyncing = _state.Sync.Phase == SyncPhase.Syncing;
+        peer = isSyncing ? _state.Sync.Peer.Value : default!;
+        return isSyncing;
+    }
+
     /// <summary>How full the table of states is, from 0 to 1: by keys or by bytes, whichever is more (R17.2).</summary>
     internal double StateUtilization =>
         Math.Max(

@@ -77,7 +77,7 @@ type MemberDriver<'Id when 'Id: equality>
 
         error
 
-    member private driver.Offer(sender: 'Id, payload: Payload) : SwimError =
+    member internal driver.Offer(sender: 'Id, payload: Payload) : SwimError =
         try
             match handler.Offer(sender, payload) with
             | Fresh(key, kept) ->

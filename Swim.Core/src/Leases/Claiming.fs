@@ -174,7 +174,7 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
 
     let voters =
         if isFirst then
-            step.Roster.Seen
+            step.Roster.Seen @ List.ofArray (Rivals.silent step (hasGranted poll)) |> List.distinct
         else
             step.Voters |> Array.filter (isGone step >> not) |> List.ofArray
 
@@ -183,12 +183,14 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
         |> List.filter (fun voter -> (replyOf poll voter).IsNone && not (step.Is(Facts.Removed, voter)))
 
     let isUnheard = isFirst && mayBeUnheard step
+    let running = runningElsewhere step poll
+    let unmet = unmetSeeds step poll
 
     if isRefused step poll then
         Some Verdict.HeldElsewhere
     elif hasQuorum step poll step.Now then
         Some Verdict.VotersUnknown
-    elif not isUnheard && silent.IsEmpty then
+    elif not isUnheard && silent.IsEmpty && running.Length + unmet.Length = 0 then
         step.Pace <- { step.Pace with UnansweredSince = None }
         None
     else
@@ -203,8 +205,10 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
 
         if askingSince.IsSome && not (step.HasLasted(askingSince, 3L * PollPeriod)) then
             Some Verdict.Asking
-        elif (runningElsewhere step poll).Length > 0 then
-            Some(Verdict.VotersCutOff(List.ofArray (runningElsewhere step poll)))
+        elif running.Length > 0 then
+            Some(Verdict.VotersCutOff(List.ofArray running))
+        elif unmet.Length > 0 then
+            Some(Verdict.SeedsUnmet(List.ofArray unmet))
         elif isUnheard then
             Some Verdict.SeedsSilent
         else
@@ -212,11 +216,14 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
 
 let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let running = poll.Asked |> Array.tryFind (replyOf poll >> Option.exists _.IsRunning)
+    let revived = Rivals.revived step
     noteDoubts step poll
     endRound step
 
     if running.IsSome || not step.IsCandidate || not (isFreeFor step step.Self) then
         step.State <- { step.State with Refusal = Option.map Verdict.StillRunning running }
+    elif revived.Length > 0 then
+        step.State <- { step.State with Refusal = Some(Verdict.VotersCutOff(List.ofArray revived)) }
     elif mayClaim step.State.WonWitnessVotes step poll then
         beginClaim step None (Voting.addressees step)
     else

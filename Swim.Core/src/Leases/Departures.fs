@@ -71,11 +71,23 @@ let noteLeft (step: LeaseContext<'Id>) (other: 'Id) : unit =
     if not (isIn step.Roster.Left other) then
         step.Roster <- { step.Roster with Left = struct (other, step.Now) :: step.Roster.Left }
 
+/// R22.9: remembers the voters before an end is counted. The list stays while the electorate only shrinks, because its voters may end one by one.
+let private noteFormerVoters (step: LeaseContext<'Id>) (ended: 'Id) : unit =
+    let isFormer (voter: 'Id) : bool = Array.contains voter step.Roster.FormerVoters
+
+    if
+        step.Is(Facts.HasWitness, step.Self)
+        && Array.contains ended step.Voters
+        && not (Array.forall isFormer step.Voters)
+    then
+        step.Roster <- { step.Roster with FormerVoters = step.Voters }
+
 /// Another member's report does not count against a process that this one hears. A strict member believes no end at all (R25.1).
 let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
     let isBelieved = not step.Surroundings.IsStrict && not (step.Is(Facts.Heard, other))
 
     if isBelieved && other <> step.Self && not (isIn step.Roster.Ended other) then
+        noteFormerVoters step other
         step.Roster <- { step.Roster with Ended = struct (other, step.Now) :: step.Roster.Ended }
 
 /// R22.9: a process that was taken for ended is heard. Its lease may still run, so the promise to it binds again.

@@ -3,6 +3,10 @@ module internal Swim.Core.Leases.Founder
 
 open Swim.Core.Leases.Departures
 
+/// After a partition, a rival is active for a moment before its present offer has arrived.
+[<Literal>]
+let private ReturnTime = 6L * LeaseState.Second
+
 let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option =
     round.Replies
     |> List.tryPick (fun (struct (sender, reply)) -> if sender = other then reply else None)
@@ -52,13 +56,16 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
         let isMember (other: 'Id) : bool = isThere other && not (isBystander step other)
         let isStranger (other: 'Id) : bool = isThere other && step.Is(Facts.LacksMetadata, other)
 
+        let seen = updated roster.Seen step.FirstCandidates isMember
+
         step.Roster <-
             { roster with
-                Seen = updated roster.Seen step.FirstCandidates isMember
+                Seen = seen
+                Met = updated roster.Met [||] (fun other -> List.contains other seen)
                 Strangers = updated roster.Strangers strangers isStranger
             }
     elif not (roster.Seen.IsEmpty && roster.Strangers.IsEmpty) then
-        step.Roster <- { roster with Seen = []; Strangers = [] }
+        step.Roster <- { roster with Seen = []; Met = []; Strangers = [] }
 
     if step.Pace.IsHurried && not isNeeded then
         step.Pace <- { step.Pace with IsHurried = false }
@@ -96,6 +103,9 @@ let private settleTicks (step: LeaseContext<'Id>) : int64 =
         | false, true -> 0L
         | _ -> step.Times.SettleTime
 
+let private hasOutlastedRivals (step: LeaseContext<'Id>) : bool =
+    step.Now - step.Pace.RivalAt >= min ReturnTime step.Times.SettleTime
+
 /// Whether this member may make the first electorate.
 let private mayBegin (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     let voters = (firstVoters step).Members
@@ -107,6 +117,8 @@ let private mayBegin (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     && hasMajority
     && not (mayBeUnheard step)
     && Array.forall (hasGranted poll) step.FirstCandidates
+    && (Rivals.silent step (hasGranted poll)).Length = 0
+    && hasOutlastedRivals step
 
 /// Whether no voter has the job any more. They must all learn of the change, or they could elect a second holder when they have it again.
 let private mayInherit (step: LeaseContext<'Id>) (poll: Round<'Id>) (old: LeaseVoters<'Id>) : bool =
@@ -123,16 +135,20 @@ let private mayInherit (step: LeaseContext<'Id>) (poll: Round<'Id>) (old: LeaseV
 /// the others for good, although the operator may be wrong. A removal only ends the two long waits for a silent voter. So every promise
 /// still holds, and a wrong removal gives two holders only if the removed members have a quorum without those that answer.
 let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] option =
+    let isFirst = needsFirstElectorate step
+    let rivals = if isFirst then Rivals.silent step (hasGranted poll) else [||]
+
     let missing =
-        Array.append (List.toArray (ofInterest step)) poll.Asked
+        Array.concat [ List.toArray (ofInterest step); poll.Asked; rivals ]
         |> Array.filter (fun other -> not (isGone step other || hasGranted poll other))
         |> Array.distinct
 
     let isSilent (other: 'Id) : bool = step.Is(Facts.Removed, other) && (replyOf poll other).IsNone
 
     let isInDoubt =
-        needsFirstElectorate step
-        && (step.Surroundings.MayBeUnheard || step.Roster.OldestSince.IsNone)
+        isFirst
+        && (step.Surroundings.MayBeUnheard
+            || not (step.HasLasted(step.Roster.OldestSince, settleTicks step)))
 
     // A voter that has just gone may have promised itself to a removed holder, whose lease then still runs.
     let isOutlasted (voter: 'Id) : bool =
@@ -150,16 +166,48 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     else
         None
 
-/// R24.3: the members that the witness shows to be running out of this one's reach. Even one voter may hold the lease, because its
-/// side may have had a quorum and then shrunk. A member that knows no voters, as after a restart, yields only to older ones, so that of
-/// several such members one continues.
+/// R24.3: the voters that the witness shows to be running out of this member's reach. Even one may hold the lease, because its side may
+/// have had a quorum and then shrunk.
+let private runningVoters (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
+    step.Voters
+    |> Array.filter (fun voter ->
+        not (isGone step voter) && (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
+
+/// R24.3: the processes for which this member waits because the witness shows that they run.
 let runningElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
-    if needsFirstElectorate step then
-        step.Surroundings.OlderOutOfReach
+    Rivals.shownByWitness step |> Array.append (runningVoters step poll) |> Array.distinct
+
+/// R22.8: the seeds for which this member waits although the silent voters were removed.
+let unmetSeeds (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
+    if step.Surroundings.UnmetSeeds.Length > 0 && (onlyRemoved step poll).IsSome then
+        step.Surroundings.UnmetSeeds
     else
-        step.Voters
-        |> Array.filter (fun voter ->
-            not (isGone step voter) && (replyOf poll voter).IsNone && step.Is(Facts.RenewsRow, voter))
+        [||]
+
+/// Notes the rivals that a poll has left open, and asks for the evidence that could clear them.
+let private noteRivals (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
+    let isFirst = needsFirstElectorate step
+    let isSilent (voter: 'Id) : bool = (replyOf poll voter).IsNone && not (isGone step voter)
+    let running = runningElsewhere step poll
+
+    let silent =
+        (if isFirst then Rivals.silent step (hasGranted poll) else [||])
+        |> Array.filter (fun other -> not (step.Is(Facts.Removed, other)))
+
+    if (isFirst || Array.exists isSilent step.Voters) && step.Is(Facts.HasWitness, step.Self) then
+        step.Emit LeaseEffect.AskWhoRuns
+
+    if silent.Length > 0 && not step.Surroundings.IsStrict then
+        step.Emit(LeaseEffect.CheckPorts silent)
+
+    if silent.Length + running.Length + (unmetSeeds step poll).Length > 0 then
+        step.Pace <- { step.Pace with RivalAt = step.Now }
+
+    // A process that is no voter may only be starting, so it does not make the wait for `MaxPartitionTime` begin again.
+    if (if isFirst then running else runningVoters step poll).Length > 0 then
+        step.Pace <- { step.Pace with WaitingSince = Some step.Now }
+    elif running.Length > 0 then
+        step.Pace <- { step.Pace with BlockedAt = step.Now }
 
 /// Notes what a poll shows about holders that this member cannot ask, or that others still hear.
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
@@ -174,17 +222,10 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     if Array.exists isSilent (Array.append older lastHolder) then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
 
-    let isAnySilent =
-        if needsFirstElectorate step then
-            mayBeUnheard step
-        else
-            step.Voters |> Array.exists (fun voter -> isSilent voter && not (isGone step voter))
-
-    if isAnySilent && step.Is(Facts.HasWitness, step.Self) then
-        step.Emit LeaseEffect.AskWhoRuns
-
-    if isRefused step poll || (runningElsewhere step poll).Length > 0 then
+    if isRefused step poll then
         step.Pace <- { step.Pace with WaitingSince = Some step.Now }
+
+    noteRivals step poll
 
 /// Whether this member has waited long enough for a quorum, and no member that it cannot ask may be the holder.
 let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitionTime: int64) : bool =
@@ -219,16 +260,18 @@ let after (step: LeaseContext<'Id>) (poll: Round<'Id>) : Founding<'Id> option =
             }
 
     match step.State.Electorate with
-    | _ when isFirst && mayBegin step poll -> anew (firstVoters step) Grounds.NoVoters
     | Some { Voters = old } when not isFirst && mayInherit step poll old ->
         if Array.forall (isGone step) old.Members then
             anew willing Grounds.NoVoters
         else
             Some { First = willing; Before = old; Grounds = Grounds.NoVoters }
+    | _ when not (Rivals.isClearedByWitness step) -> None
+    | _ when isFirst && mayBegin step poll -> anew (firstVoters step) Grounds.NoVoters
     | _ ->
         match onlyRemoved step poll with
-        | Some removed -> anew willing (Grounds.WithoutRemoved removed)
-        | None when step.Surroundings.IsStrict -> None
-        | None when Option.exists (mayGoAlone step poll) step.Times.MaxPartitionTime ->
+        | Some removed when step.Surroundings.UnmetSeeds.Length = 0 && hasOutlastedRivals step ->
+            anew willing (Grounds.WithoutRemoved removed)
+        | _ when step.Surroundings.IsStrict -> None
+        | _ when Option.exists (mayGoAlone step poll) step.Times.MaxPartitionTime ->
             anew willing Grounds.Alone
-        | None -> None
+        | _ -> None

@@ -98,6 +98,8 @@ let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
         step.Lose Loss.NoQuorum
     elif isWalledIn step tenure then
         step.Lose Loss.Rejected
+    elif (Rivals.revived step).Length > 0 then
+        step.Lose Loss.HolderRevived
     else
         let next = if isYielding then { tenure with IsYielding = true } else tenure
 

@@ -25,6 +25,7 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
     member _.TimeOfDay: int64 = input.TimeOfDay
     member _.Times: LeaseTimes = input.Times
     member _.Candidates: 'Id[] = input.Candidates
+    member _.Census: Census<'Id> = input.Census
     member _.Surroundings: Surroundings<'Id> = input.Surroundings
     member _.MayPoll: bool = input.MayPoll
     member _.Self: 'Id = input.Surroundings.Self

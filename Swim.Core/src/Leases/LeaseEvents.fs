@@ -22,6 +22,15 @@ type internal Facts =
     | Strict = 1024
     /// A later process has its address. It has ended, unless that address was reused while it was cut off.
     | Superseded = 2048
+    | Suspected = 4096
+    /// It has started before this member.
+    | Older = 8192
+    /// R22.5: this member has seen it fall silent.
+    | Watched = 16384
+    /// R24.6: it was taken for ended, but renews its row out of reach.
+    | Refuted = 32768
+    /// R24.3: it renews its row out of reach, and may have taken a lease over from a process that this member would yield to.
+    | MayBeHeir = 65536
 
 /// The options of a lease, in ticks.
 [<ReferenceEquality>]
@@ -53,12 +62,26 @@ type internal Surroundings<'Id> =
         /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
         Strangers: 'Id[]
         HasOlderStranger: bool
-        /// R24.2: this member's vote that is still undecided, while it has a witness that works.
+        /// R24.2: this member's vote that is still undecided. Only a strict member keeps it while its witness fails.
         OpenWitnessVote: int64 option
         WonWitnessVotes: int64[]
-        /// R24.3: the processes that are older than this one and renew their rows, although they are not active.
-        OlderOutOfReach: 'Id[]
+        /// R24.3: the processes that renew their rows although they are not active or lack metadata, and that may belong to this service.
+        OutOfReach: 'Id[]
+        /// R24.3: whether the member has a witness that has not failed, and has not yet shown which rows are renewed.
+        IsWitnessUndecided: bool
+        /// R22.8: the seeds at which an instance may be running that this member has never met.
+        UnmetSeeds: 'Id[]
         FactsOf: Func<'Id, Facts>
+    }
+
+/// R22.5: the members that a founder must account for, besides those that it polls.
+[<Struct; NoEquality; NoComparison>]
+type internal Census<'Id> =
+    {
+        /// The oldest instances of this service that match the filter, the oldest first. They need not have the job, and some may be silent.
+        Instances: 'Id[]
+        /// The silent members that had the job when they were last heard.
+        SilentCandidates: 'Id[]
     }
 
 /// R22.11: a member has granted the renewal that it granted last once more.
@@ -88,6 +111,7 @@ type internal LeaseInput<'Id> =
         Times: LeaseTimes
         /// The active members that have the job and match its filter, the oldest first.
         Candidates: 'Id[]
+        Census: Census<'Id>
         Surroundings: Surroundings<'Id>
         /// R22.11: false while the transport has too many requests of other leases.
         MayPoll: bool
@@ -146,6 +170,8 @@ type internal LeaseEffect<'Id> =
     | AskForWitnessVote of tiebreaker: 'Id * witnessVote: int64
     /// R24.3: the witness is to find out which members renew their rows.
     | AskWhoRuns
+    /// R22.5: the machines of these silent members are to be asked whether their ports are closed.
+    | CheckPorts of members: 'Id[]
 
 /// What the job needs to know after a step.
 type internal LeaseSummary<'Id> =

@@ -34,6 +34,10 @@ type internal Roster<'Id> =
         Seen: 'Id list
         /// The members that were active during that time, and have not said whether they have the job.
         Strangers: 'Id list
+        /// Those of `Seen` that have sent a request or a reply, and so know that this member has the job.
+        Met: 'Id list
+        /// R22.9: the voters before the latest ends that this member has believed, while it has a witness that can refute those.
+        FormerVoters: 'Id[]
         OldestSince: int64 option
         /// When another member last sent a request or a reply.
         NewsAt: int64
@@ -50,6 +54,8 @@ type internal Pace<'Id> =
         PolledAt: int64
         /// When an older member, or the last holder, last failed to answer a poll.
         BlockedAt: int64
+        /// When a poll last showed a process that forbids a new electorate.
+        RivalAt: int64
         /// The member that the last release has named.
         Successor: 'Id option
         IsHurried: bool
@@ -155,6 +161,8 @@ type internal Verdict<'Id> =
     | VotersCutOff of running: 'Id list
     /// R22.2: the voters have gone while this member heard no holder, so others may have taken their place.
     | VotersUnknown
+    /// R22.8: the silent voters were removed, but these seeds may be their successors.
+    | SeedsUnmet of seeds: 'Id list
     | NotChosen
     | Settling
     | Passing
@@ -220,6 +228,8 @@ module internal LeaseState =
                     Stopping = []
                     Seen = []
                     Strangers = []
+                    Met = []
+                    FormerVoters = [||]
                     OldestSince = None
                     NewsAt = now
                 }
@@ -231,6 +241,7 @@ module internal LeaseState =
                     PollAt = now
                     PolledAt = now
                     BlockedAt = Int64.MinValue / 2L
+                    RivalAt = Int64.MinValue / 2L
                     Successor = None
                     IsHurried = false
                 }

@@ -103,6 +103,11 @@ let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) :
     step.Roster <-
         { step.Roster with
             NewsAt = if sender = step.Self then step.Roster.NewsAt else step.Now
+            Met =
+                if List.contains sender step.Roster.Seen && not (List.contains sender step.Roster.Met) then
+                    sender :: step.Roster.Met
+                else
+                    step.Roster.Met
             Stopping =
                 if news.IsStopping && Array.contains sender step.Candidates then
                     sender :: others

@@ -14,8 +14,8 @@ type BroadcastKey
     /// Whether a custom broadcast with this key replaces a queued one with the key `other`.
     abstract Invalidates: other: BroadcastKey -> bool
 
-// R17.4, R17.5
-/// The operation that a `ChangeState` event performs on a key of the cluster's shared state.
+// R17.4 to R17.8
+/// The operation that a `ChangeState` event performs on the cluster's shared state or events.
 type StateChange =
     /// Sets the key of a shared state to a new value with the next version, on behalf of the owner of the
     /// given item.
@@ -27,6 +27,19 @@ type StateChange =
     | Spend = 2uy
     /// Deletes a value that `Spend` has retired from the shared state, which frees its room.
     | Drop = 3uy
+    /// Does what `Say` does, with at least the version of the given item, which a host takes from its time of
+    /// day. A member that has left stores the value too, but only its host can pass it on.
+    | SayAt = 4uy
+    /// Publishes the given item as an event with the next version. A member that has left stores the event
+    /// too, but only its host can pass it on.
+    | SayEvent = 5uy
+    /// Does what `Restate` does, for an event. If the event is known without its content, it is not delivered.
+    | RestateEvent = 6uy
+    /// Fetches all shared items by a sync with the owner of the given item, if that is an active member.
+    | Fetch = 7uy
+    /// Stores the given item as the metadata of its owner, if it is newer than the known metadata. The item is
+    /// not passed on.
+    | RestateMetadata = 8uy
 
 // A struct, so that wrapping a packet allocates nothing.
 /// An input to the protocol: a received packet, a timer that is due, or a request of the application.
@@ -111,7 +124,8 @@ type Event<'Id when 'Id: equality> =
     /// protocol can answer that packet.
     | BroadcastsHandled
     // R17.4
-    /// Requests a low-level change of a shared state, with which the host removes keys and lets them expire.
+    /// Requests a low-level change of a shared state, with which the host removes keys, lets them expire and
+    /// hands them over.
     | ChangeState of
         /// The operation that a `ChangeState` event performs.
         change: StateChange *

@@ -48,7 +48,8 @@ type SharedItem<'TIdentity>
     member _.Owner = owner
 
     /// The version of the item. Of two items about the same thing, the one with the higher version is newer.
-    /// Versions of states and events are Lamport times.
+    /// Versions of states and events are Lamport times, which a host keeps from falling behind its time of day
+    /// when it writes a state.
     member _.Version = version
 
     /// The length of the full content in bytes, even if the item is only a notice.

@@ -98,11 +98,13 @@ module Protocol =
         | HealthObserved isHealthy -> Health.observe step isHealthy
         | StreamFailed peer -> Syncing.continueByDatagrams step peer
         | Share(kind, key, content) ->
-            unlessLeft step (fun step -> Sharing.share step step.State.Identity kind key content)
+            unlessLeft step (fun step -> Sharing.share step step.State.Identity 0UL kind key content)
         | AnswerEvent(asked, content) ->
             unlessLeft step (fun step -> Answering.answerEvent step asked content)
         | BroadcastAccepted(key, payload) -> acceptBroadcast step state key payload
         | BroadcastsHandled -> completeReply step
+        | ChangeState(StateChange.Fetch, item) -> Syncing.fetch step item.Owner
+        | ChangeState(StateChange.RestateMetadata, item) -> Sharing.restateMetadata step item
         | ChangeState(change, item) -> Sharing.change step change item
 
     /// Takes a step in this working copy.

@@ -89,8 +89,16 @@ module internal Sharing =
     let private hasRoom (step: StepContext<'Id>) (item: SharedItem<'Id>) : bool =
         ItemTable.hasRoom step.Identities item step.State.Shared.Items
 
-    /// R17: says something to all members, and begins with a few. `owner` is that of a state or an event.
-    let share (step: StepContext<'Id>) (owner: 'Id) kind (key: string) (content: Payload) : unit =
+    /// R17: says something to all members, and begins with a few. `owner` is that of a state or an event, and `time` is
+    /// the lowest version that it may get (R17.6).
+    let share
+        (step: StepContext<'Id>)
+        (owner: 'Id)
+        (time: uint64)
+        kind
+        (key: string)
+        (content: Payload)
+        : unit =
         let shared = step.State.Shared
 
         let said =
@@ -102,7 +110,7 @@ module internal Sharing =
 
                 ValueSome(describe step version content)
             else
-                let version = shared.Clock + 1UL
+                let version = max (shared.Clock + 1UL) (min time SharedKnowledge.MaxVersion)
                 let item = SharedItem(kind, key, owner, version, content.Length, content)
 
                 if hasRoom step item then
@@ -115,7 +123,9 @@ module internal Sharing =
         match said with
         | ValueSome item ->
             deliver step item
-            gossip step step.Rules.Config.IndirectProbes
+
+            if not step.State.HasLeft then
+                gossip step step.Rules.Config.IndirectProbes
         | ValueNone -> step.Report SwimError.NoRoom
 
     /// R17.1: our identity changed, so what we say of ourselves is said anew.
@@ -301,12 +311,30 @@ module internal Sharing =
             withdraw step event
             step.Schedule(ForgetEvent(owner, version), SharedKnowledge.Freshness)
 
-    /// R17.4: changes a state as the host asks. The request does nothing if a later value has replaced the one that it names.
+    /// R17.9: takes the metadata of another member from the host.
+    let restateMetadata (step: StepContext<'Id>) (told: SharedItem<'Id>) : unit =
+        let content = told.Content
+
+        let item =
+            SharedItem(SharedItemKind.Metadata, "", told.Owner, told.Version, content.Length, content)
+
+        match placeOf step item with
+        | ValueSome position when not (step.IsOurs item.Owner) ->
+            keepMetadata step position item
+            deliver step item
+        | _ -> ()
+
+    /// R17.4, R17.6, R17.8: changes a state as the host asks. The request does nothing if a later value has replaced the one that it names.
     let change (step: StepContext<'Id>) (change: StateChange) (state: SharedItem<'Id>) : unit =
         let content = state.Content
 
-        let item =
-            SharedItem(SharedItemKind.State, state.Key, state.Owner, state.Version, content.Length, content)
+        let kind =
+            match change with
+            | StateChange.SayEvent
+            | StateChange.RestateEvent -> SharedItemKind.Event
+            | _ -> SharedItemKind.State
+
+        let item = SharedItem(kind, state.Key, state.Owner, state.Version, content.Length, content)
 
         let shared = step.State.Shared
         let position = ItemTable.find step.Identities item shared.Items
@@ -314,11 +342,25 @@ module internal Sharing =
 
         match change with
         | StateChange.Say when step.State.HasLeft -> step.Report SwimError.NotConnected
-        | StateChange.Say -> share step item.Owner item.Kind item.Key content
-        | StateChange.Restate when (placeOf step item).IsSome && hasRoom step item ->
+        | StateChange.Say
+        | StateChange.SayEvent -> share step item.Owner 0UL item.Kind item.Key content
+        | StateChange.SayAt -> share step item.Owner item.Version item.Kind item.Key content
+        | StateChange.Restate
+        | StateChange.RestateEvent when (placeOf step item).IsSome && hasRoom step item ->
             keep step item
             enqueue step item
             deliver step item
+        // R17.7: a member that has joined after this event gets its content only to pass it on.
+        | StateChange.RestateEvent when
+            isCurrent
+            && shared.Items[position].IsNotice
+            && not shared.Items.Rows[position].IsSpent
+            && hasRoom step item
+            ->
+            let row = { Item = item; IsSpent = false }
+            let items = ItemTable.put step.Identities step.Owner position row shared.Items
+            step.SetShared { shared with Items = items }
+            enqueue step item
         | StateChange.Spend when isCurrent && shared.Items[position].Length = 0 ->
             let spent = { Item = shared.Items[position]; IsSpent = true }
             let items = ItemTable.put step.Identities step.Owner position spent shared.Items

@@ -127,6 +127,15 @@ module internal Syncing =
             step.Change().Sync <- { step.State.Sync with IsJoining = not returns }
             start step peer PacketChannel.Stream
 
+    /// R17.7: syncs with a member that the host has chosen, in place of any sync in progress.
+    let fetch (step: StepContext<'Id>) (peer: 'Id) : unit =
+        if
+            step.Rules.Config.Syncs
+            && step.State.Connection = ConnectionState.Active
+            && MemberTable.isActive step.Identities peer step.State.Members
+        then
+            start step peer PacketChannel.Stream
+
     /// R16.3: no stream leads to the member that we sync with.
     let continueByDatagrams (step: StepContext<'Id>) (peer: 'Id) : unit =
         let progress = step.State.Sync

@@ -45,6 +45,9 @@ internal interface IMemberContext
 
     PeerState StateOf(NodeIdentity process);
 
+    /// <summary>Has the port of a silent member checked. If it is closed, <see cref="MemberView.Silences"/> says so later.</summary>
+    void CheckPortOf(NodeIdentity process);
+
     /// <summary>Wraps a logger, so that it adds the names of members, escapes control codes, and never makes a caller wait.</summary>
     ILogger CreateLogger(ILogger logger);
 

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Swim.Host;
 
 /// <summary>How far a member is in its life.</summary>
@@ -49,6 +51,12 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public static readonly MemberView NotStarted = new(MemberPhase.NotStarted, null);
 
     public Reach Reach { get; init; }
+
+    /// <summary>The members that it has known as active, and that are Down without having left.</summary>
+    public IReadOnlyDictionary<NodeIdentity, MemberSilence> Silences { get; init; } =
+        ImmutableDictionary<NodeIdentity, MemberSilence>.Empty;
+
+    public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
     /// <summary>Whether the others can send it direct messages: it has a TCP port, and its tags leave room for its offer.</summary>
     public bool HasChannels { get; init; }

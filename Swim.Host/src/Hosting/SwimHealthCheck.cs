@@ -16,10 +16,23 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
     // A member can have thousands of jobs, which one cause may end together.
     private const int MaxNamed = 10;
 
-    public Task<HealthCheckResult> CheckHealthAsync(
+    // The state usually arrives within a few round trips, and a caller that has just seen the member join expects it to be healthy.
+    private static readonly TimeSpan StateWait = TimeSpan.FromMilliseconds(500);
+
+    public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context,
         CancellationToken cancellationToken = default
-    ) => Task.FromResult(Check(context.Registration.FailureStatus));
+    )
+    {
+        if (service.Running is { IsFetchingState: true } node)
+        {
+            await node.WaitForStateAsync()
+                .WaitAsync(StateWait, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return Check(context.Registration.FailureStatus);
+    }
 
     private HealthCheckResult Check(HealthStatus failure)
     {
@@ -81,6 +94,7 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
             _ when node.IsUnanswered || node.IsJoining => Degraded(
                 $"no seed has let this member in yet{hint}"
             ),
+            _ when node.IsFetchingState => Degraded($"the shared state is still arriving{hint}"),
             _ => HealthCheckResult.Healthy($"{count} {(count == 1 ? "member" : "members")}{hint}", data),
         };
 

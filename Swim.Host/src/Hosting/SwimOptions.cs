@@ -33,9 +33,6 @@ public sealed class SwimOptions
     /// </summary>
     public const string SectionName = "Swim";
 
-    /// <summary>The key of the tag that has <see cref="InstanceOf"/>.</summary>
-    internal const string InstanceOfTag = "instance-of";
-
     private bool _wasEncryptionRead;
 
     /// <summary>
@@ -241,11 +238,11 @@ public sealed class SwimOptions
     internal IReadOnlyDictionary<string, string> ServiceTags =>
         string.IsNullOrEmpty(InstanceOf)
             ? MemberMetadata.None.Tags
-            : new Dictionary<string, string> { [InstanceOfTag] = InstanceOf };
+            : new Dictionary<string, string> { [ServiceTag.Key] = InstanceOf };
 
     /// <summary>Whether a member with these tags is an instance of this service.</summary>
     internal bool IsInstance(IReadOnlyDictionary<string, string> tags) =>
-        string.IsNullOrEmpty(InstanceOf) || tags.GetValueOrDefault(InstanceOfTag) == InstanceOf;
+        string.IsNullOrEmpty(InstanceOf) || tags.GetValueOrDefault(ServiceTag.Key) == InstanceOf;
 
     /// <summary>What was read from the configuration, and its problems.</summary>
     internal SettingsReport Report { get; } = new();

@@ -64,7 +64,7 @@ internal sealed partial class SwimService
             && Activator.CreateInstance(type) is IApplicationChecks checks
         )
         {
-            checks.Attach(services, Context);
+            checks.Attach(services, registrations, Context);
         }
     }
 

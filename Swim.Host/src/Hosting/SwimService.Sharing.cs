@@ -57,6 +57,20 @@ internal sealed partial class SwimService
 
     public bool TryGetState(string key, out ReadOnlyMemory<byte> value) => Node.TryGetState(key, out value);
 
+    public IAsyncEnumerable<SwimSharedValue> WatchSharedKeyAsync(
+        string key,
+        CancellationToken cancellationToken = default
+    ) => AfterStartAsync(node => node.WatchSharedKeyAsync(key, CancellationToken.None), cancellationToken);
+
+    public IAsyncEnumerable<SwimSharedValue> WatchSharedPrefixAsync(
+        string prefix,
+        CancellationToken cancellationToken = default
+    ) =>
+        AfterStartAsync(
+            node => node.WatchSharedPrefixAsync(prefix, CancellationToken.None),
+            cancellationToken
+        );
+
     public IAsyncEnumerable<QueryAnswer> QueryAsync(
         string name,
         ReadOnlyMemory<byte> payload = default,

@@ -10,39 +10,31 @@ internal sealed partial class SwimService
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        // The extensions finish while the member drains.
-        var finishing = _context?.FinishAsync(Ending.Stop, cancellationToken) ?? Task.CompletedTask;
-
-        if (Running is not { ConnectionState: not ConnectionState.Defunct } node)
+        if (Running is not { } node)
         {
-            await finishing.ConfigureAwait(false);
             return;
         }
 
         try
         {
-            // Work in progress may need the other members, so the member does not leave at once.
-            if (Settings.DrainTime is { } time && time > TimeSpan.Zero && node.Members.Count > 0)
-            {
-                await DrainAsync(node, time, cancellationToken).ConfigureAwait(false);
-            }
-
-            await finishing
-                .WaitAsync(cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await node.LeaveAsync(cancellationToken)
-                .WaitAsync(Settings.LeaveTimeout, cancellationToken)
+            await node
+                .Stop.BeginAsync(() => DrainAsync(node, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (Exception exception)
-            when (exception is TimeoutException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
             // Disposing tries once more, and logs if it fails.
         }
     }
 
-    private async Task DrainAsync(SwimNode node, TimeSpan time, CancellationToken cancellationToken)
+    /// <summary>Work in progress may need the other members, so the member does not leave at once.</summary>
+    private async Task DrainAsync(SwimNode node, CancellationToken cancellationToken)
     {
+        if (Settings.DrainTime is not { Ticks: > 0 } time || node.Members.Count == 0)
+        {
+            return;
+        }
+
         Log.Draining(node.Logger, node.Identity, time);
         IsDraining = true;
 

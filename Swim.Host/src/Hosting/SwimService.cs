@@ -16,11 +16,11 @@ internal delegate SwimNode NodeStarter(SwimNodeOptions options);
 /// The member of a cluster that a host runs. It joins after all other hosted services have started, as other members
 /// send it work from then on. Before any of them stops it drains and leaves.
 /// </summary>
-internal sealed partial class SwimService(IServiceProvider services, string name)
-    : ISwimCluster,
-        IHostedLifecycleService,
-        IAsyncDisposable,
-        IDisposable
+internal sealed partial class SwimService(
+    IServiceProvider services,
+    IEnumerable<ServiceDescriptor> registrations,
+    string name
+) : ISwimCluster, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private readonly TaskCompletionSource<SwimNode> _started = new(
         TaskCreationOptions.RunContinuationsAsynchronously
@@ -126,7 +126,29 @@ internal sealed partial class SwimService(IServiceProvider services, string name
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>A host can be stopped while it starts. Its member then either starts before the disposal, which makes it leave, or never.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        await _disposal.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+
+        try
+        {
+            if (_started.Task.IsFaulted)
+            {
+                return;
+            }
+
+            await StartMemberAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _disposal.Release();
+        }
+
+        await AwaitJoinAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task StartMemberAsync(CancellationToken cancellationToken)
     {
         var options = Settings = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
         var starter = services.GetKeyedService<NodeStarter>(name) ?? SwimNode.Start;
@@ -163,10 +185,13 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         Context.Start(Running);
         _started.TrySetResult(Running);
         RunHandlers();
+    }
 
+    private async Task AwaitJoinAsync(CancellationToken cancellationToken)
+    {
         try
         {
-            if (options.JoinTimeout is { } limit)
+            if (Settings.JoinTimeout is { } limit)
             {
                 await WaitUntilActiveAsync(cancellationToken)
                     .WaitAsync(limit, cancellationToken)
@@ -183,7 +208,7 @@ internal sealed partial class SwimService(IServiceProvider services, string name
         catch (TimeoutException exception)
         {
             throw new SwimStartException(
-                $"{new KnownNames(Node.Snapshot).Describe(Identity)} did not join a cluster within JoinTimeout ({options.JoinTimeout}). Check that a seed runs and can be reached over UDP.",
+                $"{new KnownNames(Node.Snapshot).Describe(Identity)} did not join a cluster within JoinTimeout ({Settings.JoinTimeout}). Check that a seed runs and can be reached over UDP.",
                 exception
             );
         }

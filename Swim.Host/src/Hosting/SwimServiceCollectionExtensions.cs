@@ -110,7 +110,7 @@ public static class SwimServiceCollectionExtensions
         services.AddSingleton(source);
         services.AddOptions<SwimOptions>(name).ValidateOnStart();
         services.AddSingleton<IValidateOptions<SwimOptions>>(Validator);
-        services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, name));
+        services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, services, name));
         services.AddKeyedSingleton(name, (provider, _) => new SwimService.EarlyDisposal(Service(provider)));
         services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider));
         services.AddKeyedSingleton<ISwimMessenger>(name, (provider, _) => Service(provider).Messenger);

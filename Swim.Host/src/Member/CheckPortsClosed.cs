@@ -7,6 +7,6 @@ namespace Swim.Host;
 internal sealed record CheckPortsClosed(IReadOnlyList<IPEndPoint> EndPoints, IPAddress? Source = null)
     : Errand<bool>
 {
-    /// <summary>How long the check waits for the answers.</summary>
-    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+    /// <summary>How long the check waits for the answers. Linux may send only one a second, which must arrive within the check.</summary>
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.1);
 }

@@ -10,6 +10,9 @@ internal abstract class Feature
     /// <summary>When it wants <see cref="Tick"/> to be called. The member clears it before that call.</summary>
     public long DueAt { get; set; } = MemberClock.Never;
 
+    /// <summary>Whether it wants every tick of the member, even before <see cref="DueAt"/>, because it goes by another clock.</summary>
+    public virtual bool IsPolled => false;
+
     public virtual void Tick() { }
 
     /// <summary>An event, after the state has changed (R3.3).</summary>
@@ -69,6 +72,15 @@ internal abstract record Finding
     /// <summary>R25.4: this member has met more than half of the instances that its seeds stand for.</summary>
     public sealed record SeedQuorumReached : Finding;
 
+    /// <summary>R22.5: the machine of a silent member has reported its port as closed.</summary>
+    public sealed record SilentPortClosed : Finding;
+
+    /// <summary>The seeds stand for other addresses than before.</summary>
+    public sealed record SeedsChanged : Finding;
+
+    /// <summary>R13.5: another process keeps taking this member's address.</summary>
+    public sealed record Displaced : Finding;
+
     /// <summary>No process listens at any seed, so this member is the first instance.</summary>
     public sealed record NoSeedRuns : Finding;
 
@@ -83,6 +95,15 @@ internal abstract record Finding
 
     /// <summary>This member takes part again after it left (R6.3), or under another identity (R6.2).</summary>
     public sealed record Returned : Finding;
+
+    /// <summary>This member takes part again after it was Defunct (R6.3). <see cref="Returned"/> follows.</summary>
+    public sealed record Rejoined : Finding;
+
+    /// <summary>This member has left, and needs its current seeds to find a successor (R17.8).</summary>
+    public sealed record SeedsWanted : Finding;
+
+    /// <summary>This member has written after its leave (R17.8).</summary>
+    public sealed record WroteLate : Finding;
 
     /// <summary>The time of day was set, or the process stood still.</summary>
     public sealed record ClockJumped : Finding;

@@ -19,6 +19,8 @@ internal sealed partial class HostedMember : IGuardedMember
     /// <summary>Without probes over streams (R16.5) a member that joined over one would not stay.</summary>
     public bool CanDoWithoutDatagrams => Options.Streams && Instance.Config.Syncs;
 
+    public bool HasEverHeardDatagrams => _lastDatagramAt is not null;
+
     public bool HearsNoDatagrams =>
         _lastDatagramAt is not { } last
         || Clock.Now - last > SilentPeriods * Options.Config.ProbePeriod.Ticks;

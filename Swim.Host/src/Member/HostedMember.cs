@@ -34,6 +34,7 @@ internal sealed partial class HostedMember
         Logger = log;
         (Repeats, _lateness) = (new(Logger, clock), new(this));
         Metadata = new OwnMetadata(this);
+        Writes = new OwnWrites(this);
         Runtime = new Route(this);
         _health = new HostHealth(options.Config);
         Networks = new NetworkSet(options.AllowedNetworks);
@@ -50,6 +51,7 @@ internal sealed partial class HostedMember
     public RepeatedLog Repeats { get; }
     public PacketGuard Guard { get; }
     public OwnMetadata Metadata { get; }
+    public OwnWrites Writes { get; }
     public bool IsStopped { get; private set; }
 
     public NodeIdentity Identity => Instance.Identity;
@@ -148,7 +150,7 @@ internal sealed partial class HostedMember
 
         foreach (var feature in _features)
         {
-            if (feature.DueAt <= now.Ticks)
+            if (feature.DueAt <= now.Ticks || feature.IsPolled)
             {
                 feature.DueAt = MemberClock.Never;
                 feature.Tick();
@@ -168,6 +170,7 @@ internal sealed partial class HostedMember
     public void Rejoin()
     {
         Instance.ReuseDownIdentity(Runtime);
+        Notice(new Finding.Rejoined());
         Notice(new Finding.Returned());
     }
 
@@ -226,7 +229,8 @@ internal sealed partial class HostedMember
         }
     }
 
-    private void Deliver(SharedItem<NodeIdentity> item)
+    /// <summary>Tells all features of a new item.</summary>
+    public void Deliver(SharedItem<NodeIdentity> item)
     {
         // R17.1: the records stay as they are, but what a member says of itself changed.
         if (item.Kind == SharedItemKind.Metadata)

@@ -47,6 +47,13 @@ internal sealed class OwnMetadata(HostedMember member)
     /// <exception cref="ArgumentException">The tags are out of bounds; they stay as they were.</exception>
     public void SetTags(Dictionary<string, string> tags)
     {
+        // Tags end with their member, so no other member needs a change during its last requests.
+        if (member.Writes.AreLate)
+        {
+            _tags = tags;
+            return;
+        }
+
         // Unchanged tags are no news. After leaving, the instance refuses them all the same.
         if (tags.Count != _tags.Count || !tags.All(_tags.Contains) || member.IsDefunct)
         {

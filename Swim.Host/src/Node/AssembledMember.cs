@@ -25,7 +25,8 @@ internal sealed record Surroundings(
     Action<ClusterEvent> Published,
     Action Joined,
     Action<Action<Messenger>> PostToMessenger,
-    CheckBoard Checks
+    CheckBoard Checks,
+    TimeProvider StopClock
 );
 
 /// <summary>A <see cref="HostedMember"/> with the features that its options ask for. Nodes and simulations both start it here.</summary>
@@ -50,7 +51,8 @@ internal sealed class AssembledMember
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local, Joiner is not null));
-        FirstSync = new FirstSync(Member, Joiner is not null);
+        Lifetimes = new StateLifetimes(Member);
+        Handovers = new(Member, world.StopClock, Lifetimes, Joiner is null ? null : () => Joiner.Seeds);
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
@@ -64,7 +66,8 @@ internal sealed class AssembledMember
             signatures,
             options.ChoosesAddress ? new AddressFollower(Member, world.Local) { DueAt = 0 } : null,
             new ClockFollower(Member),
-            FirstSync,
+            new Displacements(Member),
+            .. Handovers.Features,
             Arrival,
             Joiner,
             silent,
@@ -72,12 +75,13 @@ internal sealed class AssembledMember
             Joiner is not null && options.StrictGuarantees ? new SeedQuorum(Member, Joiner) : null,
             options.HasKeys ? null : new MergeWarning(Member, address => Joiner?.IsSeed(address) == true),
             new ReverseJoin(Member),
+            Silent = new(Member),
             JoinRequests = new(Member),
             Removed = new(Member),
             Member.Networks.IsLimited ? new OutsiderHint(Member, Diagnosis.Hints) : null,
             options.Name is { } name ? new Namesakes(Member, name) : null,
             Asking,
-            .. StateFeatures(Lifetimes = new(Member)),
+            .. StateFeatures(Lifetimes),
             new QueryAnswering(Member, checkup.Answer),
             checkup,
             TcpHints = new(Member, Diagnosis.Hints),
@@ -108,10 +112,12 @@ internal sealed class AssembledMember
     public TcpHints TcpHints { get; }
 
     public MessengerFeed MessengerFeed { get; }
+    public SilentMembers Silent { get; }
     public EndWatch EndWatch { get; }
     public ExtensionFeed ExtensionFeed { get; }
     public Arrival Arrival { get; }
-    public FirstSync FirstSync { get; }
+    public Handovers Handovers { get; }
+    public FirstSync FirstSync => Handovers.FirstSync;
     public JoinRequests JoinRequests { get; }
     public RemovedMembers Removed { get; }
 
@@ -176,6 +182,7 @@ internal sealed class AssembledMember
             removed,
             new StateSweeper(Member, removed, Asking),
             new StateRoomHint(Member, Diagnosis.Hints),
+            new GossipWarnings(Member),
         ];
     }
 

@@ -31,6 +31,8 @@ internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IConte
         _ = JoinAsync(extensions);
     }
 
+    public void CheckPortOf(NodeIdentity process) { }
+
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         cluster.SetHint(kind, subject, text);
 

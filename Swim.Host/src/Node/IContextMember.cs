@@ -15,6 +15,9 @@ internal interface IContextMember
     /// <summary>Tells the extensions of all that happens from now on.</summary>
     void Feed(AttachedExtensions extensions);
 
+    /// <inheritdoc cref="IMemberContext.CheckPortOf"/>
+    void CheckPortOf(NodeIdentity process);
+
     /// <inheritdoc cref="IMemberContext.SetHint"/>
     void SetHint(SwimHintKind kind, string subject, string? text);
 

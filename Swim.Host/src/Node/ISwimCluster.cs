@@ -132,6 +132,18 @@ public interface ISwimCluster
     /// <inheritdoc cref="SwimNode.TryGetState"/>
     bool TryGetState(string key, out ReadOnlyMemory<byte> value);
 
+    /// <inheritdoc cref="SwimNode.WatchSharedKeyAsync"/>
+    IAsyncEnumerable<SwimSharedValue> WatchSharedKeyAsync(
+        string key,
+        CancellationToken cancellationToken = default
+    ) => StateWatch.PollAsync(StateWatch.Of(this, key, isPrefix: false), cancellationToken);
+
+    /// <inheritdoc cref="SwimNode.WatchSharedPrefixAsync"/>
+    IAsyncEnumerable<SwimSharedValue> WatchSharedPrefixAsync(
+        string prefix,
+        CancellationToken cancellationToken = default
+    ) => StateWatch.PollAsync(StateWatch.Of(this, prefix, isPrefix: true), cancellationToken);
+
     /// <inheritdoc cref="SwimNode.QueryAsync"/>
     IAsyncEnumerable<QueryAnswer> QueryAsync(
         string name,

@@ -31,8 +31,7 @@ internal sealed record MemberSetup(
 
 /// <summary>
 /// The messenger and the extensions of one member, and the order in which they start and end. A service makes it before its node. The owner
-/// calls <see cref="Attach(OwnMember, Dialer)"/> and <see cref="Start"/>, then <see cref="FinishAsync"/> before the
-/// member leaves, and at last <see cref="EndAsync"/>.
+/// calls <see cref="Attach(OwnMember, Dialer)"/> and <see cref="Start"/>, and a <see cref="MemberStop"/> ends them.
 /// </summary>
 internal sealed class MemberContext : IMemberContext, IServiceContext
 {
@@ -121,12 +120,13 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         return context;
     }
 
-    /// <summary>Gives it its member, before that takes its first step.</summary>
-    public void Attach(OwnMember member, Dialer dial)
+    /// <summary>Gives it its member, before that takes its first step. Returns the way to stop that member.</summary>
+    public MemberStop Attach(OwnMember member, Dialer dial)
     {
         _attached = member;
         Meter.UseOptions(member.Options.MeterFactory, member.Options.NodeName);
         Messenger.Attach(member, dial);
+        return new MemberStop(this, member, _scheduler);
     }
 
     /// <summary>Shows the member to its extensions.</summary>
@@ -241,6 +241,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     public PeerState StateOf(NodeIdentity process) =>
         new(View.Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
+
+    public void CheckPortOf(NodeIdentity process) => _member?.CheckPortOf(process);
 
     public ILogger CreateLogger(ILogger logger) =>
         new NamingLog(_scheduler.Queue(logger))

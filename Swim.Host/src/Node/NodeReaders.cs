@@ -9,6 +9,9 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     private readonly Feed<ClusterEvent> _published = new(capacity);
     private readonly TaskCompletionSource _active = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Each state that is new here, including removals.</summary>
+    public Feed<SharedItem<NodeIdentity>> States { get; } = new(StateWatch.Capacity);
+
     /// <summary>Ends when an active member is known for the first time (R4.2).</summary>
     public Task FirstActive => _active.Task;
 
@@ -25,6 +28,14 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
         }
     }
 
+    public override void Delivered(SharedItem<NodeIdentity> item)
+    {
+        if (item.Kind == SharedItemKind.State)
+        {
+            States.Publish(item);
+        }
+    }
+
     public void Publish(ClusterEvent published) => _published.Publish(published);
 
     /// <summary>Ends all sequences, and fails the wait for the first active member. Any thread may call it.</summary>
@@ -32,6 +43,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     {
         _watched.Complete();
         _published.Complete();
+        States.Complete();
         Joined.TrySetResult();
         _active.TrySetException(reason);
 

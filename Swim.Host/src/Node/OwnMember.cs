@@ -36,6 +36,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 | (diagnosis.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
                 | (diagnosis.Joining.IsUnanswered ? Reach.SeedsUnanswered : Reach.Normal)
                 | (diagnosis.Hints.Has(SwimHintKind.OthersGone) ? Reach.OthersGone : Reach.Normal),
+            Silences = parts.Silent.All,
+            Seeds = parts.Joiner?.Known ?? KnownSeeds.None,
             HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
             OfferRefusal = refusal,
             Misconfiguration = diagnosis.Misconfiguration,
@@ -43,6 +45,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     }
 
     public void Feed(AttachedExtensions extensions) => parts.ExtensionFeed.Begin(extensions, ReadView);
+
+    public void CheckPortOf(NodeIdentity process) => post(() => parts.Silent.CheckPort(process));
 
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());
@@ -65,7 +69,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 || mayReplace(present)
             )
             {
-                Member.Instance.SetState(key, value, Member.Runtime);
+                Member.Writes.UpdateState(key, value);
             }
         }
     }

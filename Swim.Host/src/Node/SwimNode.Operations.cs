@@ -3,6 +3,8 @@ namespace Swim.Host;
 /// <content>The operations of a running node.</content>
 public sealed partial class SwimNode
 {
+    private volatile Task? _rejoined;
+
     /// <summary>
     /// Waits until the local member knows another active member for the first time. It keeps waiting while
     /// the member is alone.
@@ -19,10 +21,11 @@ public sealed partial class SwimNode
     /// </summary>
     /// <remarks>
     /// Unlike <see cref="WaitUntilActiveAsync"/>, this also completes for a member that is alone.
+    /// After <see cref="RejoinAsync"/>, it waits for the state again.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        _readers.Joined.Task.WaitAsync(cancellationToken);
+        (_rejoined ?? _readers.Joined.Task).WaitAsync(cancellationToken);
 
     /// <summary>
     /// Yields membership events, such as a member joining or failing. The first item has no event, and
@@ -67,13 +70,15 @@ public sealed partial class SwimNode
     public Task<bool> BroadcastAsync(
         ReadOnlyMemory<byte> data,
         CancellationToken cancellationToken = default
-    ) => _loop.InvokeAsync(() => Instance.AddBroadcast(data.Span), cancellationToken);
+    ) => _loop.InvokeAsync(() => Member.Writes.Broadcast(data.Span), cancellationToken);
 
     /// <summary>
     /// Leaves the cluster gracefully, so that other members do not have to detect a failure.
     /// <see cref="RejoinAsync"/> joins again.
     /// </summary>
     /// <remarks>
+    /// The call ends when a member that stays has confirmed the leave, the shared state and the events, and
+    /// after <see cref="SwimNodeOptions.LeaveTimeout"/> at the latest.
     /// The node keeps running, but only answers pings and announcements, with its own Down record.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
@@ -85,8 +90,9 @@ public sealed partial class SwimNode
         try
         {
             await _loop
-                .InvokeAsync(() => Instance.LeaveCluster(Member.Runtime), cancellationToken)
+                .InvokeAsync(() => _parts.Handovers.Leaving.Begin(isStopping: false), cancellationToken)
                 .ConfigureAwait(false);
+            await Stop.AwaitHandoverAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
@@ -103,7 +109,7 @@ public sealed partial class SwimNode
     /// <exception cref="SwimException"><see cref="SwimError.NotUndead"/>: the node is not Defunct.</exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
     public Task RejoinAsync(CancellationToken cancellationToken = default) =>
-        _loop.InvokeAsync(Member.Rejoin, cancellationToken);
+        _loop.InvokeAsync(Rejoin, cancellationToken);
 
     /// <summary>
     /// Changes the protocol parameters of the running node. <see cref="SwimConfig.CanBecome"/> says which
@@ -141,5 +147,16 @@ public sealed partial class SwimNode
         }
 
         return _loop.InvokeAsync(() => Instance.SetConfig(config), cancellationToken);
+    }
+
+    private void Rejoin()
+    {
+        // Calls take effect in their order, although a handover may still delay an earlier leave.
+        _parts.Handovers.Leaving.Hurry();
+        Member.Rejoin();
+
+        var fetched = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _parts.Handovers.Joining.WhenFetched(fetched.SetResult);
+        _rejoined = Task.WhenAll(_readers.Joined.Task, Task.WhenAny(fetched.Task, Completion));
     }
 }

@@ -72,7 +72,7 @@ public sealed partial class SwimNode
         RequireOwnName(name, nameof(name));
         RequireContent(payload, nameof(payload));
         await _loop
-            .InvokeAsync(() => Instance.PublishEvent(name, payload, Member.Runtime), cancellationToken)
+            .InvokeAsync(() => Member.Writes.Publish(name, payload), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -135,7 +135,7 @@ public sealed partial class SwimNode
     {
         RequireOwnName(key, nameof(key));
         RequireContent(value, nameof(value));
-        await WriteStateAsync(() => Instance.SetState(key, value, Member.Runtime), cancellationToken)
+        await WriteStateAsync(() => Member.Writes.SetState(key, value), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -148,6 +148,40 @@ public sealed partial class SwimNode
     /// <returns>Whether the key has a value.</returns>
     public bool TryGetState(string key, out ReadOnlyMemory<byte> value) =>
         Snapshot.TryGetState(key, out value);
+
+    /// <summary>
+    /// Yields the value of a key of the cluster's shared state, if it has one, and then each change, including
+    /// its removal and its expiry.
+    /// </summary>
+    /// <remarks>
+    /// A reader that falls more than 32 changes behind skips to the latest value. The sequence ends when the
+    /// node is disposed.
+    /// </remarks>
+    /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
+    /// <param name="cancellationToken">Ends the sequence.</param>
+    /// <exception cref="ArgumentException">The key is out of bounds.</exception>
+    /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
+    public IAsyncEnumerable<SwimSharedValue> WatchSharedKeyAsync(
+        string key,
+        CancellationToken cancellationToken = default
+    ) => StateWatch.ReadAsync(StateWatch.Of(this, key, isPrefix: false), Readers.States, cancellationToken);
+
+    /// <summary>
+    /// Yields the values of all keys of the cluster's shared state that begin with a prefix, and then each
+    /// change, including removals and expiry.
+    /// </summary>
+    /// <remarks>
+    /// A reader that falls more than 32 changes behind skips to the latest value of each key. The sequence
+    /// ends when the node is disposed.
+    /// </remarks>
+    /// <param name="prefix">The prefix, of up to 80 characters, not beginning with <c>swim:</c>; empty for all keys.</param>
+    /// <param name="cancellationToken">Ends the sequence.</param>
+    /// <exception cref="ArgumentException">The prefix is out of bounds.</exception>
+    /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
+    public IAsyncEnumerable<SwimSharedValue> WatchSharedPrefixAsync(
+        string prefix,
+        CancellationToken cancellationToken = default
+    ) => StateWatch.ReadAsync(StateWatch.Of(this, prefix, isPrefix: true), Readers.States, cancellationToken);
 
     /// <summary>
     /// Sends a query to all members, including the local one, or to those that match a filter, and yields
@@ -190,6 +224,14 @@ public sealed partial class SwimNode
 
         // What is too long is refused by this call, and not by the first read.
         return AskAsync(query.Encode(), cancellationToken);
+    }
+
+    /// <summary>Ends when the member is no longer <see cref="IsFetchingState"/>, and never if it stops before.</summary>
+    internal Task WaitForStateAsync()
+    {
+        var fetched = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _loop.Post(() => _parts.Handovers.Joining.WhenFetched(() => Pool.Complete(fetched)));
+        return fetched.Task;
     }
 
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>

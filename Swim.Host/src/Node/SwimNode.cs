@@ -54,12 +54,13 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 _readers.Publish,
                 () => Pool.Complete(_readers.Joined),
                 messenger.Post,
-                Context.Checks
+                Context.Checks,
+                Context.StopClock
             );
             _parts = new AssembledMember(options, world, create);
             options.KeyProvider?.KeysChanged += OnKeysChanged;
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
-            Context.Attach(
+            Stop = Context.Attach(
                 new OwnMember(_parts, _loop.Post, Context.SharedQueue),
                 messenger.Use(_loop.Streams, _loop.Sockets)
             );
@@ -227,6 +228,11 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// <summary>The messenger and the extensions of this member.</summary>
     internal MemberContext Context { get; }
 
+    internal MemberStop Stop { get; }
+
+    /// <inheritdoc cref="JoinHandover.IsFetching"/>
+    internal bool IsFetchingState => _parts.Handovers.Joining.IsFetching;
+
     internal SwimNodeOptions Options => Member.Options;
 
     /// <summary>The log of this node, which knows the names of members.</summary>
@@ -245,7 +251,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
     /// <summary>
     /// Stops the node. Unless <see cref="SwimNodeOptions.LeaveOnDispose"/> is false, it first leaves the
-    /// cluster and delivers its pending messages, which takes at most
+    /// cluster, hands over its shared state and events, and delivers its pending messages, which takes at most
     /// <see cref="SwimNodeOptions.LeaveTimeout"/>.
     /// </summary>
     public async ValueTask DisposeAsync()
@@ -258,31 +264,12 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         var options = Member.Options;
         using var limit = new CancellationTokenSource(options.LeaveTimeout);
 
-        try
-        {
-            if (options.LeaveOnDispose && !Completion.IsCompleted && !Snapshot.HasLeft)
-            {
-                await LeaveAsync().WaitAsync(limit.Token).ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            Log.LeaveTimedOut(Member.Logger, options.LeaveTimeout);
-        }
-        catch (ObjectDisposedException)
-        {
-            // The loop ended by itself, and can send no farewell.
-        }
-        catch (Exception exception)
-        {
-            Log.LeaveFailed(Member.Logger, exception);
-        }
-
-        // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.
-        await Context.EndAsync(Snapshot.HasLeft || options.LeaveOnDispose, limit.Token).ConfigureAwait(false);
+        await Stop.EndAsync(limit.Token).ConfigureAwait(false);
         options.KeyProvider?.KeysChanged -= OnKeysChanged;
         options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged -= OnSeedsChanged);
-        _loop.Stop();
+
+        // Without LeaveOnDispose, a leave that the application has begun may still wait for its handover.
+        _loop.StopAfter(_parts.Handovers.Leaving.Hurry);
 
         // A handler of the user, or a disk, may hang.
         await Completion.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

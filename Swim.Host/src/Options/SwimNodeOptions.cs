@@ -174,8 +174,8 @@ public sealed partial record SwimNodeOptions
     public bool LeasesWaitForSeeds { get; init; }
 
     /// <summary>
-    /// Whether jobs, leaders, workers and caches keep their guarantees in every network fault, because this
-    /// member never infers that a silent process has ended. The default is false.
+    /// Whether jobs, leaders, workers and caches never infer that a silent process has ended. Instances that
+    /// start during a fault can still begin a second lease. The default is false.
     /// </summary>
     /// <remarks>
     /// Give it to all instances. A job then moves about 21 seconds after a crash instead of 4, and stops while it has no quorum, whatever
@@ -236,7 +236,7 @@ public sealed partial record SwimNodeOptions
     public bool LeaveOnDispose { get; init; } = true;
 
     /// <summary>
-    /// How long shutdown waits for the member to leave the cluster before it stops anyway: more than zero and
+    /// How long shutdown waits for the member to leave the cluster and to hand its data over: more than zero and
     /// at most one day. The default is 2 seconds.
     /// </summary>
     public TimeSpan LeaveTimeout { get; init; } = DefaultLeaveTimeout;

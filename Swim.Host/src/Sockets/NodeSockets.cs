@@ -167,10 +167,10 @@ internal static class NodeSockets
                 " over TCP: the port is taken. Stop what uses it, choose another BindEndPoint, or turn Streams off.",
             SocketError.AccessDenied when isTcp =>
                 " over TCP: it is not permitted. Permit it, choose another BindEndPoint, or turn Streams off.",
+            SocketError.AddressNotAvailable => ": this machine has no such address. Bind to one of its own.",
             _ when isTcp => $" over TCP: {exception.Message}. Turn Streams off to start without.",
             SocketError.AddressAlreadyInUse =>
                 ": the port is taken. Stop what uses it, or bind to another one.",
-            SocketError.AddressNotAvailable => ": this machine has no such address. Bind to one of its own.",
             SocketError.AccessDenied => ": it is not permitted. Bind to a port from 1024 up.",
             _ => $": {exception.Message}",
         };

@@ -47,7 +47,7 @@ internal static partial class Log
     [LoggerMessage(
         35,
         LogLevel.Error,
-        "{Rival} claims the address of {Identity}, which renewed itself too often and waits. Do two processes use one address?"
+        "{Rival} claims the address of {Identity}, which has had to renew itself too often. Do two processes use one address?"
     )]
     public static partial void AddressConflict(ILogger logger, NodeIdentity identity, NodeIdentity rival);
 
@@ -285,6 +285,27 @@ internal static partial class Log
             + "No seed led to them. If they are another environment, give each environment its own ClusterName and key, and restart it"
     )]
     public static partial void MergedThroughOldAddress(ILogger logger, IPEndPoint address, IPEndPoint other);
+
+    [LoggerMessage(
+        67,
+        LogLevel.Warning,
+        "{Count} custom broadcasts wait for gossip, and their queue has no bound. Broadcast less, let new keys invalidate old ones, or publish to a topic"
+    )]
+    public static partial void BroadcastQueueIsLong(ILogger logger, int count);
+
+    [LoggerMessage(
+        68,
+        LogLevel.Warning,
+        "{Kind} '{Key}' has {Length} bytes, which do not fit into a datagram, so it cannot be delivered while Streams is off. Turn Streams on, or shorten it"
+    )]
+    public static partial void ItemNeedsStream(ILogger logger, SharedItemKind kind, string key, int length);
+
+    [LoggerMessage(
+        69,
+        LogLevel.Warning,
+        "The member at {Other} has had this member's name '{Name}' for a minute. Messages to that name reach only the youngest member. Give each member its own Name"
+    )]
+    public static partial void NameIsShared(ILogger logger, IPEndPoint other, string name);
 
     [LoggerMessage(
         85,

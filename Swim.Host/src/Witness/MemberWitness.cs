@@ -4,16 +4,24 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>R24.2: the votes of a member. A change makes a new object.</summary>
-/// <param name="Open">Its own vote that is still undecided; null while the witness does not work.</param>
+/// <param name="Open">Its own vote that is still undecided, as far as it knows; null until it has a row.</param>
 /// <param name="Won">The votes that the witness has given to it.</param>
-internal sealed record WitnessVotes(long? Open, long[] Won);
+/// <param name="HasFailed">Whether the witness counts as failed (R24.1).</param>
+internal sealed record WitnessVotes(long? Open, long[] Won, bool HasFailed);
 
 /// <summary>R24.4: what the reads of one row have shown. The times are timestamps of the member's clock.</summary>
 /// <param name="IsRenewed">Whether the row has changed within <see cref="WatchedRows.Lifetime"/>.</param>
 /// <param name="ChangedAt">The process may have made removals until this time.</param>
 /// <param name="QuietUntil">It has made none from then until this time; null if that is not known yet.</param>
 /// <param name="StillFor">How long the reads have shown it unchanged.</param>
-internal sealed record WatchedRow(bool IsRenewed, long ChangedAt, long? QuietUntil, TimeSpan StillFor);
+/// <param name="KnownFor">How long ago a read first showed it.</param>
+internal sealed record WatchedRow(
+    bool IsRenewed,
+    long ChangedAt,
+    long? QuietUntil,
+    TimeSpan StillFor,
+    TimeSpan KnownFor
+);
 
 /// <summary>
 /// The witness of a member, as leases and caches see it. Any thread may use it, and no call waits. A member without a witness has one too,
@@ -24,7 +32,7 @@ internal sealed class MemberWitness
     private const string Capability = "swim:witness";
 
     private volatile ExtensionDriver<WitnessKeeper>? _keeper;
-    private volatile WitnessVotes _votes = new(null, []);
+    private volatile WitnessVotes _votes = new(null, [], HasFailed: false);
     private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow>? _lastRead;
     private long _removals;
 
@@ -36,7 +44,7 @@ internal sealed class MemberWitness
     public WitnessVotes Votes => _votes;
 
     /// <summary>Whether the member has a witness, and can use it.</summary>
-    public bool Works => _votes.Open is not null;
+    public bool Works => _votes is { Open: not null, HasFailed: false };
 
     /// <summary>The rows of the other processes; null unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
     public IReadOnlyDictionary<NodeIdentity, WatchedRow>? LastRead => _lastRead;
@@ -76,6 +84,9 @@ internal sealed class MemberWitness
 
     /// <summary>Has the rows read for the next few seconds.</summary>
     public void Watch() => Post(keeper => keeper.Watch());
+
+    /// <summary>R24.6: has the row of a process followed that was taken for ended.</summary>
+    public void WatchForReturn(NodeIdentity process) => Post(keeper => keeper.WatchForReturn(process));
 
     /// <summary>Has the witness asked for a vote. The caller repeats this while it needs the vote.</summary>
     public void AskForVote(NodeIdentity owner, long vote) => Post(keeper => keeper.AskForVote(owner, vote));

@@ -37,7 +37,8 @@ internal sealed class WatchedRows(TimeProvider clock)
                 one.Value.IsRenewed,
                 one.Value.ChangedAt,
                 one.Value.QuietUntil,
-                clock.GetElapsedTime(one.Value.StillSince, beganAt)
+                clock.GetElapsedTime(one.Value.StillSince, beganAt),
+                clock.GetElapsedTime(one.Value.FirstSeenAt, beganAt)
             )
         );
     }
@@ -92,6 +93,8 @@ internal sealed class WatchedRows(TimeProvider clock)
 
     private sealed class History(WitnessRow row, long seenAt)
     {
+        public long FirstSeenAt { get; } = seenAt;
+
         public WitnessRow Row { get; set; } = row;
 
         public long StillSince { get; set; } = seenAt;

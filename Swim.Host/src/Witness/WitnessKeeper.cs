@@ -41,6 +41,7 @@ internal sealed class WitnessKeeper(
 
     private readonly VoteRequests _requests = new();
     private readonly WatchedRows _rows = new(effects.Member.Clock);
+    private readonly EndedRows _ended = new();
 
     // The identity that may have a row, and the vote of that row if it is known.
     private NodeIdentity? _registered;
@@ -53,7 +54,7 @@ internal sealed class WitnessKeeper(
     private double? _statementSeconds;
     private long? _failsAt;
 
-    // When the witness counts as failed because reads keep showing an old state; null if the last read was current.
+    // When the witness counts as failed because reads keep failing or showing an old state; null if the last read was current.
     private long? _staleAt;
     private long _renewAt;
     private long _readAt;
@@ -71,7 +72,7 @@ internal sealed class WitnessKeeper(
     private bool IsWatching => Now.Ticks < _watchUntil || _staleAt is not null;
 
     private string Symptom =>
-        Now.Ticks >= _staleAt
+        Now.Ticks >= _staleAt && !(Now.Ticks >= _failsAt)
             ? "Reads do not show what this member has written, as happens with a replica. Connect to the primary server"
             : "The database does not answer in time";
 
@@ -81,7 +82,14 @@ internal sealed class WitnessKeeper(
 
     public void Watch()
     {
-        _watchUntil = Now.Ticks + WatchTime;
+        WatchFor(WatchTime);
+        Proceed();
+    }
+
+    public void WatchForReturn(NodeIdentity process)
+    {
+        _ended.Add(process);
+        WatchFor(EndedRows.CloseWatchTime);
         Proceed();
     }
 
@@ -104,6 +112,8 @@ internal sealed class WitnessKeeper(
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{member} {now.UtcTicks}"));
         return 1 + (BinaryPrimitives.ReadInt64LittleEndian(hash) >>> 2);
     }
+
+    private void WatchFor(long ticks) => _watchUntil = Math.Max(_watchUntil, Now.Ticks + ticks);
 
     private void Proceed()
     {
@@ -133,7 +143,10 @@ internal sealed class WitnessKeeper(
     {
         var request = _requests.Next;
         var askAt = request?.DueAt ?? MemberClock.Never;
-        var readAt = IsWatching ? _readAt : MemberClock.Never;
+        var readAt =
+            IsWatching ? _readAt
+            : _ended.IsEmpty ? MemberClock.Never
+            : _readAt + EndedRows.ReadPeriod;
         var first = Math.Min(_renewAt, Math.Min(askAt, readAt));
         var dueAt = Math.Max(first, _retryAt);
 
@@ -223,21 +236,31 @@ internal sealed class WitnessKeeper(
         var self = Self;
         var beganAt = Member.Clock.GetTimestamp();
         _readAt = Now.Ticks + ReadPeriod;
+        _staleAt ??= Now.Ticks + FailureTime;
         Run(table.ReadAsync(Cluster), Take);
 
         // R24.1: a replica that is late shows running processes as gone. This member's own row is late there too.
         void Take(WitnessRow[] rows)
         {
-            if (Array.Exists(rows, row => row.Member == _registered && row.Renewals >= _renewals))
+            if (!Array.Exists(rows, row => row.Member == _registered && row.Renewals >= _renewals))
             {
-                _staleAt = null;
-                _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp());
+                return;
             }
-            else
+
+            _staleAt = null;
+            _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp());
+
+            if (_ended.Take(rows, IsSettled))
             {
-                _staleAt ??= Now.Ticks + FailureTime;
+                WatchFor(EndedRows.CloseWatchTime);
             }
         }
+    }
+
+    private bool IsSettled(NodeIdentity process)
+    {
+        var state = Member.StateOf(process);
+        return state.Standing == Standing.Left || ProcessEnds.Of(Member).ForgetIfHeard(process, state);
     }
 
     private void Run<T>(Task<T> statement, Action<T> take)
@@ -277,7 +300,7 @@ internal sealed class WitnessKeeper(
             Log.SeatWon(logger);
         }
 
-        witness.Publish(new WitnessVotes(hasFailed ? null : _offered, _requests.Won), _rows.Conclusions);
+        witness.Publish(new WitnessVotes(_offered, _requests.Won, hasFailed), _rows.Conclusions);
 
         if (hasFailed == (_trouble is null))
         {

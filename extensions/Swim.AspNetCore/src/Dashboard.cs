@@ -53,7 +53,7 @@ internal sealed class Dashboard
         Warning = new OpenDashboardWarning(services, options, () => _monitor.Value.Cluster);
 
         // From the beginning, so that the timeline holds what happened before the first browser opened it.
-        lifetime.ApplicationStarted.Register(() => _ = _monitor.Value);
+        lifetime.WhenServing(() => _ = _monitor.Value);
     }
 
     public OpenDashboardWarning Warning { get; }

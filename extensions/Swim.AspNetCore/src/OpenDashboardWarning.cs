@@ -14,8 +14,9 @@ namespace Swim.AspNetCore;
 /// <summary>
 /// Warns of a dashboard that other machines can use without authorization.
 /// <para>
-/// It looks at the finished endpoints when the application has started, because only those have the conventions of route groups and the
-/// ones that were added after <c>MapSwim</c>. It finds them by being a part of their metadata.
+/// It needs the finished metadata of the page, with the conventions of route groups and those that were added after <c>MapSwim</c>. It must not
+/// build the application's endpoints or ask the application's provider of policies, because their code may not be ready at the start. So it
+/// judges at the first of three moments at which it knows enough: the start, the building of the routes, and a request for the dashboard.
 /// </para>
 /// <para>
 /// A server that listens only on loopback may still be behind a reverse proxy. Only a request shows that, so the first that looks
@@ -42,14 +43,39 @@ internal sealed partial class OpenDashboardWarning(
         "X-Real-IP",
     ];
 
+    private volatile RouteEndpointBuilder? _page;
+    private RouteEndpointBuilder? _unfinished;
+
+    // Where other machines reach the server. It is null before the start, and while the server seems to be local.
+    private volatile string? _exposure;
     private int _isChecked;
 
     private bool CanAnyCallerControl => options is { AllowControl: true, ControlToken: null };
 
-    public void Register(RouteGroupBuilder dashboard)
+    private ICollection<string> Addresses =>
+        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
+
+    private bool IsDue =>
+        _isChecked == 0
+        && _exposure is not null
+        && member().FindContext()?.Checks.IsAcknowledged(ProductionCheck.OpenDashboard.Id) != true;
+
+    /// <summary>Returns the builder to which the application adds its conventions.</summary>
+    /// <param name="group">The dashboard's endpoints.</param>
+    /// <param name="pattern">The path of its page.</param>
+    /// <param name="isInGroup">Whether it is in a route group of the application, whose conventions only routing knows.</param>
+    public IEndpointConventionBuilder Register(
+        IEndpointConventionBuilder group,
+        string pattern,
+        bool isInGroup
+    )
     {
-        dashboard.WithMetadata(this);
-        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(CheckAddresses);
+        var conventions = new DashboardConventions(group, pattern);
+        group.WithMetadata(this).Finally(NoteEndpoint);
+        services
+            .GetRequiredService<IHostApplicationLifetime>()
+            .WhenServing(() => NoteStart(isInGroup ? null : conventions));
+        return conventions;
     }
 
     /// <summary>Looks at a request that the dashboard is about to answer.</summary>
@@ -57,31 +83,43 @@ internal sealed partial class OpenDashboardWarning(
     {
         // With its defaults nginx adds no header, but it speaks HTTP/1.0, which no browser does.
         if (
-            _isChecked == 0
+            _exposure is null
             && (HttpProtocol.IsHttp10(request.Protocol) || ProxyHeaders.Any(request.Headers.ContainsKey))
         )
         {
-            _ = CheckAsync(string.Join(", ", Addresses) + ", behind a proxy");
+            _exposure = string.Join(", ", Addresses) + ", behind a proxy";
+        }
+
+        _ = CheckAsync(isInRequest: true);
+    }
+
+    /// <summary>All endpoints of a dashboard have the same conventions. The first but for the signpost is its page, which is finished when the next comes.</summary>
+    private void NoteEndpoint(EndpointBuilder endpoint)
+    {
+        if (
+            _page is null
+            && endpoint is RouteEndpointBuilder route
+            && route.RoutePattern.RawText?.EndsWith(Signpost.Path, StringComparison.Ordinal) != true
+        )
+        {
+            _page = _unfinished;
+            _unfinished = route;
+            _ = CheckAsync(isInRequest: false);
         }
     }
 
-    private ICollection<string> Addresses =>
-        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
-
-    private void CheckAddresses()
+    private void NoteStart(DashboardConventions? conventions)
     {
         if (Addresses.Where(IsBeyondLoopback).ToList() is { Count: > 0 } open)
         {
-            _ = CheckAsync(string.Join(", ", open));
+            _exposure = string.Join(", ", open);
+            _ = CheckAsync(isInRequest: false, conventions);
         }
     }
 
-    private async Task CheckAsync(string addresses)
+    private async Task CheckAsync(bool isInRequest, DashboardConventions? conventions = null)
     {
-        if (
-            Interlocked.Exchange(ref _isChecked, 1) == 1
-            || services.GetService<ILoggerFactory>() is not { } loggers
-        )
+        if (!IsDue || services.GetService<ILoggerFactory>() is not { } loggers)
         {
             return;
         }
@@ -90,19 +128,26 @@ internal sealed partial class OpenDashboardWarning(
 
         try
         {
-            if (
-                FindPage() is { } page
-                && await AdviceAsync(page.Metadata).ConfigureAwait(false) is { } advice
-            )
+            if ((_page ?? conventions?.Preview(this)) is not { } page)
+            {
+                return;
+            }
+
+            if ((!isInRequest && HasOwnPolicyProvider()) || Interlocked.Exchange(ref _isChecked, 1) == 1)
+            {
+                return;
+            }
+
+            if (await AdviceAsync(new(page.Metadata)).ConfigureAwait(false) is { } advice)
             {
                 var rights = CanAnyCallerControl
                     ? "see the members, their tags, the errors of jobs and the values of the shared state, run jobs, make this member leave, remove members and change the keys"
                     : "see the members, their tags, the errors of jobs and the keys of the shared state";
                 var path = "/" + page.RoutePattern.RawText?.Trim('/');
-                Report(logger, path, addresses, rights, options.AdviceWhenOpen ?? advice);
+                Report(logger, path, _exposure!, rights, options.AdviceWhenOpen ?? advice);
             }
         }
-#pragma warning disable CA1031 // Other endpoints and the provider of policies are the application's code, and fail its requests too.
+#pragma warning disable CA1031 // Conventions and the provider of policies are the application's code, and fail its requests too.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
@@ -127,15 +172,10 @@ internal sealed partial class OpenDashboardWarning(
         void Log() => LogOpen(logger, path, addresses, rights, advice);
     }
 
-    /// <summary>All endpoints of a dashboard have the same conventions, and the first but for the signpost is its page.</summary>
-    private RouteEndpoint? FindPage() =>
-        services
-            .GetService<EndpointDataSource>()
-            ?.Endpoints.OfType<RouteEndpoint>()
-            .Where(endpoint => endpoint.Metadata.Contains(this))
-            .FirstOrDefault(endpoint =>
-                endpoint.RoutePattern.RawText?.EndsWith(Signpost.Path, StringComparison.Ordinal) != true
-            );
+    /// <summary>The authorization middleware has created the provider at the start.</summary>
+    private bool HasOwnPolicyProvider() =>
+        services.GetService<IAuthorizationPolicyProvider>() is { } provider
+        && provider.GetType() != typeof(DefaultAuthorizationPolicyProvider);
 
     /// <summary>Returns what to change, or null if the dashboard is protected or is meant to be open.</summary>
     private async Task<string?> AdviceAsync(EndpointMetadataCollection metadata)

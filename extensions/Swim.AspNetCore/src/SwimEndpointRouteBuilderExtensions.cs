@@ -25,7 +25,7 @@ public static class SwimEndpointRouteBuilderExtensions
     /// The JSON routes are below the page, such as <c>GET members</c>, <c>GET stream</c> (server-sent events)
     /// and <c>POST leave</c>. The package's README lists them all. The member is resolved when the application
     /// has started, and followed until the application stops. If the server listens beyond loopback and the
-    /// dashboard needs no authorization, a warning is logged at startup.
+    /// dashboard needs no authorization, a warning is logged at startup or at a first request.
     /// </remarks>
     public static IEndpointConventionBuilder MapSwim(
         this IEndpointRouteBuilder endpoints,
@@ -76,8 +76,7 @@ public static class SwimEndpointRouteBuilderExtensions
         var group = endpoints.MapGroup("");
         dashboard.Map(group.MapGroup(pattern));
         Signpost.Map(group, pattern);
-        dashboard.Warning.Register(group);
-        return group;
+        return dashboard.Warning.Register(group, pattern, isInGroup: endpoints is RouteGroupBuilder);
     }
 
     private static ISwimCluster RegisteredMember(IServiceProvider services) =>

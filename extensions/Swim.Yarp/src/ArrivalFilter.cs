@@ -56,6 +56,8 @@ internal sealed class ArrivalFilter(
             return;
         }
 
+        context = Substitute.Restrict(context);
+
         if (context.Features.Get<ClientConnection>() is { MayForward: true })
         {
             await HandleClientAsync(context, next).ConfigureAwait(false);

@@ -84,7 +84,10 @@ internal sealed class ArrivedRequest(HttpContext context)
             context.Features.Get<ITlsHandshakeFeature>() is { } tls ? ClientHandshake.Of(tls) : null,
             _tls?.ClientCertificate?.RawData ?? [],
             ConnectionItems.Describe(context.Features.Get<IConnectionItemsFeature>())
-        );
+        )
+        {
+            Marks = ConnectionMarks.Describe(context),
+        };
 
     /// <summary>Undoes what middleware has changed of the parts that YARP reads.</summary>
     public void Restore()

@@ -28,6 +28,10 @@ internal sealed record ClientConnection(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayForward { get; init; }
 
+    /// <summary>What <see cref="ConnectionMarks"/> has found on the client's connection; null from an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, ConnectionMark?>? Marks { get; init; }
+
     [JsonIgnore]
     public IPEndPoint? LocalEndPoint => IPEndPoint.TryParse(Local ?? "", out var local) ? local : null;
 

@@ -54,6 +54,26 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
         }
     }
 
+    /// <summary>Hides the remaining features of the connection between the instances, and returns the context for the application.</summary>
+    public HttpContext Restrict(HttpContext context)
+    {
+        ForwardedTransport.Install(context);
+        var features = new ForwardedFeatures(
+            context.Features,
+            context.Features.Get<ClientConnection>()?.Marks,
+            telemetry
+        );
+
+        // The server gives the context its own collection again for the next request.
+        if (context is DefaultHttpContext usual)
+        {
+            usual.Initialize(features);
+            return usual;
+        }
+
+        return services.GetRequiredService<IHttpContextFactory>().Create(features);
+    }
+
     /// <summary>
     /// A certificate is public, so the sender must prove that it is an instance before it may name one. A signed hop proves that only if
     /// tickets need the cluster's key. Otherwise the sender must show the same certificate with which this instance forwards. Without either

@@ -1,3 +1,4 @@
+using Swim.Host;
 using Swim.Partitioning;
 
 namespace Swim.Yarp;
@@ -15,7 +16,19 @@ internal abstract record Destination
     public sealed record Owner(KeyHash Key) : Destination;
 
     /// <summary>The instance that has the state of a client, or this one once that is gone.</summary>
-    public sealed record Home(NodeIdentity Instance) : Destination;
+    /// <param name="IsOfSession">Whether that state is a session, and not a connection or a circuit.</param>
+    public sealed record Home(NodeIdentity Instance, bool IsOfSession) : Destination
+    {
+        /// <summary>
+        /// A crash shows seconds before the member is declared down. Clients of hubs must reconnect then, because presence counts LeaveDelay from
+        /// that moment. A session waits, because a firewall can look like a crash, and a session that has moved never gets its data back.
+        /// </summary>
+        public bool IsGone(IMemberContext member)
+        {
+            var state = member.StateOf(Instance);
+            return state.Standing != Standing.Active || (state.HasEnded && !IsOfSession);
+        }
+    }
 }
 
 /// <summary>What one request has spent of its <see cref="OwnerForwardingOptions.RetryTimeout"/>.</summary>

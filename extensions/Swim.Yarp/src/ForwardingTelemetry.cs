@@ -132,6 +132,14 @@ internal sealed partial class ForwardingTelemetry
         }
     }
 
+    public void FeatureHidden(Type feature)
+    {
+        if (_once.Allows($"{feature}"))
+        {
+            LogFeatureHidden(feature);
+        }
+    }
+
     private static Endpoint EndpointOf(HttpContext context) => context.GetEndpoint() ?? Endpoints.Unrouted;
 
     [LoggerMessage(
@@ -188,6 +196,13 @@ internal sealed partial class ForwardingTelemetry
         "A forwarded request arrives without its client's certificate, because the cluster does not require a key, and any process could therefore name one. Set Swim:KeysFile"
     )]
     private partial void LogCertificateIgnored();
+
+    [LoggerMessage(
+        10,
+        LogLevel.Warning,
+        "A forwarded request lacks the feature {Feature}, because that would describe the connection between the instances. Read HttpContext.Connection instead"
+    )]
+    private partial void LogFeatureHidden(Type feature);
 
     private sealed class Instruments(Meter meter)
     {

@@ -15,7 +15,7 @@ internal sealed class ForwardingWarnings(
     public Task StartAsync(CancellationToken cancellationToken)
     {
         // By then both the server and the member have their addresses.
-        lifetime.ApplicationStarted.Register(Check);
+        lifetime.WhenServing(Check);
         return Task.CompletedTask;
     }
 
@@ -28,6 +28,7 @@ internal sealed class ForwardingWarnings(
 
         if (
             !IPAddress.IsLoopback(cluster.Identity.EndPoint.Address)
+            && !checks.IsAcknowledged(ProductionCheck.ForwardingUnreachable.Id)
             && listeners.ForOthers().All(address => address is null)
         )
         {

@@ -51,27 +51,17 @@ internal sealed class InstanceAffinity(
     /// <summary>Returns null if the request is to run here, because it needs no other instance that is active.</summary>
     public async ValueTask<Destination?> FindHomeAsync(HttpContext context)
     {
-        var request = context.Request;
-        var ofConnection = HubTokenIn(request);
-        var token = ofConnection ?? TokenIn(request, CircuitCookie) ?? SessionTokenIn(request);
-
-        var home =
-            token is null || token == own.Text
-                ? null
-                : await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false);
+        var home = await FindNamedHomeAsync(context).ConfigureAwait(false);
 
         // A new connection would end with an instance that stops, before or soon after its client has used it.
-        if (IsNegotiation(request) && (home is null || directory.IsDraining(home.Value)))
+        if (IsNegotiation(context.Request) && (home is null || directory.IsDraining(home.Instance)))
         {
-            home = IsStopping ? directory.FindSuccessor() : null;
+            return IsStopping && directory.FindSuccessor() is { } successor
+                ? new Destination.Home(successor, IsOfSession: false)
+                : null;
         }
 
-        return home is { } instance
-            ? new Destination.Home(instance)
-            {
-                IsOfHub = ofConnection is not null && HttpMethods.IsGet(request.Method),
-            }
-            : null;
+        return home;
     }
 
     /// <summary>
@@ -201,6 +191,32 @@ internal sealed class InstanceAffinity(
             && InstanceToken.IsValid(value.AsSpan(ConnectionMark.Length..end))
             ? value[ConnectionMark.Length..end]
             : null;
+    }
+
+    private async ValueTask<Destination.Home?> FindNamedHomeAsync(HttpContext context)
+    {
+        var request = context.Request;
+        var ofConnection = HubTokenIn(request);
+        var ofHub = ofConnection ?? TokenIn(request, CircuitCookie);
+        var token = ofHub ?? SessionTokenIn(request);
+
+        if (
+            token is null
+            || token == own.Text
+            || await directory.FindAsync(token, context.RequestAborted).ConfigureAwait(false)
+                is not { } instance
+        )
+        {
+            return null;
+        }
+
+        // A client that skips the negotiation begins with a WebSocket, and shows only its session.
+        var isConnecting = IsNegotiation(request) || request.Headers.SecWebSocketVersion.Count > 0;
+        var home = new Destination.Home(instance, IsOfSession: ofHub is null && !isConnecting)
+        {
+            IsOfHub = ofConnection is not null && HttpMethods.IsGet(request.Method),
+        };
+        return directory.IsGone(home) ? null : home;
     }
 
     private string? SessionTokenIn(HttpRequest request) =>

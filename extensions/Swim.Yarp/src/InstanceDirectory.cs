@@ -23,7 +23,9 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
     /// <summary>Is cancelled when the member is about to leave, which is after its <c>DrainTime</c>.</summary>
     public CancellationToken Leaving => _leaving.Token;
 
-    public bool Knows(string token) => _members.TryGetValue(token, out var member) && !HasEnded(member);
+    public bool Knows(string token) => _members.ContainsKey(token);
+
+    public bool IsGone(Destination.Home home) => home.IsGone(Member);
 
     public bool IsDraining(NodeIdentity member) => Member.View.Snapshot!.GetMetadata(member).IsDraining;
 
@@ -39,7 +41,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
         return others.Count > 0 ? others[RandomNumberGenerator.GetInt32(others.Count)] : null;
     }
 
-    /// <summary>Returns null if no running member has the token, also after the time that news of it would take.</summary>
+    /// <summary>Returns null if no active member has the token, also after the time that news of it would take.</summary>
     public async ValueTask<NodeIdentity?> FindAsync(string token, CancellationToken aborted)
     {
         var clock = Member.StopClock;
@@ -51,7 +53,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
 
             if (_members.TryGetValue(token, out var member))
             {
-                return HasEnded(member) ? null : member;
+                return member;
             }
 
             var remaining = (Member.View.IsJoining ? JoinTime : GossipTime) - clock.GetElapsedTime(startedAt);
@@ -95,7 +97,6 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
 
     public override void Stop() => Effects.Cancel(_leaving);
 
-    /// <summary>A crash is known seconds before the member is declared down. Presence counts LeaveDelay from then, so clients must not wait longer.</summary>
     private bool HasEnded(NodeIdentity member) => Member.StateOf(member).HasEnded;
 
     private string? TokenOf(NodeIdentity member) =>

@@ -144,9 +144,7 @@ internal sealed class RequestForwarder(
         destination switch
         {
             Destination.Owner owner => map!.OwnerOf(owner.Key),
-            Destination.Home home
-                when _member.StateOf(home.Instance) is { Standing: Standing.Active, HasEnded: false } =>
-                home.Instance,
+            Destination.Home home when !home.IsGone(_member) => home.Instance,
             _ => Self,
         };
 

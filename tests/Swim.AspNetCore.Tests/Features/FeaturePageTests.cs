@@ -11,6 +11,7 @@ public sealed class FeaturePageTests
     private const string Yearly = "0 3 1 1 *";
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_run_that_takes_far_longer_than_usual_is_a_trouble_long_before_it_is_overdue()
     {
         await using var shop = await Shop.StartAsync(
@@ -56,6 +57,7 @@ public sealed class FeaturePageTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_clearing_is_a_trouble_for_five_minutes_and_the_last_ten_are_listed()
     {
         await using var shop = await Shop.StartAsync(
@@ -123,6 +125,7 @@ public sealed class FeaturePageTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Members_with_different_options_of_ownership_are_a_trouble()
     {
         await using var shop = await Shop.StartAsync(instances: 1, swim => swim.AddOwnership());

@@ -27,7 +27,7 @@ public sealed class Chromium : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var path = Places.FirstOrDefault(File.Exists);
-        Assert.True(path is not null, "there is no Chromium; install it with .ci/install-chromium");
+        Assert.True(path is not null, "there is no Chromium; install it with .ci/install long");
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(
             new()

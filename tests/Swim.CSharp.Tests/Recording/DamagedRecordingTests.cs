@@ -46,6 +46,7 @@ public sealed class DamagedRecordingTests
     [Theory]
     [InlineData(0x01)]
     [InlineData(0x02)]
+    [InlineData(0x06)]
     [InlineData(0x10)]
     [InlineData(0x40)]
     [InlineData(0x80)]
@@ -71,9 +72,13 @@ public sealed class DamagedRecordingTests
                     // A checkpoint of that version is shorter.
                     Assert.EndsWith("contents", damage!.Message);
                     break;
+                case RecordingFormat.PreludeSize - 1 when bytes[at] == 4:
+                    // That version differs only in changes of state that this recording does not have.
+                    Assert.Null(damage);
+                    break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
-                        $"tape is a recording of version {4 ^ flipped}; only versions 2 to 4 can be read, so open it with the release that wrote it",
+                        $"tape is a recording of version {5 ^ flipped}; only versions 2 to 5 can be read, so open it with the release that wrote it",
                         damage!.Message
                     );
                     break;

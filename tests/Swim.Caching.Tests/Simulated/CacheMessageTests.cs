@@ -23,6 +23,7 @@ public sealed class CacheMessageTests : CacheTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_bulk_removal_is_split_into_batches_and_drops_nothing_else()
     {
         var caches = Form(2);
@@ -35,6 +36,7 @@ public sealed class CacheMessageTests : CacheTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_caller_is_asked_to_wait_only_when_very_many_removals_wait_for_room()
     {
         var caches = Form(2);

@@ -6,6 +6,7 @@ public sealed class CacheSimulationTests
     private static readonly Simulator Simulator = new(run => new CacheWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void No_read_is_too_old_and_no_entry_is_dropped_without_a_reason_under_faults() =>
         Simulator.Play(1, 10);
 

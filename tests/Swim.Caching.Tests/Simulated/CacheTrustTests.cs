@@ -28,6 +28,7 @@ public sealed class CacheTrustTests : CacheTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void R21_4_The_rarer_heartbeats_of_a_large_cluster_cause_no_catch_up_and_no_expiry()
     {
         Form(Heartbeats.ManyConnections + 2);
@@ -336,6 +337,7 @@ public sealed class CacheTrustTests : CacheTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Removals_that_the_messenger_refuses_clear_the_others_once()
     {
         var caches = Form(2);

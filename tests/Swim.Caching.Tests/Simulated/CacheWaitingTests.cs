@@ -92,6 +92,61 @@ public sealed class CacheWaitingTests : CacheTest
         }
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 4)]
+    public void No_removal_after_a_crash_waits_until_the_instance_is_down(bool hasWitness, double seconds)
+    {
+        Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
+        var caches = Form(3);
+        Cluster.Run(5);
+        caches[2].Machine.ResetsAtCrash = true;
+        caches[2].Machine.Crash();
+        List<(Task<bool> Ended, double At)> waits = [];
+
+        for (var step = 0; step < 300; step++)
+        {
+            waits.Add((caches[0].RemoveAndWait(Price), Cluster.Seconds));
+            Cluster.Run(0.05);
+            Assert.DoesNotContain(waits, one => !one.Ended.IsCompleted && one.At < Cluster.Seconds - seconds);
+        }
+    }
+
+    [Fact]
+    public void With_a_witness_a_removal_waits_for_an_instance_that_only_looks_crashed()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var caches = Form(3);
+        Cluster.Run(5);
+        Cluster.CutOff(caches[2].Machine, ScriptedFaults.Firewall);
+        Cluster.Run(1.5);
+        var waiting = caches[0].RemoveAndWait(Price);
+
+        Assert.InRange(Cluster.Within(11, () => waiting.IsCompleted), 9.5, 11);
+    }
+
+    [Fact]
+    public void With_a_witness_a_long_partition_does_not_turn_the_memory_on()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var caches = Form(2);
+        Cluster.Run(5);
+        Cluster.Split(caches[1].Machine);
+        Cluster.Run(Options.MaxPartitionTime.TotalSeconds + 60);
+
+        Assert.All(caches, cache => Assert.True(cache.Backplane.IsMemoryOff));
+    }
+
+    [Fact]
+    public void An_instance_stops_reading_its_memory_at_the_moment_at_which_it_leaves()
+    {
+        var caches = Form(2);
+        caches[1].Stop(finishSeconds: 5);
+        Cluster.Run(0.001);
+
+        Assert.True(caches[1].Backplane.IsMemoryOff);
+    }
+
     [Fact]
     public void A_newcomer_waits_until_it_knows_the_others_and_uses_its_memory_only_then()
     {

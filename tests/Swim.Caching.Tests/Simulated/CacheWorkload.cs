@@ -11,6 +11,7 @@ internal sealed class CacheWorkload : Workload
     private readonly CacheHistory _history;
     private readonly Dictionary<VirtualProcess, VirtualCache> _caches = [];
     private readonly Dictionary<VirtualCache, double> _readyAt = [];
+    private readonly List<(VirtualCache Writer, Task Ended, double Since)> _waits = [];
 
     public CacheWorkload(FaultRun run)
         : base(run)
@@ -19,6 +20,7 @@ internal sealed class CacheWorkload : Workload
         {
             MaxStaleTime = TimeSpan.FromSeconds(Random.Draw([3, 10, 10])),
             MaxPartitionTime = TimeSpan.FromSeconds(PartitionSeconds),
+            WaitForAllInstances = run.Scenario.RandomSeed % 3 == 0,
         };
         _history = new CacheHistory(_options.MaxStaleTime.TotalSeconds) { MayDrop = MayDrop };
     }
@@ -28,6 +30,8 @@ internal sealed class CacheWorkload : Workload
     // The last seconds show that entries last again.
     public override bool HasRecovered =>
         Now > Run.CalmSince + 5 && !MayDistrust(Now - 2 * _options.MaxStaleTime.TotalSeconds);
+
+    public override IEnumerable<Floor> Floors => [new("hits of a cache", _history.Hits, LeastMean: 1)];
 
     public override void Prepare(VirtualMachine machine) => VirtualCache.Prepare(machine);
 
@@ -40,8 +44,20 @@ internal sealed class CacheWorkload : Workload
 
     public override void RunTool(VirtualProcess tool) => Write(_caches[tool]);
 
+    /// <summary>The signs of an end are uncertain at first, so a removal comes at that moment.</summary>
+    public override void Ended(VirtualProcess process)
+    {
+        if (!process.IsStopping && Fleet.Serving is [var writer, ..] && MayChange(_caches[writer]))
+        {
+            Write(_caches[writer]);
+        }
+    }
+
     public override void Work()
     {
+        _waits.RemoveAll(wait => wait.Ended.IsCompleted || !wait.Writer.Process.IsRunning);
+        _waits.ForEach(wait => RequireShortWait(wait.Writer, wait.Since));
+
         foreach (
             var cache in Fleet.Running.Where(one => one.IsAvailable).Select(one => _caches[one]).ToList()
         )
@@ -57,11 +73,7 @@ internal sealed class CacheWorkload : Workload
                 Read(cache, $"key:{Random.Next(15)}");
             }
 
-            // With a witness the changes come in bursts, because an instance trusts its memory only while the unheard ones change nothing.
-            var mayChange =
-                Cluster.Database is not { } database || (database.Serves(cache.Machine) && Now % 30 < 6);
-
-            if (mayChange && Random.Next(12) == 0)
+            if (MayChange(cache) && Random.Next(12) == 0)
             {
                 Write(cache);
             }
@@ -71,8 +83,41 @@ internal sealed class CacheWorkload : Workload
     public override void Finish() =>
         Assert.True(_history.Hits > 20, $"Only {_history.Hits} reads were hits.");
 
+    /// <summary>With a witness the changes come in bursts, because an instance trusts its memory only while the unheard ones change nothing.</summary>
+    private bool MayChange(VirtualCache cache) =>
+        Cluster.Database is not { } database || (database.Serves(cache.Machine) && Now % 30 < 6);
+
+    /// <summary>R21.5: only a silent instance delays a removal, and for <c>MaxStaleTime</c> at most. A witness must first confirm a crash.</summary>
+    private void RequireShortWait(VirtualCache writer, double since)
+    {
+        const Harm Delays =
+            Harm.Silence | Harm.BrokenTcp | Harm.HiddenEnd | Harm.Starvation | Harm.DatabaseOutage;
+        var hasCrash = Timeline.Has(Harm.Crash, since - _options.MaxStaleTime.TotalSeconds, Now);
+        var isDelayed =
+            Timeline.Has(Delays, since - 30, Now)
+            || Fleet.All.Exists(one =>
+                one.EndedAt > since - 15 && Fleet.MayHaveEndedUntold(one, writer.Process)
+            )
+            || (writer.IsStopping && !_readyAt.ContainsKey(writer))
+            || (hasCrash && (Run.Scenario.IsStrict || Fleet.All.Exists(IsMissedByNewcomer)));
+        var limit =
+            isDelayed ? _options.MaxStaleTime.TotalSeconds + 1
+            : hasCrash && Cluster.Database is not null ? 7
+            : 2.5;
+        var resumedAt = TimeSpan.FromTicks(writer.Process.PausedUntil).TotalSeconds;
+        Assert.True(
+            Now < Math.Max(since, resumedAt) + limit,
+            $"A removal still waits at {writer}, since {since:0.000} s."
+        );
+    }
+
     private void Read(VirtualCache cache, string key)
     {
+        if (cache.Backplane.IsMemoryOff)
+        {
+            return;
+        }
+
         if (cache.Memory.TryGetValue(key, out var value))
         {
             _history.Hit(cache, key, (int)value!, Now);
@@ -108,7 +153,15 @@ internal sealed class CacheWorkload : Workload
         var key = $"key:{Random.Next(10)}";
         var change = _history.Change(key, Now);
         Timeline.TellDetail($"{writer} removes {key}");
+
+        // A few removals follow more than one batch of others.
+        for (var count = Random.Next(40) == 0 ? 700 : 0; count > 0; count--)
+        {
+            writer.Memory.Remove($"{count}".PadRight(100));
+        }
+
         var waiting = writer.RemoveAndWait(key);
+        _waits.Add((writer, waiting, Now));
         var known = writer.Others.ToHashSet();
         var knowing = Fleet
             .Running.Select(one => _caches[one])
@@ -121,7 +174,11 @@ internal sealed class CacheWorkload : Workload
                 change.Time,
                 haveMet: IsKnown(reader) && knowing.Contains(reader)
             );
-        change.HasWaited = reader => waiting is { IsCompleted: true, Result: true } && IsKnown(reader);
+
+        // With the option, an instance for which the removal has not waited does not read its memory.
+        change.HasWaited = reader =>
+            waiting.IsCompleted
+            && ((waiting.Result && IsKnown(reader)) || (_options.WaitForAllInstances && !writer.IsStopping));
 
         bool IsKnown(object reader) => known.Contains(((VirtualCache)reader).Process.Identity);
     }
@@ -153,13 +210,7 @@ internal sealed class CacheWorkload : Workload
                 Exemptions.CacheStartsApart,
                 !haveMet && silences.Exists(one => JoinsDuring(writer, one) || JoinsDuring(reader, one))
             )
-            || Run.Excuses(
-                Exemptions.CacheLeftWriter,
-                !haveMet
-                    && writer.Process.StoppingSince is { } left
-                    && left <= removedAt
-                    && HasLostForwarder(writer, left)
-            )
+            || (!haveMet && Fleet.MayMissNewcomer(writer.Process, reader.Process, removedAt))
             || Run.Excuses(
                 Exemptions.CacheNeverJoined,
                 !_readyAt.ContainsKey(writer)
@@ -169,14 +220,9 @@ internal sealed class CacheWorkload : Workload
                 Exemptions.CacheWitnessUnreached,
                 silences.Count > 0
                     && Timeline.Has(Harm.DatabaseOutage | Harm.Starvation, removedAt - 10, Now)
-                    && Run.Scenario.HasWitness
+                    && Cluster.Database is not null
             );
     }
-
-    /// <summary>R21.4: other instances forward the removals of one that has left to a newcomer, unless they stop too or cannot reach it.</summary>
-    private bool HasLostForwarder(VirtualCache writer, double since) =>
-        Timeline.Has(Harm.Outage | Harm.BrokenTcp, since, Now)
-        || Fleet.All.Exists(other => other != writer.Process && other.StoppingSince > since - 10);
 
     private bool JoinsDuring(VirtualCache cache, InjectedFault silence) =>
         _readyAt.GetValueOrDefault(cache, Now) >= silence.From - 1;
@@ -185,10 +231,7 @@ internal sealed class CacheWorkload : Workload
     private bool MayDrop(double loadedAt)
     {
         var starts = Fleet.All.Select(one => one.StartedAt).Where(time => time > loadedAt - 15).ToList();
-        var stops = Fleet
-            .All.Select(one => one.StoppingSince)
-            .OfType<double>()
-            .Where(time => time > loadedAt - 30);
+        var stopped = Fleet.All.FindAll(one => one.StoppingSince > loadedAt - 45);
         return Run.Excuses(
                 Exemptions.StartsTogether,
                 starts.Append(loadedAt).Any(time => time > loadedAt - 3 && Fleet.HaveStartedTogether(time, 3))
@@ -206,9 +249,8 @@ internal sealed class CacheWorkload : Workload
                 Exemptions.CacheSlowJoin,
                 starts.Exists(time => Timeline.Has(Harm.BrokenTcp, time, time + 3))
             )
-            || Run.Excuses(
-                Exemptions.CacheChangesAtOnce,
-                stops.Any(stop => starts.Exists(start => start != stop && Math.Abs(start - stop) < 2))
+            || stopped.Exists(one =>
+                Fleet.All.Exists(other => other != one && Fleet.MayHaveEndedUntold(one, other))
             );
     }
 

@@ -12,6 +12,7 @@ public sealed class ForgedEndCacheTests : CacheTest
         select new TheoryDataRow<string, bool, bool>(fault, mode.IsStrict, mode.HasWitness);
 
     [Theory, MemberData(nameof(Faults))]
+    [Trait("Tier", "Slow")]
     public void R25_3_A_removal_behind_a_long_fault_takes_effect_within_the_bound(
         string fault,
         bool isStrict,
@@ -68,18 +69,42 @@ public sealed class ForgedEndCacheTests : CacheTest
     }
 
     [Fact]
-    public void R21_5_A_removal_that_waits_for_all_does_not_wait_for_the_witness_to_confirm_a_crash()
+    public void R25_3_The_log_names_each_process_for_which_a_strict_cache_waits()
+    {
+        var all = Form(3, Strict);
+        List<NodeIdentity> crashed = [];
+
+        for (var count = 0; count < 2; count++)
+        {
+            crashed.Add(all[2].Machine.Identity);
+            all[2].Machine.Crash();
+            Caches.Add(new VirtualCache(Cluster, all[2].Machine, Options));
+            Read(20);
+        }
+
+        var advice = all[0].Log.Entries(3)[^1].Message;
+        Assert.All(crashed, process => Assert.Contains($"swim remove \"{process}\"", advice));
+    }
+
+    [Theory]
+    [InlineData(ReusedAddress)]
+    [InlineData(NewMemberAtAddress)]
+    public void R24_6_An_instance_that_was_taken_for_ended_is_absent_again_once_it_renews_its_row(
+        string fault
+    )
     {
         Cluster.Database = new VirtualDatabase(Cluster);
-        var all = Form(2);
-        all[1].Machine.Crash();
+        var all = Form(3);
+        Cluster.Database.Unreached.Add(all[2].Machine);
+        Cluster.CutOff(all[2].Machine, fault);
+        Read(60);
+        Cluster.Database.Heal();
+        Read(20);
+        Fill(all[0]);
+        all[2].Memory.Remove(Price);
+        Read(Options.MaxStaleTime.TotalSeconds + 0.1);
 
-        for (var count = 0; count < 40; count++)
-        {
-            var removal = all[0].RemoveAndWait(Price);
-            Cluster.Within(1.5, () => removal.IsCompleted);
-            Read(0.25);
-        }
+        Assert.False(all[0].Has(Price));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 namespace Swim.Caching.Tests.Simulated;
 
-/// <summary>R24.4: a witness whose reads fail while its renewals succeed, so that it never counts as failed.</summary>
+/// <summary>R24.1, R24.4: a witness whose reads fail while its renewals succeed.</summary>
 public sealed class UnreadableTableTests : CacheTest
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class UnreadableTableTests : CacheTest
         Fill(survivor);
         Read(Options.MaxStaleTime.TotalSeconds + 1);
 
-        Assert.Null(survivor.Machine.Hint(SwimHintKind.WitnessFails));
+        Assert.NotNull(survivor.Machine.Hint(SwimHintKind.WitnessFails));
         Assert.True(survivor.Has(Price));
     }
 

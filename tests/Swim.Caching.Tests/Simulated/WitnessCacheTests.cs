@@ -11,6 +11,7 @@ public sealed class WitnessCacheTests : CacheTest
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Tier", "Slow")]
     public void R24_4_A_lost_machine_costs_each_survivor_two_clearings(int size)
     {
         var all = Form(size);
@@ -60,6 +61,7 @@ public sealed class WitnessCacheTests : CacheTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void R24_4_Both_sides_of_a_partition_trust_their_memories_until_the_other_removes_something()
     {
         var all = Form(3);

@@ -3,7 +3,7 @@ using Swim.Compatibility.Tests.Mixed;
 namespace Swim.Compatibility.Tests.Behaviour;
 
 /// <summary>
-/// The same program plays tables of cases with the libraries of each release and with today's. The tables are in
+/// The same program plays tables of cases with the libraries of each mixed release and with today's. The tables are in
 /// <c>tests/Swim.Released/Behaviour</c>, and state the outcome of each case.
 /// </summary>
 [Collection(nameof(MixedClusters))]
@@ -25,7 +25,10 @@ public sealed class BehaviourTests
         PlayAsync(
             "web",
             [
-                .. Release.From(Release.V698).Select(release => release.WithOwnLibraries),
+                .. Release
+                    .From(Release.V698)
+                    .Intersect(Release.Mixed)
+                    .Select(release => release.WithOwnLibraries),
                 Release.Of(Release.V698).WithLibrariesOfToday,
             ]
         );

@@ -10,7 +10,11 @@ public sealed class MixedOwnersTests
     private const int SettledProbes = 5;
 
     public static TheoryData<string, string?> OldMembers =>
-        [.. from release in Release.All from name in new[] { null, "web-1" } select (release.Version, name)];
+        [
+            .. from release in Release.Mixed
+            from name in new[] { null, "web-1" }
+            select (release.Version, name),
+        ];
 
     [Theory]
     [MemberData(nameof(OldMembers))]

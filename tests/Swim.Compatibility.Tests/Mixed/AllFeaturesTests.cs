@@ -1,7 +1,7 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
-/// One process of each release and one of today form a cluster, and use all their features at the same time. Each feature is tried in both
+/// One process of each mixed release and one of today form a cluster, and use all their features at the same time. Each feature is tried in both
 /// directions between each two processes that have it.
 /// </summary>
 [Collection(nameof(MixedClusters))]

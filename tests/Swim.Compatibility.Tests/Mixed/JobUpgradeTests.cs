@@ -14,7 +14,7 @@ public sealed class JobUpgradeTests
 
     public static TheoryData<string> VersionsWithSchedules => Release.VersionsFrom(Release.V459);
 
-    /// <summary>One cluster passes through every release, and one skips a release. They run side by side, because both mostly wait.</summary>
+    /// <summary>One cluster passes through every mixed release, and one skips a release. They run side by side, because both mostly wait.</summary>
     [Fact]
     public Task No_run_overlaps_no_user_is_logged_out_and_no_count_is_lost_during_an_upgrade_and_a_rollback() =>
         Task.WhenAll(

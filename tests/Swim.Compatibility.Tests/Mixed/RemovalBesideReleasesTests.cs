@@ -6,7 +6,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 [Collection(nameof(MixedClusters))]
 public sealed class RemovalBesideReleasesTests
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => Release.MixedVersions;
 
     [Theory]
     [MemberData(nameof(Versions))]

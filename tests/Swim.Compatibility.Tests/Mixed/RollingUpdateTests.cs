@@ -6,7 +6,7 @@ public sealed class RollingUpdateTests
 {
     private static readonly ReleasedProgram[] Old =
     [
-        .. Release.All.Select(release => release.WithOwnLibraries),
+        .. Release.Mixed.Select(release => release.WithOwnLibraries),
     ];
     private static readonly ReleasedProgram New = ReleasedProgram.Today;
 

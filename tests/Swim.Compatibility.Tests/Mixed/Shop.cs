@@ -134,7 +134,7 @@ internal sealed record ShopProgram(Release Release, bool IsUpdated = false)
 {
     /// <summary>The shop of each release with its own libraries, the oldest first, and then the newest shop with today's.</summary>
     public static IReadOnlyList<ShopProgram> All { get; } =
-    [.. Release.All.Select(release => new ShopProgram(release)), new(Release.All[^1], IsUpdated: true)];
+    [.. Release.Mixed.Select(release => new ShopProgram(release)), new(Release.All[^1], IsUpdated: true)];
 
     public ReleasedProgram Program => IsUpdated ? Release.WithLibrariesOfToday : Release.WithOwnLibraries;
 

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Swim.FaultSimulation;
 
 /// <summary>
-/// The tests of this folder hold the bytes that release 0.1.0-alpha.0.887 writes and reads. Members of that release are in clusters with
+/// The tests that use this class hold bytes that a release writes and reads. Members of that release are in clusters with
 /// later ones, so a test that fails here is never corrected by changing its bytes.
 /// </summary>
 internal static partial class GoldenBytes

@@ -10,7 +10,17 @@ internal static class Exemptions
     public static readonly Exemption StartsTogether = new(
         "docs/addresses.md",
         "Instances that start within a second of each other can find each other first"
-    );
+    )
+    {
+        IsOrdinary = true,
+    };
+    public static readonly Exemption StopBesideStart = new(
+        "docs/addresses.md",
+        "An instance that is stopping learns of a new instance up to two seconds after that one's start"
+    )
+    {
+        IsOrdinary = true,
+    };
     public static readonly Exemption SlowFallback = new(
         "docs/addresses.md",
         "The first message takes a second, or six seconds if a firewall begins to drop an open connection."
@@ -23,6 +33,16 @@ internal static class Exemptions
     public static readonly Exemption ThreadShortage = new(
         "docs/troubleshooting.md",
         "a running member [delays the work that needs them]"
+    );
+
+    // Shared state
+    public static readonly Exemption UnconfirmedData = new(
+        "docs/sharing.md",
+        "A crash or a network fault can lose what only the affected members had, and can delay what the others have."
+    );
+    public static readonly Exemption WritesByClock = new(
+        "docs/sharing.md",
+        "A write can lose to an earlier write that its member has not received yet."
     );
 
     // Leases
@@ -62,16 +82,12 @@ internal static class Exemptions
         "docs/jobs.md",
         "An instance is cut off, and another machine gets its address while it still runs."
     );
-    public static readonly Exemption StrictFounders = new(
-        "docs/jobs.md",
-        "more than half of them start anew while they are cut off from the rest"
-    );
     public static readonly Exemption ClockSetBack = new(
         "docs/job-options.md",
         "The holder's clock is set back by more than an hour."
     );
     public static readonly Exemption StartsWhileCutOff = new(
-        "docs/job-options.md",
+        "docs/jobs.md",
         "New instances start while they are cut off from the holder."
     );
     public static readonly Exemption ClockBehind = new(
@@ -116,10 +132,6 @@ internal static class Exemptions
         "docs/caching.md",
         "If it stops before it has joined, its removals are lost."
     );
-    public static readonly Exemption CacheLeftWriter = new(
-        "docs/caching.md",
-        "An instance removes a key after it has left the cluster"
-    );
     public static readonly Exemption CacheWitnessUnreached = new(
         "docs/witness.md",
         "if that instance changes data, and takes over four seconds to renew its row."
@@ -136,20 +148,12 @@ internal static class Exemptions
         "docs/caching.md",
         "The instance's clock jumps forward."
     );
-    public static readonly Exemption CacheChangesAtOnce = new(
-        "docs/caching.md",
-        "Caches can be cleared if one instance stops within two seconds of another instance's start"
-    );
     public static readonly Exemption CacheSlowJoin = new(
         "docs/addresses.md",
         "A join takes a few seconds longer, and may make the other instances clear their caches once."
     );
 
     // SignalR
-    public static readonly Exemption HubLateNewcomer = new(
-        "docs/signalr.md",
-        "does not reach instances that started after it left the cluster, or up to two seconds before"
-    );
     public static readonly Exemption HubSenderCrash = new(
         "docs/signalr.md",
         "may miss the last messages of an instance that crashes"
@@ -179,17 +183,26 @@ internal static class Exemptions
     public static readonly Exemption PresenceNewcomer = new(
         "docs/presence.md",
         "An instance that starts meanwhile also has the user online, at the latest two seconds after its start."
-    );
+    )
+    {
+        IsOrdinary = true,
+    };
     public static readonly Exemption PresenceDataAtOnce = new(
         "docs/presence.md",
         "If two instances set it at the same moment, their clocks decide."
-    );
+    )
+    {
+        IsOrdinary = true,
+    };
 
     // Rate limits
     public static readonly Exemption LimitChangesAtOnce = new(
         "docs/rate-limits.md",
         "Instances start or stop within two seconds of each other."
-    );
+    )
+    {
+        IsOrdinary = true,
+    };
     public static readonly Exemption LimitShares = new(
         "docs/rate-limits.md",
         "The owner is paused, or so short of processor time that it answers late."
@@ -212,7 +225,10 @@ internal static class Exemptions
     public static readonly Exemption RotationApart = new(
         "docs/security.md",
         "Check `swim members` before you rotate."
-    );
+    )
+    {
+        IsOrdinary = true,
+    };
     public static readonly Exemption MessagesForgotten = new(
         "docs/messages.md",
         "lost while the two members were apart for longer than `RemoveDownAfter`"

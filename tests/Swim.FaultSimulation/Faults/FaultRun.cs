@@ -25,7 +25,8 @@ internal sealed class FaultRun
     {
         Scenario = scenario;
         Cluster = new VirtualCluster(scenario.RandomSeed);
-        Cluster.Database = scenario.HasWitness ? new VirtualDatabase(Cluster) : null;
+        Cluster.Database =
+            scenario.HasWitness || scenario.HasPartialWitness ? new VirtualDatabase(Cluster) : null;
         Timeline = new Timeline(Cluster);
         Fleet = new Fleet(this);
         Conditions = new Conditions(Cluster, Fleet.RepairNames);
@@ -42,7 +43,10 @@ internal sealed class FaultRun
     /// <summary>Whether the timeline also gets what the members log.</summary>
     public bool KeepsLogs { get; init; }
 
-    /// <summary>The exceptions of the manual without which this run would have failed.</summary>
+    /// <summary>An exemption that excuses nothing in this run.</summary>
+    public Exemption? Denied { get; init; }
+
+    /// <summary>The exceptions of the manual by which a checker has excused something.</summary>
     public HashSet<Exemption> Used { get; } = [];
 
     /// <summary>When the last fault was over and the cluster whole again; infinite until then.</summary>
@@ -51,7 +55,7 @@ internal sealed class FaultRun
     /// <summary>A checker calls this when it has found a promise broken. It returns whether this exception excuses that.</summary>
     public bool Excuses(Exemption exemption, bool applies)
     {
-        if (!applies)
+        if (!applies || exemption == Denied || (Scenario.IsOrdinaryDay && !exemption.IsOrdinary))
         {
             return false;
         }

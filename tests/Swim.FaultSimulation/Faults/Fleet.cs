@@ -3,10 +3,15 @@ namespace Swim.FaultSimulation;
 /// <summary>The instances of the simulated service. It does an orchestrator's work: it starts and stops them, and lists them in DNS.</summary>
 internal sealed class Fleet(FaultRun run)
 {
+    /// <summary>How long a stop waits for another instance to be ready, before it is called off.</summary>
+    public const double ReadinessSeconds = 0.9;
+
     private const string SeedName = "instances";
     private const double DetectionSeconds = 8;
+    private const double NewsSeconds = 2;
 
     private readonly List<VirtualMachine> _listed = [];
+    private readonly HashSet<VirtualProcess> _stoppedUnready = [];
     private IReadOnlyList<SwimKey>? _firstKeys;
 
     /// <summary>Every process that has started, in that order.</summary>
@@ -73,10 +78,33 @@ internal sealed class Fleet(FaultRun run)
         run.Timeline.Tell($"{Start(machine)} starts");
     }
 
+    /// <summary>Whether another instance is ready.</summary>
+    public bool CanDoWithout(VirtualProcess process) =>
+        Serving.Exists(other => other != process && other.IsReady);
+
     public void Stop(VirtualProcess process, double finishSeconds)
+    {
+        var giveUpAt = Cluster.Seconds + ReadinessSeconds;
+        TryStop();
+
+        void TryStop()
+        {
+            if (!run.Scenario.AwaitsReadiness || (process.IsServing && CanDoWithout(process)))
+            {
+                StopNow(process, finishSeconds);
+            }
+            else if (Cluster.Seconds < giveUpAt)
+            {
+                Cluster.After(0.001, TryStop);
+            }
+        }
+    }
+
+    private void StopNow(VirtualProcess process, double finishSeconds)
     {
         run.Timeline.Tell($"{process} stops, with {finishSeconds} s for its last requests");
         Unlist(process.Machine);
+        _stoppedUnready.UnionWith(process.IsReady ? [] : [process]);
         process.Stop(finishSeconds);
         run.Notify(workload => workload.Stopping(process));
     }
@@ -101,6 +129,31 @@ internal sealed class Fleet(FaultRun run)
                 && pair.First.StartedAt <= time
                 && time < pair.Second.StartedAt + seconds
             );
+
+    /// <summary>R17.9: whether a process that is stopping may not know a new one at this time.</summary>
+    public bool MayMissNewcomer(VirtualProcess stopping, VirtualProcess newcomer, double time) =>
+        stopping.StoppingSince is { } since
+        && since <= time
+        && run.Excuses(
+            Exemptions.StopBesideStart,
+            _stoppedUnready.Contains(stopping)
+                || (
+                    newcomer.StartedAt > since - NewsSeconds
+                    && (
+                        time < newcomer.StartedAt + NewsSeconds
+                        || run.Timeline.Has(Harm.Outage | Harm.BrokenTcp, since - NewsSeconds, time)
+                    )
+                )
+        );
+
+    /// <summary>Whether a process has stopped so close to a start that it may have ended without a word to the new process.</summary>
+    public bool MayHaveEndedUntold(VirtualProcess stopped, VirtualProcess other) =>
+        stopped.StoppingSince is { } since
+        && run.Excuses(
+            Exemptions.StopBesideStart,
+            since < Math.Max(stopped.StartedAt, other.StartedAt) + NewsSeconds
+                && !(stopped.EndedAt < other.StartedAt - NewsSeconds)
+        );
 
     /// <summary>Whether some instance may have missed the signs of a process's end, or its farewell, so that it is only silent there.</summary>
     public bool HasEndedUnseen(VirtualProcess process)
@@ -153,6 +206,12 @@ internal sealed class Fleet(FaultRun run)
         run.Conditions.Refresh();
     }
 
+    /// <summary>Takes these machines out of the answers of the name server, until <see cref="RepairNames"/> is called.</summary>
+    public void HideFromSeeds(IEnumerable<VirtualMachine> machines) =>
+        Cluster.Names[SeedName] = [
+            .. _listed.Except(machines).Select(machine => machine.EndPoint).Distinct(),
+        ];
+
     public void RepairNames()
     {
         Cluster.LookupSeconds = 0.002;
@@ -185,6 +244,7 @@ internal sealed class Fleet(FaultRun run)
 
     private VirtualProcess Start(VirtualMachine machine)
     {
+        machine.LacksWitness = run.Scenario.HasPartialWitness && Cluster.Random.Next(3) == 0;
         run.Notify(workload => workload.Prepare(machine));
         var process = machine.Start().Process;
         All.Add(process);

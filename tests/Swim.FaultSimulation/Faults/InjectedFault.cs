@@ -20,6 +20,9 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>When the fault was over and all instances saw each other again; infinite until then.</summary>
     public double RecoveredAt { get; set; } = double.PositiveInfinity;
 
+    /// <summary>Whether the seeds omit the instances on the other side of this partition.</summary>
+    public bool HidesSeeds { get; set; }
+
     /// <summary>The instances that it has hit; none if it hits all alike.</summary>
     public List<VirtualProcess> Victims { get; } = [];
 

@@ -30,6 +30,85 @@ internal sealed record Scenario(
     /// <summary>Whether all instances have <see cref="SwimNodeOptions.StrictGuarantees"/>. The faults of a seed are the same in both modes.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>Whether an instance is stopped only while another is ready, as by an orchestrator with a readiness probe.</summary>
+    public bool AwaitsReadiness { get; init; }
+
+    /// <summary>Whether it has only starts, stops, scaling and deployments, so that few exemptions apply.</summary>
+    public bool IsOrdinaryDay { get; init; }
+
+    /// <summary>Whether a third of the processes lack the witness, as in a deployment that adds it. <see cref="HasWitness"/> is false then.</summary>
+    public bool HasPartialWitness { get; init; }
+
+    /// <summary>Starts, stops, scaling and deployments. Every fourth seed has crashes too, and none has a fault of the network.</summary>
+    public static Scenario OfLifecycle(int randomSeed)
+    {
+        FaultKind[] crashes =
+            randomSeed % 4 == 0 ? [LifecycleFaults.CrashDuringStop, ProcessFaults.Crash] : [];
+        var faults = DrawFaults(
+            new Random(~randomSeed),
+            [.. LifecycleFaults.Ordinary, .. crashes],
+            FirstFaultAt,
+            maxSeconds: 45
+        );
+        return Of(randomSeed) with { Faults = faults, AwaitsReadiness = true };
+    }
+
+    /// <summary>Only starts, stops, scaling and deployments.</summary>
+    public static Scenario OfOrdinaryDay(int randomSeed)
+    {
+        var kinds = LifecycleFaults.Ordinary.Except([LifecycleFaults.Rejoin]);
+        var faults = DrawFaults(new Random(~randomSeed), kinds, FirstFaultAt, maxSeconds: 45);
+        return Of(randomSeed) with { Faults = faults, AwaitsReadiness = true, IsOrdinaryDay = true };
+    }
+
+    /// <summary>The sizes lie on both sides of 31 voters and of 40 connections.</summary>
+    public static Scenario OfLargeCluster(int randomSeed)
+    {
+        var random = new Random(~randomSeed);
+        var kinds = FaultKind.All.Except(DatabaseFaults.All);
+        var faults = DrawFaults(random, kinds, 2 * FirstFaultAt, maxSeconds: 25);
+        return Of(randomSeed) with { Size = random.Draw([30, 33, 42]), Faults = faults[..2] };
+    }
+
+    public static Scenario OfPartialWitness(int randomSeed)
+    {
+        var faults = DrawFaults(
+            new Random(~randomSeed),
+            FaultKind.All,
+            FirstFaultAt,
+            double.PositiveInfinity
+        );
+        return Of(randomSeed) with { Faults = faults, HasWitness = false, HasPartialWitness = true };
+    }
+
+    /// <summary>One or two partitions, crashes or losses of machines, with instances that start or are replaced meanwhile.</summary>
+    public static Scenario OfFounding(int randomSeed)
+    {
+        FaultKind[] kinds =
+        [
+            .. FoundingFaults.All,
+            LinkFaults.Partition with
+            {
+                Weight = 3,
+            },
+            LinkFaults.OneWay with
+            {
+                Durations = Durations.Long,
+            },
+            ProcessFaults.Crash with
+            {
+                Weight = 2,
+            },
+            ProcessFaults.LostMachine with
+            {
+                Weight = 2,
+            },
+        ];
+        var random = new Random(~randomSeed);
+        var faults = DrawFaults(random, kinds, 2 * FirstFaultAt, maxSeconds: 90);
+        return Of(randomSeed) with { Size = random.Next(2, 8), Faults = faults[..(1 + (randomSeed % 2))] };
+    }
+
     public static Scenario Of(int randomSeed)
     {
         var random = new Random(randomSeed);
@@ -71,7 +150,7 @@ internal sealed record Scenario(
         };
 
     public override string ToString() =>
-        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
+        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
 
     private static List<Fault> DrawFaults(
         Random random,

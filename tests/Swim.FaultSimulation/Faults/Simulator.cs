@@ -4,7 +4,8 @@ namespace Swim.FaultSimulation;
 
 /// <summary>
 /// Plays the scenarios of random seeds, as <see cref="RandomRuns"/> chooses them. It shrinks one that fails to the faults that matter, and
-/// reports their timeline. Beside SWIM_SEED, SWIM_FAULTS=2,5 plays only the faults with these numbers.
+/// reports their timeline. Beside SWIM_SEED, SWIM_FAULTS=2,5 plays only the faults with these numbers. SWIM_EXEMPTIONS=try plays each
+/// seed again without each exemption that it has used, and counts the failures.
 /// </summary>
 /// <param name="workloads">Each makes one workload of a run.</param>
 internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
@@ -12,22 +13,32 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
     /// <inheritdoc cref="Scenario.IsStrict"/>
     public bool IsStrict { get; init; }
 
+    /// <summary>Gives the scenario of a random seed.</summary>
+    public Func<int, Scenario> Scenarios { get; init; } = Scenario.Of;
+
     public void Play(int first, int last, [CallerMemberName] string test = "")
     {
-        List<Exemption> used = [];
+        RunTotals totals = new();
+        var triesWithout = Environment.GetEnvironmentVariable("SWIM_EXEMPTIONS") == "try";
 
         try
         {
-            RandomRuns.Play(first, last, randomSeed => used.AddRange(PlayOrShrink(randomSeed).Used), test);
+            RandomRuns.Play(first, last, PlayOne, test);
         }
         finally
         {
-            foreach (var (exemption, count) in used.CountBy(one => one.Name).OrderBy(pair => pair.Key))
+            foreach (var line in totals.Describe())
             {
-                TestContext.Current.TestOutputHelper?.WriteLine(
-                    $"{count} seeds used the exception {exemption}."
-                );
+                TestContext.Current.TestOutputHelper?.WriteLine(line);
             }
+        }
+
+        totals.RequireFloors();
+
+        void PlayOne(int randomSeed)
+        {
+            var run = PlayOrShrink(randomSeed);
+            totals.Add(run, triesWithout ? exemption => FailsWithout(exemption, run.Scenario) : null);
         }
     }
 
@@ -89,11 +100,14 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
             $"SWIM_FAULTS is '{numbers}'. Write the numbers of faults with commas between them, such as 2,5, or 0 for none."
         );
 
+    private bool FailsWithout(Exemption exemption, Scenario scenario) =>
+        Record.Exception(new FaultRun(scenario, workloads) { Denied = exemption }.Play) is not null;
+
     private FaultRun PlayOrShrink(int randomSeed)
     {
         var isReplay = Environment.GetEnvironmentVariable("SWIM_SEED") is not null;
         var chosen = isReplay ? ChosenFaults() : null;
-        var scenario = Scenario.Of(randomSeed) with { IsStrict = IsStrict };
+        var scenario = Scenarios(randomSeed) with { IsStrict = IsStrict };
         var (run, failure) = Try(chosen is null ? scenario : scenario.With(chosen), keepsLogs: isReplay);
 
         if (isReplay)

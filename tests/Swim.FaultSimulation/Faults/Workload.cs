@@ -15,6 +15,9 @@ internal abstract class Workload(FaultRun run)
     /// <summary>Whether the feature has got over the faults, which have all ended. The run continues until it has, for five minutes at most.</summary>
     public virtual bool HasRecovered => true;
 
+    /// <summary>What the run has exercised, which is read at its end.</summary>
+    public virtual IEnumerable<Floor> Floors => [];
+
     protected FaultRun Run => run;
     protected VirtualCluster Cluster => run.Cluster;
     protected Fleet Fleet => run.Fleet;

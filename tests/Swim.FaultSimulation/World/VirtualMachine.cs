@@ -91,9 +91,16 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         Attach = usual;
     }
 
+    /// <summary>Whether its next process does not use the cluster's witness.</summary>
+    public bool LacksWitness { get; set; }
+
     public void AttachExtensions(VirtualProcess process)
     {
-        cluster.Database?.Attach(process);
+        if (!LacksWitness)
+        {
+            cluster.Database?.Attach(process);
+        }
+
         Attach?.Invoke(process);
     }
 
@@ -122,10 +129,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>A request of the user: at once, or when a pause is over.</summary>
     public void Do(Action request) => Process.Call(now => Member.Request(now, request));
 
-    public void Publish(string name) => Do(() => Member.Instance.PublishEvent(name, default, Member.Runtime));
+    public void Publish(string name) => Do(() => Member.Writes.Publish(name, default));
 
-    public void SetState(string key, params byte[] value) =>
-        Do(() => Member.Instance.SetState(key, value, Member.Runtime));
+    public void SetState(string key, params byte[] value) => Do(() => Member.Writes.SetState(key, value));
 
     public void Tag(params (string, string)[] tags) => Do(() => Member.Metadata.SetTags(tags.ToDictionary()));
 

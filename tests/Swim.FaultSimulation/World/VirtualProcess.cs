@@ -8,9 +8,11 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     private readonly VirtualMessenger _messages;
     private readonly long _startedAt;
     private readonly string _name;
+    private readonly MemberStop _stop;
     private long _pausedUntil;
     private long _tickAt = MemberClock.Never;
     private bool _isKilled;
+    private bool _isAway;
 
     public VirtualProcess(VirtualCluster cluster, VirtualMachine machine)
     {
@@ -48,12 +50,13 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
             Published.Add,
-            Joined: () => { },
+            Joined: () => Joined?.Invoke(),
             Context.Messenger.Driver.Post,
-            Context.Checks
+            Context.Checks,
+            Context.StopClock
         );
         Parts = new AssembledMember(options, world, Create);
-        Context.Attach(new RefusingMember(this), _messages.Connect);
+        _stop = Context.Attach(new RefusingMember(this), _messages.Connect);
         Context.Start(cluster: null);
         Application = machine.Application?.StartAt(machine, this);
         Call(_ => { });
@@ -130,7 +133,11 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     /// <summary>Whether the application's code can call its member now. That includes the last requests of a host that stops.</summary>
     public bool IsAvailable => IsRunning && !IsPaused && Context.View.Phase != MemberPhase.Stopped;
 
-    public bool IsServing => IsAvailable && !IsStopping;
+    public bool IsServing => IsAvailable && !IsStopping && !_isAway;
+
+    /// <summary>Whether its health check would pass.</summary>
+    public bool IsReady =>
+        IsServing && !Parts.Arrival.IsJoining && Parts.Handovers.Joining.Role == HandoverRole.Ready;
     public bool CanWriteFiles => !_machine.IsDiskFull && !LacksDescriptors;
     public NodeIdentity Identity => Member.Instance.Identity;
     public HostedMember Member => Parts.Member;
@@ -139,6 +146,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         new(_cluster.Ticks - _startedAt, Midnight.AddTicks(_cluster.Ticks) + _machine.ClockError);
 
     public long PausedUntil => _pausedUntil;
+
+    /// <summary>Raised when the wait of <c>WaitWhileJoiningAsync</c> ends.</summary>
+    public event Action? Joined;
 
     /// <summary>Raised when the process is killed, and the system closes its sockets.</summary>
     public event Action? Killed;
@@ -167,6 +177,24 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
     public void DisposeNode() => Call(now => _ = EndAsync());
+
+    /// <summary>Leaves as by <c>LeaveAsync</c>, and keeps running.</summary>
+    public void Leave()
+    {
+        _isAway = true;
+        Post(() => Parts.Handovers.Leaving.Begin(isStopping: false));
+    }
+
+    public void Rejoin()
+    {
+        Post(() => Parts.Handovers.Leaving.WhenDone(() => Post(Return)));
+
+        void Return()
+        {
+            Member.Rejoin();
+            _isAway = false;
+        }
+    }
 
     public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
@@ -256,26 +284,16 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     private async Task StopAsync(double finishSeconds)
     {
         using var shutdown = new CancellationTokenSource(Leaving.MaxTime, Scheduler);
-        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
-        Leave();
+        await _stop.BeginAsync(drain: () => Task.CompletedTask, shutdown.Token).ConfigureAwait(false);
         await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
         await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
         await EndAsync().ConfigureAwait(false);
     }
 
-    private void Leave()
-    {
-        if (!Member.Snapshot.HasLeft)
-        {
-            _machine.Leave();
-        }
-    }
-
     private async Task EndAsync()
     {
-        Leave();
         using var limit = new CancellationTokenSource(Member.Options.LeaveTimeout, Scheduler);
-        await Context.EndAsync(isOrderly: true, limit.Token).ConfigureAwait(false);
+        await _stop.EndAsync(limit.Token).ConfigureAwait(false);
         Kill();
     }
 

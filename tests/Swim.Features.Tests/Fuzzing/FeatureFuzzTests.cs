@@ -13,10 +13,12 @@ public sealed class FeatureFuzzTests
     private static CancellationToken None => CancellationToken.None;
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_job_runs_at_one_member_after_any_messages_about_leases_and_runs() =>
         RandomRuns.Play(1, 4, FuzzLeases);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_job_runs_after_any_history_mark_or_file() => RandomRuns.Play(1, 4, FuzzHistories);
 
     [Fact]

@@ -4,6 +4,7 @@ using Swim.Caching;
 namespace Swim.Features.Tests;
 
 /// <summary>The calls of dashboard pages between a service that has the built-in pages and a member whose replies the test chooses.</summary>
+[Trait("Tier", "Slow")]
 public sealed class PageFuzzTests : IAsyncLifetime
 {
     private const string Relayed = "relayed";

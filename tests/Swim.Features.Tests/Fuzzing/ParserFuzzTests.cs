@@ -135,6 +135,7 @@ public sealed class ParserFuzzTests
     public static TheoryData<string> Names => [.. Parsers.Keys];
 
     [Theory, MemberData(nameof(Names))]
+    [Trait("Tier", "Slow")]
     public void Any_bytes_are_read_or_refused_with_bounded_memory(string parser)
     {
         var (valid, parse) = Parsers[parser];

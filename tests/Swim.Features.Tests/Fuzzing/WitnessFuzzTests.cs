@@ -4,6 +4,7 @@ namespace Swim.Features.Tests;
 /// A program that can write to the database can put any numbers into the rows of the witness. That is a lie, so nothing is promised meanwhile, but no
 /// feature may fail, and each must work afterwards although the damaged rows stay.
 /// </summary>
+[Trait("Tier", "Slow")]
 public sealed class WitnessFuzzTests
 {
     private const int Rounds = 40;

@@ -142,6 +142,7 @@ public sealed class FailedPartTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_check_of_readiness_that_runs_no_more_is_named()
     {
         var result = new TaskCompletionSource<HealthCheckResult>();

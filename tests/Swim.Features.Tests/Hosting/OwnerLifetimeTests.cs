@@ -26,6 +26,7 @@ public sealed class OwnerLifetimeTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_newcomer_owns_nothing_by_tags_while_those_of_another_member_may_still_arrive()
     {
         // The seed answers no sync and the clock stands still, so the wait for the first sync does not end.

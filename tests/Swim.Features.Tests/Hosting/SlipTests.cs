@@ -96,6 +96,7 @@ public sealed class SlipTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_log_that_stalls_and_a_job_that_is_slow_to_end_hold_up_no_run_and_no_drain()
     {
         await using var cluster = new TestCluster();
@@ -140,6 +141,7 @@ public sealed class SlipTests : IDisposable
         );
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_that_ignores_its_cancellation_is_named_and_keeps_no_host_from_ending()
     {
         using var patience = new CancellationTokenSource();

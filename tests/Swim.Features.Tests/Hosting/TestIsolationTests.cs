@@ -43,6 +43,7 @@ public sealed class TestIsolationTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Hosts_of_one_test_cluster_find_each_other_in_any_order_and_no_other_host()
     {
         var cluster = new SwimTestCluster();
@@ -84,6 +85,7 @@ public sealed class TestIsolationTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_begins_without_its_settle_time_and_leaves_its_file_alone()
     {
         var runs = Channel.CreateUnbounded<bool>();

@@ -16,6 +16,7 @@ public sealed class AllFeaturesSimulationTests
     );
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void All_features_keep_their_promises_together_under_faults() => Simulator.Play(1, 1);
 
     [Fact, Trait("Tier", "Long")]

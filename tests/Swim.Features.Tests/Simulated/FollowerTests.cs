@@ -90,6 +90,7 @@ public sealed class FollowerTests
     [InlineData("a b", true, PlacementKey.Name, false)]
     [InlineData("a a", false, PlacementKey.Name, false)]
     [InlineData("a b", false, PlacementKey.EndPoint, false)]
+    [Trait("Tier", "Slow")]
     public void Keys_follow_a_name_of_its_own_to_a_new_address_if_all_members_can(
         string names,
         bool hasOldMember,

@@ -6,6 +6,7 @@ public sealed class MembershipSimulationTests
     private static readonly Simulator Simulator = new(run => new MembershipWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Members_come_to_agree_under_faults() => Simulator.Play(1, 3);
 
     [Fact, Trait("Tier", "Long")]

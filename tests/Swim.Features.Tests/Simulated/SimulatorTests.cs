@@ -15,6 +15,7 @@ public sealed class SimulatorTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_random_seed_determines_a_run()
     {
         var simulator = new Simulator(run => new HubWorkload(run));

@@ -9,6 +9,7 @@ public sealed class StrictJobSimulationTests
     private static readonly Simulator Simulator = new(run => new JobWorkload(run)) { IsStrict = true };
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_strict_job_has_one_holder_under_faults() => Simulator.Play(1, 16);
 
     [Fact, Trait("Tier", "Long")]
@@ -30,6 +31,7 @@ public sealed class StrictCacheSimulationTests
     private static readonly Simulator Simulator = new(run => new CacheWorkload(run)) { IsStrict = true };
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_strict_cache_keeps_its_bound_under_faults() => Simulator.Play(1, 12);
 
     [Fact, Trait("Tier", "Long")]

@@ -10,6 +10,7 @@ public sealed class OwnThreadTests : NodeTests
     private const string Topic = "memory-cache.default";
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Members_join_probe_and_sync_while_no_thread_of_the_pool_is_free()
     {
         var first = Cluster.Start(TestCluster.Options);
@@ -27,6 +28,7 @@ public sealed class OwnThreadTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_witness_renews_its_row_and_wins_a_vote_while_no_thread_of_the_pool_is_free()
     {
         using var folder = new Folder();
@@ -51,6 +53,7 @@ public sealed class OwnThreadTests : NodeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Slow")]
     public void Caches_connect_confirm_and_apply_removals_while_no_thread_of_the_pool_is_free(bool hasTcp)
     {
         using var pool = new StarvedPool();

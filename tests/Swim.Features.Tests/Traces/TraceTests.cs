@@ -1,6 +1,7 @@
 namespace Swim.Features.Tests;
 
 /// <summary>Plays the runs whose traces <c>tla/check --traces</c> follows, and writes these to the folder that SWIM_TRACES names.</summary>
+[Trait("Tier", "Slow")]
 public sealed class TraceTests
 {
     [Fact]
@@ -31,6 +32,21 @@ public sealed class TraceTests
                 var trace = ((TracedCacheWorkload)run.Workloads[0]).Trace;
                 Play(run, trace);
                 Assert.Contains("reader EndCatchUp", trace.Steps);
+            }
+        );
+
+    [Fact]
+    public void Runs_of_the_shared_state_are_traced() =>
+        RandomRuns.Play(
+            1,
+            4,
+            randomSeed =>
+            {
+                var scenario = TracedStateWorkload.ScenarioOf(randomSeed);
+                var run = new FaultRun(scenario, run => new TracedStateWorkload(run));
+                var trace = ((TracedStateWorkload)run.Workloads[0]).Trace;
+                Play(run, trace);
+                Assert.Contains("member End", trace.Steps);
             }
         );
 

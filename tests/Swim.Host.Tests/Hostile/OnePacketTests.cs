@@ -28,6 +28,7 @@ public sealed class OnePacketTests
     [InlineData(Claim.LeftInTheNextLife, 0)]
     [InlineData(Claim.AliveInTheLastLife, 0)]
     [InlineData(Claim.AliveInTheLastLife, 4)]
+    [Trait("Tier", "Slow")]
     public void Without_keys_its_harm_is_over_within_three_probe_periods(Claim claim, int behind)
     {
         var all = _cluster.Form(3, Plain);

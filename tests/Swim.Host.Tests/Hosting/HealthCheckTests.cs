@@ -51,6 +51,7 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_in_trouble_says_what_to_do_about_it()
     {
         using var silent = new RawPeer();

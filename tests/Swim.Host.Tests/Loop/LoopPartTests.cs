@@ -57,6 +57,7 @@ public sealed class LoopPartTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Each_lost_log_entry_is_reported_once()
     {
         var inner = new TestLog();

@@ -37,6 +37,7 @@ public sealed class ReceiveQueueTests : NodeTests
     [Theory]
     [InlineData(10)]
     [InlineData(2_000)]
+    [Trait("Tier", "Slow")]
     public async Task After_a_pause_the_loop_continues_by_itself(int waiting)
     {
         using var gate = new Gate();

@@ -53,6 +53,7 @@ public sealed class ThreadShortageTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_last_idle_thread_stays_for_a_timer_and_a_surplus_one_ends()
     {
         using var system = new RefusedThreads();
@@ -69,6 +70,7 @@ public sealed class ThreadShortageTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_thread_rings_timers_in_their_order_ends_when_none_is_set_and_begins_again()
     {
         using var system = new RefusedThreads();

@@ -1,6 +1,7 @@
 namespace Swim.Host.Tests.Loop;
 
 /// <summary>R20.15: the thread of the channels works without the socket that wakes it, and opens that when a handle is free.</summary>
+[Trait("Tier", "Slow")]
 public sealed class WakeSocketTests
 {
     [Fact]

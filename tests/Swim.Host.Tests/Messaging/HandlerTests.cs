@@ -143,6 +143,7 @@ public sealed class HandlerTests : IAsyncDisposable
     [Theory]
     [InlineData(1_000_000, 100, "MaxBytesInHandler, which is 1000000")]
     [InlineData(100_000_000, 3, "MaxCallsInFlight, which is 3")]
+    [Trait("Tier", "Slow")]
     public async Task R20_10_A_call_that_waits_for_its_handler_causes_a_warning_that_names_the_limit(
         int maxBytes,
         int maxCalls,

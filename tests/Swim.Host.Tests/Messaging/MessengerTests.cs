@@ -62,6 +62,7 @@ public sealed class MessengerTests : NodeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Slow")]
     public async Task Messages_of_all_sizes_arrive_whole_and_in_order_and_then_the_farewell(bool hasKeys)
     {
         var nodes = await Cluster.FormAsync(3, Options with { Keys = hasKeys ? [SwimKey.Create()] : [] });

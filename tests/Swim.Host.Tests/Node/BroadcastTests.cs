@@ -31,11 +31,42 @@ public sealed class BroadcastTests : NodeTests
         Assert.Equal(new(SwimError.CustomBroadcast, 1), refused);
     }
 
+    [Fact]
+    public async Task A_long_queue_is_logged_once_and_refuses_nothing()
+    {
+        const int QueueIsLong = 67;
+        var node = Cluster.Start(TestCluster.Options, new AlwaysFresh());
+
+        for (var count = 0; count < 4200; count++)
+        {
+            Assert.True(await node.BroadcastAsync(new byte[1], Deadline.Token));
+        }
+
+        Assert.Single(await Cluster.Log.UntilAsync(QueueIsLong, 1, "the long queue is logged"));
+        Assert.Equal(4200, node.Snapshot.CustomBroadcastBacklog);
+    }
+
     private static async Task RefusesAsync(SwimNode node, byte[] data, SwimError reason)
     {
         var refused = await Assert.ThrowsAsync<SwimException>(() =>
             node.BroadcastAsync(data, Deadline.Token)
         );
         Assert.Equal(reason, refused.Error);
+    }
+
+    private sealed class AlwaysFresh : IBroadcastHandler<NodeIdentity, AlwaysFresh>, IInvalidates<AlwaysFresh>
+    {
+        public bool Invalidates(AlwaysFresh other) => false;
+
+        public BroadcastVerdict Receive(
+            ReadOnlySpan<byte> data,
+            bool isLocal,
+            NodeIdentity sender,
+            out AlwaysFresh key
+        )
+        {
+            key = this;
+            return BroadcastVerdict.Fresh;
+        }
     }
 }

@@ -41,7 +41,13 @@ public sealed class FailureTests : NodeTests
     {
         using var gate = new Gate();
         gate.Open();
-        var node = Cluster.Start(TestCluster.Frozen, gate);
+        var node = Cluster.Start(
+            TestCluster.Frozen with
+            {
+                LeaveTimeout = TestCluster.UnconfirmedLeave,
+            },
+            gate
+        );
         await Peer.AnnounceAsync(node);
         await node.BroadcastAsync(new byte[1], Deadline.Token);
 

@@ -12,6 +12,7 @@ public sealed class FocaWireTests : NodeTests
     };
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Nodes_join_tell_each_other_items_and_leave_and_their_recording_replays()
     {
         var path = Folder["recording"];

@@ -44,6 +44,7 @@ public sealed class NodeRecordingTests : NodeTests
             {
                 RecordingPath = Folder["node"],
                 RecordBroadcastPayloads = keepsPayloads,
+                LeaveTimeout = TestCluster.UnconfirmedLeave,
             },
             new Store()
         );

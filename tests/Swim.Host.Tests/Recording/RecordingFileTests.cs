@@ -60,6 +60,7 @@ public sealed class RecordingFileTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_disk_and_a_log_that_stall_do_not_hold_up_the_node()
     {
         var stall = new TaskCompletionSource();

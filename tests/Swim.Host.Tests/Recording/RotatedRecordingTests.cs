@@ -6,6 +6,7 @@ public sealed class RotatedRecordingTests : NodeTests
     private const int MaxBytes = 65_536;
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_recording_stays_within_its_bound_and_each_file_replays_by_itself()
     {
         var paths = new[] { Folder["node.1"], Folder["node"] };

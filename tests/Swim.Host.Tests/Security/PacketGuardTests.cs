@@ -180,6 +180,7 @@ public sealed class PacketGuardTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_packet_that_is_encrypted_and_decrypted_allocates_nothing()
     {
         var (first, second) = Pair(Key);

@@ -82,7 +82,7 @@ public sealed class SeedProviderTests : NodeTests
 
         if (isReplaced)
         {
-            File.Move(Folder["beside"], Folder["seeds"], overwrite: true);
+            Folder.Move("beside", "seeds");
         }
 
         await node.SeesAsync(first);

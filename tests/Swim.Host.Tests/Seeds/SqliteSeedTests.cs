@@ -73,6 +73,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_outage_is_logged_once_and_halves_that_formed_in_it_find_each_other()
     {
         var (source, log) = (new Switchable(Source.CreateConnection), new TestLog());
@@ -95,6 +96,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Two_clusters_that_have_stopped_asking_their_seeds_merge_when_they_see_the_same_table()
     {
         var location = $"Data Source={_folder["replica.db"]};Pooling=False";
@@ -110,6 +112,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_instance_that_finds_only_expired_rows_keeps_reading_and_does_not_act_alone()
     {
         Execute(DocumentedTable());
@@ -154,6 +157,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_instance_on_loopback_runs_no_job_if_one_on_another_machine_was_there_first()
     {
         await UntilListedAsync(await StartAsync());
@@ -170,6 +174,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_that_changes_its_address_replaces_its_row()
     {
         Needs.Addresses("127.0.0.2", "127.0.0.3");

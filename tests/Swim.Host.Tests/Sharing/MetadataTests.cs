@@ -72,6 +72,7 @@ public sealed class MetadataTests : NodeTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_longest_tags_leave_room_for_a_rotation_of_the_keys()
     {
         using var clock = new FastClock();

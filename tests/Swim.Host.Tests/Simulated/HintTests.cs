@@ -108,6 +108,7 @@ public sealed class HintTests
     [Theory]
     [InlineData(0.1)]
     [InlineData(0.3)]
+    [Trait("Tier", "Slow")]
     public void Packets_that_get_lost_whatever_their_length_give_no_hint_in_a_hundred_thousand_probes(
         double loss
     )

@@ -12,6 +12,7 @@ public sealed class MergeWarningTests
     [InlineData(false, 15)]
     [InlineData(true, 200)]
     [InlineData(false, 200)]
+    [Trait("Tier", "Slow")]
     public void A_cluster_warns_when_it_reaches_a_member_of_another_at_an_old_address(
         bool crashes,
         int vacancy
@@ -37,6 +38,7 @@ public sealed class MergeWarningTests
     [InlineData(false, 0)]
     [InlineData(true, 20)]
     [InlineData(false, 20)]
+    [Trait("Tier", "Slow")]
     public void A_cluster_warns_when_it_reaches_the_new_instance_before_its_seeds_do(bool crashes, int delay)
     {
         for (var randomSeed = 1; randomSeed <= 5; randomSeed++)
@@ -80,6 +82,7 @@ public sealed class MergeWarningTests
 
     [Theory]
     [MemberData(nameof(RandomSeeds))]
+    [Trait("Tier", "Slow")]
     public void A_partition_that_heals_gives_no_warning_even_if_both_sides_have_changed(int randomSeed)
     {
         var cluster = new VirtualCluster(randomSeed);

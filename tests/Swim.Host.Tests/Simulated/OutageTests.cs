@@ -34,6 +34,7 @@ public sealed class OutageTests
     [InlineData(100, 0, 1)]
     [InlineData(100, 0, 0)]
     [InlineData(80, 80, 0)]
+    [Trait("Tier", "Slow")]
     public void A_sick_member_is_noticed_and_harms_no_healthy_one(int lostIn, int lostOut, int hears)
     {
         var all = _cluster.Form(8);
@@ -89,6 +90,29 @@ public sealed class OutageTests
         _cluster.Run(5);
         Assert.True(all[0].Identity.Generation > ahead.Generation);
         Assert.Empty(all[0].Hints);
+    }
+
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(25, 0)]
+    public void R13_5_A_member_that_is_displaced_four_times_within_a_minute_reports_a_conflict(
+        double pause,
+        int reports
+    )
+    {
+        var member = _cluster.Form(2, _options)[0];
+
+        for (var count = 0; count < 6; count++)
+        {
+            var rival = new NodeIdentity(member.EndPoint, member.Identity.Generation + 10);
+            MemberRecord<NodeIdentity>[] gossip = [new(rival, 0, MemberStatus.Alive, accuser: null)];
+            member.Do(() => member.Member.Instance.ApplyMany(gossip, false, member.Member.Runtime));
+            _cluster.Run(pause);
+        }
+
+        Assert.Equal(6, member.Logged(TestLog.Rejoined));
+        Assert.Equal(reports, member.Logged(TestLog.AddressConflict));
+        Assert.Equal(reports > 0, member.Hint(SwimHintKind.AddressConflict) is not null);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class SimulatedRotationTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Three_rotations_cut_no_member_off() => RandomRuns.Play(1, 2, Play);
 
     [Fact, Trait("Tier", "Long")]

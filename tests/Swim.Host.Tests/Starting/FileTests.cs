@@ -122,6 +122,7 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_file_that_cannot_be_watched_is_polled()
     {
         var changed = new TaskCompletionSource();

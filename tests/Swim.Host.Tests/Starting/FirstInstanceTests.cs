@@ -7,6 +7,7 @@ public sealed class FirstInstanceTests
     private const int KeysChangedAlone = 86;
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_closed_port_differs_from_a_silent_one()
     {
         using var silent = new RawPeer();
@@ -17,6 +18,7 @@ public sealed class FirstInstanceTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_first_instance_rotates_its_keys_once_it_knows_that_it_is_alone()
     {
         using var closed = ClosedPort.Reserve();
@@ -52,6 +54,7 @@ public sealed class FirstInstanceTests
                 Keys = [key],
                 Seeds = [SeedAddress.Parse($"{silent.EndPoint}")],
                 AloneAfter = TimeSpan.FromHours(1),
+                LeaveTimeout = TestCluster.UnconfirmedLeave,
             }
         );
         var rotation = node.Keys.RotateAsync(null, Deadline.Token);

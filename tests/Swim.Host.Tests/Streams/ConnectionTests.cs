@@ -6,6 +6,7 @@ public sealed class ConnectionTests
     private readonly CountingPool _buffers = new();
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Frames_arrive_whole_and_in_order_in_whatever_pieces_they_travel()
     {
         int[] sizes = [1, 2, 30, 4095, 4096, 4097, 9000, StreamSettings.MaxFrameSize];

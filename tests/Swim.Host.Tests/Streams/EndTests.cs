@@ -58,6 +58,7 @@ public sealed class EndTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task While_cut_off_nothing_passes_in_either_direction()
     {
         await using var member = new TestStreams();

@@ -25,6 +25,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>With a clock that stands still: only the test makes anything happen.</summary>
     public static SwimNodeOptions Frozen => Options with { TimeProvider = new SteppedClock() };
 
+    /// <summary>A node waits for most of its leave timeout if it has data that no peer confirms.</summary>
+    public static TimeSpan UnconfirmedLeave => TimeSpan.FromSeconds(2);
+
     public TestLog Log { get; } = new();
 
     /// <summary>Starts a node that joins through others.</summary>

@@ -151,7 +151,7 @@ public sealed class PostgresWitnessTests : WitnessDatabaseCases, IClassFixture<P
     private static Task UntilAsync(ISwimCluster cluster, bool works) =>
         Deadline.UntilAsync(
             () =>
-                MemberWitness.Of(cluster.GetContext()).Votes.Open is not null == works
+                MemberWitness.Of(cluster.GetContext()).Works == works
                 && cluster.Hints.Any(hint => hint.Kind == SwimHintKind.WitnessFails) != works,
             () => works ? "the witness works" : "the witness fails"
         );

@@ -4,6 +4,7 @@ using Microsoft.Data.Sqlite;
 namespace Swim.Host.Tests.Witness;
 
 /// <summary>The witness in SQLite, and all that does not depend on the kind of the database.</summary>
+[Trait("Tier", "Slow")]
 public sealed class SqliteWitnessTests : WitnessDatabaseCases
 {
     private readonly Folder _folder = new();

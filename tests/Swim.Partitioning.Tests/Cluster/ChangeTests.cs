@@ -1,6 +1,7 @@
 namespace Swim.Partitioning.Tests.Cluster;
 
 /// <summary>A change says who joined and left, and exactly which keys moved.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ChangeTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Swim.Partitioning.Tests.Hosting;
 public sealed class HostingTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Members_agree_by_their_tags_and_one_without_them_owns_nothing()
     {
         using var first = await TestService.StartAsync(AddCaches, "role=cache weight=1");

@@ -85,6 +85,7 @@ public sealed class JobsHealthTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_whose_address_can_reach_no_seed_runs_no_job_and_says_why()
     {
         Needs.Addresses("::1");

@@ -12,6 +12,7 @@ public sealed class KeyedWorkerTests
     };
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Hosts_share_the_keys_follow_their_changes_and_take_over_from_one_that_stops()
     {
         await using var first = await StartAsync();
@@ -29,6 +30,7 @@ public sealed class KeyedWorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_worker_that_fails_starts_again_in_a_new_scope_and_is_counted()
     {
         _tenants.FailsOnce = "tenant-3";

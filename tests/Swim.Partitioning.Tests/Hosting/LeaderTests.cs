@@ -1,11 +1,15 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Swim.Partitioning.Tests.Hosting;
 
 /// <summary>One instance of a service is the leader.</summary>
 public sealed class LeaderTests
 {
+    private const int LeadershipOutlasts = 23;
+
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_handover_waits_until_the_leadership_is_disposed_and_raises_the_number()
     {
         // The end of a leadership waits for half of the settle time, and a request skips that time at the start.
@@ -30,6 +34,7 @@ public sealed class LeaderTests
         using var later = await LeadsAsync(second);
         await stopping;
         Assert.True(later.Number > earlier.Number, $"{later.Number} follows {earlier.Number}");
+        Assert.DoesNotContain(LeadershipOutlasts, first.Log.Ids);
     }
 
     [Fact]
@@ -44,6 +49,20 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public async Task A_leadership_that_outlasts_the_wait_for_it_causes_a_warning_that_names_the_option()
+    {
+        await using var service = await StartAsync(job => job.SettleTime = JobService.ShortSettleTime);
+        using var leadership = await LeadsAsync(service);
+
+        await service.StopAsync();
+
+        var warning = Assert.Single(service.Log.Of(typeof(IClusterLeader).FullName!, LeadershipOutlasts));
+        Assert.Equal(LogLevel.Warning, warning.Level);
+        Assert.Contains("raise SettleTime", warning.Message);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_leader_is_found_although_timers_ring_early()
     {
         await using var service = await JobService.StartAsync(swim =>

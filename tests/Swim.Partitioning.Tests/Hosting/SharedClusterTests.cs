@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Partitioning.Tests.Hosting;
 
 /// <summary>A service with ownership shares its cluster with other services.</summary>
+[Trait("Tier", "Slow")]
 public sealed class SharedClusterTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Swim.Partitioning.Tests.Hosting;
 
 /// <summary>Workers and jobs that block their thread, or whose exceptions and services misbehave.</summary>
+[Trait("Tier", "Slow")]
 public sealed class UnrulyCodeTests
 {
     private readonly Script _script = new();

@@ -6,6 +6,7 @@ namespace Swim.Partitioning.Tests.Jobs;
 public sealed class CancelRunTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_without_the_job_cancels_its_run_and_then_finds_none()
     {
         await using var worker = await JobService.WithReportAsync(work: JobService.UntilCancelledAsync);

@@ -39,6 +39,7 @@ public sealed class FailureTraceTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_error_of_a_member_that_is_gone_is_shown_without_a_trace()
     {
         await using var worker = await JobService.WithReportAsync(work: _ => throw new IOException("Full."));

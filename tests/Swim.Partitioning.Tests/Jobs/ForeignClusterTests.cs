@@ -4,6 +4,7 @@ using System.Reflection;
 namespace Swim.Partitioning.Tests.Jobs;
 
 /// <summary>A job also runs on an <see cref="ISwimCluster"/> behind which the library finds no member of its own.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ForeignClusterTests
 {
     [Fact]

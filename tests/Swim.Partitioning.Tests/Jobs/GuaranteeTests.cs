@@ -44,6 +44,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_that_its_member_cannot_announce_waits_with_a_hint()
     {
         var node = Start();
@@ -87,6 +88,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_that_starts_again_with_another_filter_follows_that_one()
     {
         var node = Start();
@@ -102,6 +104,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_node_that_is_disposed_hands_over_a_job_that_ends_at_once()
     {
         // Without a release the successor would wait for this long.

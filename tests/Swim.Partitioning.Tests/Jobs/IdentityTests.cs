@@ -10,6 +10,7 @@ public sealed class IdentityTests
     private readonly ConcurrentQueue<(string Function, long Number)> _runs = [];
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Two_classes_of_one_name_both_run_and_keep_their_own_last_runs()
     {
         await using var billing = await JobService.StartAsync(Add<Billing.Cleanup>);
@@ -40,6 +41,7 @@ public sealed class IdentityTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Functions_without_a_name_are_one_job_whatever_their_methods_are_called()
     {
         await using var first = TestService.StartNode();

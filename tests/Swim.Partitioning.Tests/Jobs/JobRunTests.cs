@@ -119,6 +119,7 @@ public sealed class JobRunTests
     [InlineData("TimeLimit", "00:00:00.001", "00:00:00")]
     [InlineData("TimeLimit", "30.00:00:00", "30.00:00:00.001")]
     [InlineData("HandOverAfterFailures", "1", "0")]
+    [Trait("Tier", "Slow")]
     public async Task A_job_runs_at_the_bound_of_an_option_and_is_refused_beyond_it(
         string option,
         string bound,

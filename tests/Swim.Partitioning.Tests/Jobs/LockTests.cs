@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
-/// <summary>A job runs only while it has a lock of its own. The long tests use the recipe of <c>docs/jobs.md</c>.</summary>
+/// <summary>A job runs only while it has a lock of its own. The long tests take it with the package DistributedLock.</summary>
 public sealed class LockTests
 {
     private const string HeldElsewhere = "InvalidOperationException: The job's own lock is held elsewhere.";

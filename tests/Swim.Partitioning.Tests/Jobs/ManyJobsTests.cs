@@ -73,6 +73,7 @@ public sealed class ManyJobsTests
     [Theory]
     [InlineData(320, 320)]
     [InlineData(1_200, 1_000)]
+    [Trait("Tier", "Slow")]
     public async Task A_script_gets_whole_tables_and_a_person_short_ones_also_through_another_member(
         int count,
         int rows
@@ -111,6 +112,7 @@ public sealed class ManyJobsTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_page_that_is_too_long_for_a_reply_is_relayed_with_fewer_rows()
     {
         await using var worker = await JobService.StartAsync(_ => { });
@@ -133,6 +135,7 @@ public sealed class ManyJobsTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_packed_report_fits_and_keeps_the_holder_and_the_first_hints()
     {
         var random = new Random(1);

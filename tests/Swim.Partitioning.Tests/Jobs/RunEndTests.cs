@@ -64,7 +64,7 @@ public sealed class RunEndTests
 
         Directory.CreateDirectory(folder["state"]);
         file.TrySave(RanOnDay(3), null);
-        Directory.Delete(folder["state"], recursive: true);
+        folder.Delete("state");
         file.TrySave(RanOnDay(4), null);
         Assert.Equal([FileFailed, FileFailed], _log.Ids);
 
@@ -96,6 +96,7 @@ public sealed class RunEndTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_with_a_schedule_runs_only_at_the_members_that_its_filter_names()
     {
         var ranAt = new TaskCompletionSource<NodeIdentity>(

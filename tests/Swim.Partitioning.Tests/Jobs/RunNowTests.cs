@@ -9,6 +9,7 @@ namespace Swim.Partitioning.Tests.Jobs;
 public sealed class RunNowTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_member_without_the_job_gets_a_run_and_finds_it_among_the_recent_ones()
     {
         await using var worker = await JobService.WithReportAsync();
@@ -154,6 +155,7 @@ public sealed class RunNowTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_that_runs_on_each_side_runs_at_the_oldest_member()
     {
         await using var oldest = await JobService.WithReportAsync(job => job.RunOnEachSide = true);

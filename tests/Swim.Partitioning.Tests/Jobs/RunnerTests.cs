@@ -56,6 +56,7 @@ public sealed class RunnerTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_job_runs_although_its_file_cannot_be_written_and_ends_with_its_member()
     {
         (_options.Schedule, _options.LastRunFile) = ("1s", "/no/such/folder/report");

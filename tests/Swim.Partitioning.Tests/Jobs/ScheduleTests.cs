@@ -88,6 +88,7 @@ public sealed class ScheduleTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Services_say_what_they_wait_for_and_then_all_know_the_last_run()
     {
         using var withoutJob = await TestService.StartAsync(builder => builder.Services.AddSwim());

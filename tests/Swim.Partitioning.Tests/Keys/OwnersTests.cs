@@ -51,6 +51,7 @@ public sealed class OwnersTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void When_one_goes_the_others_stay_and_the_second_becomes_the_owner()
     {
         var members = TestMembers.Create(8);

@@ -1,6 +1,7 @@
 namespace Swim.Partitioning.Tests.Keys;
 
 /// <summary>A map that is made from the one before is the same as one that is made anew, as other members may do.</summary>
+[Trait("Tier", "Slow")]
 public sealed class RebuildTests
 {
     [Fact]

@@ -58,6 +58,7 @@ public sealed class VectorTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Tier", "Slow")]
     public void Members_own_what_the_vectors_say(int number)
     {
         var vector = All("maps")[number];

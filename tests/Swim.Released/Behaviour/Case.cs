@@ -34,6 +34,11 @@ internal abstract record Case(string Name, string Expected)
     /// <param name="atOnce">How many cases may run at a time.</param>
     public static async Task<int> PlayAsync(IReadOnlyList<Case> cases, string libraries, int atOnce)
     {
+        if (libraries == Versions.V1036)
+        {
+            EagerLibraries.Initialize();
+        }
+
         await Parallel.ForEachAsync(
             cases.Where(each => !each.Unpredictable.Contains(libraries)),
             new ParallelOptions { MaxDegreeOfParallelism = Math.Min(atOnce, cases.Count) },

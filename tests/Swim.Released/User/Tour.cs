@@ -13,6 +13,7 @@ internal static partial class Tour
         await Services.RunAsync(deadline.Token);
         var additions = new List<Func<CancellationToken, Task>>();
         AddNewFeatures(additions);
+        AddNewOptions(additions);
 
         foreach (var addition in additions)
         {
@@ -27,4 +28,7 @@ internal static partial class Tour
 
     /// <summary>The folder of a release implements this to use the features that came with that release.</summary>
     static partial void AddNewFeatures(List<Func<CancellationToken, Task>> additions);
+
+    /// <summary>A release that takes the tour of the release before it implements this to use its own additions.</summary>
+    static partial void AddNewOptions(List<Func<CancellationToken, Task>> additions);
 }

@@ -53,6 +53,10 @@ internal sealed class Network(string name) : IDisposable
     /// <summary>Drops TCP, so that members see each other and cannot call each other.</summary>
     public Task DropTcpAsync() => ChangeRulesAsync(DropRule(All, All, "ip protocol tcp"));
 
+    /// <summary>Drops the packets of single TCP connections in one direction, by their ports at the receiver.</summary>
+    public Task DropToPortsAsync(int from, int to, IEnumerable<int> ports) =>
+        ChangeRulesAsync(DropRule([from], [to], $"tcp dport {{ {string.Join(", ", ports)} }}"));
+
     /// <summary>Has a machine answer each TCP packet from and to itself with a reset, and each datagram too with an error if asked.</summary>
     public Task RejectAsync(int machine, bool rejectsUdp = false)
     {

@@ -8,7 +8,7 @@ open Swim.Core.Tests
 
 // How many cases are tried for each mistake. Sizes begin at 1, so the first few cases are tiny.
 [<Literal>]
-let private MostTraces = 400
+let private MostTraces = 1500
 
 [<Literal>]
 let private MostScenarios = 60

@@ -47,6 +47,7 @@ public sealed class FormerKeysTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Keys_of_the_default_folder_get_the_certificate_of_the_application()
     {
         using var certificate = KeySecrecyTests.CreateCertificate();
@@ -104,6 +105,32 @@ public sealed class FormerKeysTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("Production", false, true)]
+    [InlineData("Production", true, false)]
+    [InlineData("Development", false, false)]
+    public async Task An_import_that_was_not_requested_is_a_warning_outside_Development(
+        string environment,
+        bool isRequested,
+        bool warns
+    )
+    {
+        await using var staging = await LoginSite.StartAsync(InProfile("old"));
+        await staging.LogInAsync("ann");
+
+        await using var site = await LoginSite.StartAsync(
+            At("old") with
+            {
+                DefaultKeys = _folder["profile"],
+                Environment = environment,
+                Protection = isRequested ? keys => keys.ImportDefaultKeysToSwim() : null,
+            }
+        );
+        await site.Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
+
+        Assert.Equal((true, warns), (site.HasLogged(107), site.HasLogged(110)));
+    }
+
     [Fact]
     public async Task A_damaged_default_folder_is_a_warning_that_names_it()
     {
@@ -135,6 +162,7 @@ public sealed class FormerKeysTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Keys_and_revocations_of_either_side_reach_the_other_and_none_is_stored_twice()
     {
         await using var swim = await LoginSite.StartAsync();

@@ -127,7 +127,7 @@ public sealed class KeyDirectoryTests : IDisposable
     public async Task A_directory_that_fails_is_a_hint_until_the_keys_are_saved()
     {
         await using var one = await LoginSite.StartAsync(In("one"));
-        Directory.Delete(_folder["one"], recursive: true);
+        _folder.Delete("one");
         await File.WriteAllTextAsync(_folder["one"], "A file is in the way.", Deadline.Token);
 
         one.CreateKey();
@@ -161,6 +161,7 @@ public sealed class KeyDirectoryTests : IDisposable
     [InlineData("<note> </note>")]
     [InlineData("<note>\n  <line />\n</note>")]
     [InlineData("<note a='&#10;'>&#13;<![CDATA[ ]]> <b xml:space='preserve'> </b></note>")]
+    [Trait("Tier", "Slow")]
     public async Task An_unknown_element_is_passed_on_whole_and_keys_are_still_saved(string xml)
     {
         var entry = KeyRingEntry.Parse(xml)!;

@@ -8,6 +8,7 @@ using Swim.Web.DataProtection;
 namespace Swim.Web.Tests.DataProtection;
 
 /// <summary>Damaged entries, calls and replies of the key ring.</summary>
+[Trait("Tier", "Slow")]
 public sealed class KeyRingFuzzTests
 {
     private const string Topic = "data-protection.Shop";

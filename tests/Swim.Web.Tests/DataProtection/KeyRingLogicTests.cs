@@ -35,6 +35,7 @@ public sealed class KeyRingLogicTests
     [Theory]
     [InlineData(10)]
     [InlineData(60_000)]
+    [Trait("Tier", "Slow")]
     public void Unknown_elements_leave_room_for_keys_and_revocations(int size)
     {
         var replica = new KeyRingReplica();

@@ -77,6 +77,7 @@ public sealed class KeySecrecyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Only_instances_with_the_same_application_name_share_keys()
     {
         var name = $"a long name with blanks {new string('x', 100)}";
@@ -155,6 +156,7 @@ public sealed class KeySecrecyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Keys_that_a_certificate_protects_stay_protected_and_a_wrong_certificate_is_a_hint()
     {
         using var folder = new Folder();

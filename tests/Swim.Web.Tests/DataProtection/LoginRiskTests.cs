@@ -111,6 +111,7 @@ public sealed class LoginRiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_unencrypted_key_at_an_instance_with_a_certificate_is_a_warning_until_it_is_revoked()
     {
         using var certificate = KeySecrecyTests.CreateCertificate();

@@ -148,6 +148,7 @@ public sealed class SharedLoginTests
 
     /// <summary>An instance that confirms at once can win the race against a change that does not wait, so one here never confirms.</summary>
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Each_kind_of_change_waits_for_the_slowest_instance_and_then_gives_up()
     {
         await using var one = await LoginSite.StartAsync();

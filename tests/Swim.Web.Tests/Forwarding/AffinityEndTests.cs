@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Swim.Web.Tests.Forwarding.Support;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -23,7 +25,8 @@ public sealed class AffinityEndTests : IAsyncDisposable
         {
             swim.AddInstanceAffinity();
             builder.Logging.SetMinimumLevel(LogLevel.Trace).AddFilter("Microsoft", LogLevel.Warning);
-            builder.Services.AddCors().AddSignalR();
+            builder.Services.AddCors().AddDistributedMemoryCache().AddSession().AddSignalR();
+            builder.Services.AddDataProtection().DisableAutomaticKeyGeneration();
         },
         Map = (app, _) =>
         {
@@ -38,6 +41,7 @@ public sealed class AffinityEndTests : IAsyncDisposable
     [InlineData("*/*", Origin, true)]
     [InlineData("text/event-stream", Origin, true)]
     [InlineData("*/*", "http://other.example", false)]
+    [Trait("Tier", "Slow")]
     public async Task A_stopping_instance_answers_with_the_CORS_headers_of_the_hub(
         string accept,
         string origin,
@@ -83,6 +87,7 @@ public sealed class AffinityEndTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_stopping_instance_passes_a_negotiation_to_one_that_stays()
     {
         var (staying, stopping) = await StartPairAsync();
@@ -104,6 +109,7 @@ public sealed class AffinityEndTests : IAsyncDisposable
     [InlineData(HttpTransportType.WebSockets)]
     [InlineData(HttpTransportType.ServerSentEvents)]
     [InlineData(HttpTransportType.LongPolling)]
+    [Trait("Tier", "Slow")]
     public async Task A_client_whose_requests_all_reach_a_stopping_instance_is_connected_until_that_leaves(
         HttpTransportType transport
     )
@@ -153,7 +159,7 @@ public sealed class AffinityEndTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_browser_reconnects_before_its_ended_instance_is_declared_down()
+    public async Task A_browser_reconnects_before_its_ended_instance_is_declared_down_and_its_session_waits()
     {
         var (home, entry) = await StartPairAsync(swim =>
             swim.AddClusterPresence()
@@ -176,10 +182,29 @@ public sealed class AffinityEndTests : IAsyncDisposable
             async () => await presence.IsOnlineAsync("ann", Deadline.Token),
             () => "the user is known"
         );
+        var homeToken = TokenOf(home);
         await home.AbandonAsync();
 
         Assert.Contains(TokenOf(entry), await NegotiateAsync(entry, cookie));
         Assert.Single(entry.Cluster.Members);
+
+        // A firewall gives the same signs as this end, so neither a page nor a negotiation may move the session.
+        var session = ("Cookie", $".AspNetCore.Session=1; .AspNetCore.Session.swim-instance={homeToken}");
+        entry.Services.GetRequiredService<IOptions<Yarp.OwnerForwardingOptions>>().Value.RetryTimeout =
+            TimeSpan.Zero;
+        using var page = await SendAsync(HttpMethod.Get, entry, "/cart", session);
+        using var negotiation = await SendAsync(HttpMethod.Post, entry, Negotiation, session);
+        using var socket = await SendAsync(
+            HttpMethod.Get,
+            entry,
+            "/cart",
+            session,
+            ("Sec-WebSocket-Version", "13")
+        );
+
+        Assert.Equal((503, 200), ((int)page.StatusCode, (int)negotiation.StatusCode));
+        Assert.Equal(HttpStatusCode.NotFound, socket.StatusCode);
+        Assert.All([page, negotiation], response => Assert.False(response.Headers.Contains("Set-Cookie")));
     }
 
     [Fact]

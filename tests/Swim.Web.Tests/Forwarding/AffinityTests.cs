@@ -12,6 +12,7 @@ using Swim.Web.Tests.Forwarding.Support;
 namespace Swim.Web.Tests.Forwarding;
 
 /// <summary>Clients whose requests go to three instances in turn.</summary>
+[Trait("Tier", "Slow")]
 public sealed class AffinityTests : IAsyncLifetime
 {
     private static readonly System.Reflection.PropertyInfo? EnableRefresh =

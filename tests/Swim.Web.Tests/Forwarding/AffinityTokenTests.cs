@@ -11,6 +11,7 @@ namespace Swim.Web.Tests.Forwarding;
 /// The texts in which release 0.1.0-alpha.0.887 writes and reads the token of an instance. Clients keep them during an upgrade, and show
 /// them to instances of either release, so a test that fails here is never corrected by changing its text.
 /// </summary>
+[Trait("Tier", "Slow")]
 public sealed class AffinityTokenTests : IAsyncLifetime
 {
     private readonly HttpClient _client = new(

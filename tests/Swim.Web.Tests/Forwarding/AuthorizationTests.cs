@@ -1,10 +1,13 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Swim.Web.Tests.Forwarding.Support;
+using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
 /// <summary>A client that the owner refuses directly is also refused through another instance, and one that it admits is admitted.</summary>
+[Trait("Tier", "Slow")]
 public sealed class AuthorizationTests : IDisposable
 {
     private static readonly string[] Keys = ["route", "attribute", "callback"];
@@ -80,6 +83,93 @@ public sealed class AuthorizationTests : IDisposable
         Assert.Empty(await app.Owner.LoggedAsync(9));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(true)]
+    public async Task A_forwarded_request_has_the_plain_features_of_its_client_and_none_of_the_first_instance(
+        bool? afterMiddleware
+    )
+    {
+        await using var app = new GuardedApplication { ForwardAfterMiddleware = afterMiddleware };
+        await app.StartAsync();
+        var insider = new Visitor { Listener = 2 };
+        var outsider = new Visitor { Listener = 1 };
+
+        foreach (var way in Ways)
+        {
+            await CompareAsync(app, way, "trusted", insider, "200 b");
+            await CompareAsync(app, way, "trusted", outsider, "401 ");
+            await CompareAsync(app, way, "untrusted", insider, "200 b");
+            await CompareAsync(app, way, "untrusted", outsider, "401 ");
+            await CompareAsync(app, way, "site", insider, "200 b");
+            await CompareAsync(app, way, "site", outsider, "401 ");
+            await CompareAsync(
+                app,
+                way,
+                "zone",
+                insider,
+                "200 b Zone { Name = internal, Level = 2, Day = Tuesday }"
+            );
+            await CompareAsync(app, way, "zone", outsider, "200 b Zone { Name = , Level = 1, Day = Monday }");
+            await CompareAsync(app, way, "zone", new() { Listener = 0 }, "200 b ");
+        }
+
+        Assert.Empty(await app.Owner.LoggedAsync(10));
+        Assert.Equal("200 3 features", await app.AskAsync(app.Owner, "route", "transport", outsider));
+        Assert.Equal("200 0 features", await app.AskAsync(app.Entry, "route", "transport", outsider));
+        Assert.Equal(2, (await app.Owner.LoggedAsync(10)).Count());
+        Assert.Matches("^(401|500) ", await app.AskAsync(app.Entry, "route", "networks", outsider));
+
+        // Both requests take the same connection between the instances.
+        Assert.Equal("200 b", await app.AskAsync(app.Entry, "route", "fresh", outsider));
+        Assert.Equal("200 b", await app.AskAsync(app.Entry, "route", "fresh", outsider));
+    }
+
+    [Theory]
+    [InlineData("Swim.Web.Tests.Forwarding.AuthorizationTests+Level", "Value", "7", true)]
+    [InlineData("Swim.Web.Tests.Forwarding.AuthorizationTests+Level", "Value", "seven", false)]
+    [InlineData("Swim.Web.Tests.Forwarding.AuthorizationTests+Level", "Former", "7", false)]
+    [InlineData("System.Object", "Value", "7", false)]
+    [InlineData("A`1[[B, C]]", "Value", "7", false)]
+    [InlineData("", "Value", "7", false)]
+    public void A_feature_is_copied_only_with_the_right_class_and_fields(
+        string type,
+        string property,
+        string value,
+        bool isCopied
+    )
+    {
+        var mark = new ConnectionMark(type, new() { [$"<{property}>k__BackingField"] = value });
+
+        Assert.Equal(isCopied ? new Level(7) : null, ConnectionMarks.Copy(typeof(Level), mark));
+    }
+
+    [Fact]
+    public void Each_plain_value_is_the_same_after_its_copy()
+    {
+        object[] values =
+        [
+            "",
+            true,
+            'x',
+            0.1 + 0.2,
+            1.10m,
+            DayOfWeek.Friday,
+            DateTime.UnixEpoch.AddTicks(1),
+            DateTimeOffset.MaxValue,
+            TimeSpan.MinValue,
+            Guid.AllBitsSet,
+            IPAddress.Parse("fe80::1%2"),
+            IPEndPoint.Parse("[::1]:80"),
+        ];
+
+        Assert.All(values, value => Assert.True(PlainValues.Includes(value.GetType())));
+        Assert.Equal(
+            values,
+            values.Select(value => PlainValues.Parse(PlainValues.TextOf(value), value.GetType()))
+        );
+    }
+
     [Fact]
     public async Task Without_a_cluster_key_only_an_instance_with_the_owners_own_certificate_can_name_that_of_a_client()
     {
@@ -145,4 +235,6 @@ public sealed class AuthorizationTests : IDisposable
             $"forwarded {await app.AskAsync(app.Entry, way, endpoint, visitor)}: {name}"
         );
     }
+
+    private sealed record Level(int Value);
 }

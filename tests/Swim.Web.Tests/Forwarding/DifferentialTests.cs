@@ -67,6 +67,7 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
     public static MatrixTheoryData<string, string> Ways => new(Protocols, ["/route/7", "/callback/7"]);
 
     [Theory, MemberData(nameof(Ways))]
+    [Trait("Tier", "Slow")]
     public async Task Middleware_and_endpoints_answer_alike(string protocol, string group)
     {
         using var client = new HttpClient(twins.CreateHandler());
@@ -84,6 +85,7 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
     [Theory]
     [InlineData("http1")]
     [InlineData("https2")]
+    [Trait("Tier", "Slow")]
     public async Task An_endpoint_that_starts_its_response_can_still_read_a_long_body(string protocol)
     {
         using var client = new HttpClient(twins.CreateHandler());
@@ -175,6 +177,7 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
     [Theory]
     [InlineData("/route/7")]
     [InlineData("/callback/7")]
+    [Trait("Tier", "Slow")]
     public async Task A_request_holds_no_permit_while_it_is_forwarded(string group)
     {
         using var client = new HttpClient(twins.CreateHandler());
@@ -192,6 +195,7 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Random_targets_reach_the_same_endpoint_with_the_same_path()
     {
         string[] pieces =

@@ -23,6 +23,7 @@ public sealed class FirstInstanceMiddlewareTests
     [Theory]
     [InlineData(null, 1)]
     [InlineData(false, 0)]
+    [Trait("Tier", "Slow")]
     public async Task Middleware_that_misses_a_request_or_its_status_is_logged_once_with_the_setting(
         bool? setting,
         int entries
@@ -49,6 +50,7 @@ public sealed class FirstInstanceMiddlewareTests
     [InlineData("/echo/7?")]
     [InlineData("/callback?")]
     [InlineData("/plain?id=swim.TOKEN.7&")]
+    [Trait("Tier", "Slow")]
     public async Task With_the_setting_the_middleware_checks_each_request_and_sees_the_owners_status(
         string path
     )
@@ -98,6 +100,7 @@ public sealed class FirstInstanceMiddlewareTests
     [Theory]
     [InlineData(5)]
     [InlineData(100_000)]
+    [Trait("Tier", "Slow")]
     public async Task With_the_setting_a_request_whose_key_moves_here_runs_without_a_second_permit(int length)
     {
         using var closed = new ClosedPort();
@@ -140,6 +143,7 @@ public sealed class FirstInstanceMiddlewareTests
     [InlineData("right", 5, true)]
     [InlineData("right", 100_000, true)]
     [InlineData("wrong", 5, true)]
+    [Trait("Tier", "Slow")]
     public async Task The_middleware_checks_a_request_for_an_owner_of_an_earlier_release(
         string key,
         int length,
@@ -222,6 +226,7 @@ public sealed class FirstInstanceMiddlewareTests
     [Theory]
     [InlineData(null)]
     [InlineData(true)]
+    [Trait("Tier", "Slow")]
     public async Task Swims_own_answers_have_the_headers_of_CORS_and_run_no_endpoint(bool? setting)
     {
         using var closed = new ClosedPort();

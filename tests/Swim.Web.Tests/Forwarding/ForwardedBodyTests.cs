@@ -31,6 +31,7 @@ public sealed class ForwardedBodyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Slow")]
     public async Task Middleware_can_copy_a_body_or_look_at_it(bool isBeforeRouting)
     {
         await using var shards = new Shards

@@ -12,6 +12,7 @@ namespace Swim.Web.Tests.Forwarding;
 public sealed class ForwardedEndpointTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Each_key_runs_at_its_owner_whichever_instance_is_asked()
     {
         await using var shards = new Shards();

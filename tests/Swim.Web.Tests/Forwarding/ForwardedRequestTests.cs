@@ -23,6 +23,7 @@ public sealed class ForwardedRequestTests
     [Theory]
     [InlineData(null)]
     [InlineData("192.0.2.1, 127.0.0.9")]
+    [Trait("Tier", "Slow")]
     public async Task The_owner_sees_the_host_path_and_address_that_the_first_instance_saw(
         string? forwardedFor
     )
@@ -264,6 +265,7 @@ public sealed class ForwardedRequestTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_key_that_middleware_changes_after_routing_still_decides()
     {
         await using var shards = new Shards
@@ -295,6 +297,7 @@ public sealed class ForwardedRequestTests
     [Theory]
     [InlineData(true, "200 b https")]
     [InlineData(false, "502 ")]
+    [Trait("Tier", "Slow")]
     public async Task Https_stays_https_and_the_certificate_must_be_for_the_clients_host(
         bool isTrusted,
         string expected

@@ -10,6 +10,7 @@ using Swim.Web.Tests.Forwarding.Support;
 namespace Swim.Web.Tests.Forwarding;
 
 /// <summary>Responses that end early, that depend on a login, or whose headers are not ASCII.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ForwardedResponseTests
 {
     [Theory]

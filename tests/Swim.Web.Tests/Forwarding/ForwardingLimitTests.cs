@@ -10,6 +10,7 @@ public sealed class ForwardingLimitTests
     private const int MaxWaitingRequests = 10_000;
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_request_counts_as_waiting_once_however_often_it_is_tried()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -49,6 +50,7 @@ public sealed class ForwardingLimitTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_owner_is_called_at_the_Address_of_its_options()
     {
         using var closed = new ClosedPort();

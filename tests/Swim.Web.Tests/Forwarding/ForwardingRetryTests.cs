@@ -1,4 +1,9 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
@@ -7,6 +12,7 @@ using Swim.Web.Tests.Forwarding.Support;
 namespace Swim.Web.Tests.Forwarding;
 
 /// <summary>A request waits for an owner that accepts it, and never runs twice.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ForwardingRetryTests
 {
     [Theory]
@@ -132,8 +138,22 @@ public sealed class ForwardingRetryTests
     [InlineData("POST", 100_000)]
     public async Task A_request_whose_owner_closes_the_connection_is_not_repeated(string method, int? length)
     {
+        var sockets = new ConcurrentDictionary<int, Socket>();
         await using var shards = new Shards
         {
+            Configure = (builder, _) =>
+                builder.WebHost.ConfigureKestrel(kestrel =>
+                    kestrel.ConfigureEndpointDefaults(listener =>
+                        listener.Use(next =>
+                            connection =>
+                            {
+                                var socket = connection.Features.Get<IConnectionSocketFeature>()!.Socket;
+                                sockets[((IPEndPoint)socket.LocalEndPoint!).Port] = socket;
+                                return next(connection);
+                            }
+                        )
+                    )
+                ),
             Map = (app, shard) =>
                 app.Map(
                         "/close/{id}",
@@ -142,10 +162,7 @@ public sealed class ForwardingRetryTests
                             shard.Handled.Enqueue("closed");
 
                             // An orderly close, as after the end of a process, is the case in which .NET sends a request again.
-                            var socket = context
-                                .Features.Get<Microsoft.AspNetCore.Connections.Features.IConnectionSocketFeature>()!
-                                .Socket;
-                            socket.Shutdown(System.Net.Sockets.SocketShutdown.Send);
+                            sockets[context.Connection.LocalPort].Shutdown(SocketShutdown.Send);
                             return Task.CompletedTask;
                         }
                     )

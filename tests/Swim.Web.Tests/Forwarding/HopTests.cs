@@ -14,6 +14,7 @@ public sealed class HopTests
     [InlineData("yes")]
     [InlineData("0 https 192.0.2.1:1 00ff")]
     [InlineData("9223372036854775807 https - ")]
+    [Trait("Tier", "Slow")]
     public async Task A_request_with_a_header_that_no_instance_signed_does_not_run(string header)
     {
         await using var shards = new Shards();
@@ -52,6 +53,7 @@ public sealed class HopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_expired_ticket_is_replaced_without_a_failed_request()
     {
         var clock = new FakeTimeProvider();
@@ -69,6 +71,7 @@ public sealed class HopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_response_of_the_application_is_never_taken_for_a_refusal()
     {
         await using var shards = new Shards

@@ -8,6 +8,7 @@ using Swim.Web.Tests.Forwarding.Support;
 namespace Swim.Web.Tests.Forwarding;
 
 /// <summary>A duplex call whose client waits for the headers of the response before it sends anything.</summary>
+[Trait("Tier", "Slow")]
 public sealed class IdleCallTests
 {
     [Fact]

@@ -12,6 +12,7 @@ using Swim.Partitioning;
 namespace Swim.Web.Tests.Lifetime;
 
 /// <summary>All the ways in which a host starts and ends, for all features at once.</summary>
+[Trait("Tier", "Slow")]
 public sealed class HostLifeTests
 {
     private const int WaitsForStart = 87;

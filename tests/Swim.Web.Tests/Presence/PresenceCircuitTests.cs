@@ -45,6 +45,7 @@ public sealed class PresenceCircuitTests : HubFarm
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task R28_4_A_circuit_keeps_its_data_when_it_moves_to_a_new_connection_and_when_it_ends()
     {
         var site = await Own(new PresenceSite()).StartedAsync();

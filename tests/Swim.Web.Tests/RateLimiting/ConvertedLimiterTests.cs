@@ -122,7 +122,8 @@ public sealed class ConvertedLimiterTests
     [InlineData(LimiterKind.FixedWindow, 60, 180)]
     [InlineData(LimiterKind.SlidingWindow, 60, 540)]
     [InlineData(LimiterKind.TokenBucket, 60, 240)]
-    [InlineData(LimiterKind.FixedWindow, 0.1, 0.3)]
+    [InlineData(LimiterKind.FixedWindow, 0.1, 1)]
+    [InlineData(LimiterKind.FixedWindow, 0.5, 2)]
     public void The_time_of_a_refusal_includes_the_queue(LimiterKind kind, double period, double seconds)
     {
         var shape = new LimitShape(kind, 3) { Period = TimeSpan.FromSeconds(period), QueueLimit = 6 };
@@ -158,18 +159,22 @@ public sealed class ConvertedLimiterTests
     }
 
     [Fact]
-    public void A_limiter_that_an_application_returns_for_several_partitions_outlasts_the_drop_of_one()
+    public void A_limiter_without_a_key_does_not_make_a_chain_idle_and_outlasts_the_drop_of_a_chain()
     {
         var members = new VirtualLimiters(1);
-        var shared = members.Limits[0].CreateFixedWindowLimiter(Three);
-        members.Run(11);
-        Assert.Equal(11, shared.IdleDuration!.Value.TotalSeconds);
+        var shared = members
+            .Limits[0]
+            .CreateFixedWindowLimiter(new() { PermitLimit = 50, Window = TimeSpan.FromSeconds(1) });
+        using var ofUser = new FixedWindowRateLimiter(Three);
+        var chain = RateLimiter.CreateChained(ofUser, shared);
+        Assert.True(chain.AttemptAcquire().IsAcquired);
 
-        // A request comes while the partitioned limiter looks at its partitions, and before it disposes the idle ones.
-        Assert.True(shared.AttemptAcquire().IsAcquired);
+        members.Run(15);
+
         Assert.Null(shared.IdleDuration);
+        Assert.Null(chain.IdleDuration);
+        chain.Dispose();
         shared.Dispose();
-
         Assert.True(shared.AttemptAcquire().IsAcquired);
     }
 

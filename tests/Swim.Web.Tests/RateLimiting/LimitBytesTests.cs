@@ -61,6 +61,31 @@ public sealed class LimitBytesTests
             $"01 0000 0100 {BucketBytes} 02000000 00000000 03"
         );
 
+    [Theory]
+    [InlineData(false, false, "04")]
+    [InlineData(false, true, "06")]
+    [InlineData(true, true, "07")]
+    public void A_take_says_whether_later_takes_wait_behind_it(bool waits, bool isEven, string flags) =>
+        AssertGolden(
+            new PermitBatch(
+                [],
+                [
+                    new(Key, Bucket with { RefillsEvenly = isEven }, 2, Prefetch: 0, waits)
+                    {
+                        KeepsOrder = true,
+                    },
+                ]
+            ),
+            $"01 0000 0100 {BucketBytes} 02000000 00000000 {flags}"
+        );
+
+    [Fact]
+    public void A_take_says_whether_its_queue_has_more_requests() =>
+        AssertGolden(
+            new PermitBatch([], [new(Key, Bucket, 2, Prefetch: 0, WillRepeat: true) { HasMore = true }]),
+            $"01 0000 0100 {BucketBytes} 02000000 00000000 09"
+        );
+
     [Fact]
     public void An_empty_call_has_two_counts() => AssertGolden(new PermitBatch([], []), "01 0000 0000");
 

@@ -38,6 +38,7 @@ public sealed class LocalDecisionTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task R27_11_Many_threads_are_granted_exactly_the_limit()
     {
         await using var sites = new LimitedSites();
@@ -55,6 +56,7 @@ public sealed class LocalDecisionTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task R27_11_Two_limiters_of_one_key_each_decide_by_their_own_limit()
     {
         await using var sites = new LimitedSites();

@@ -177,6 +177,7 @@ public sealed class MiddlewareLimitTests
     }
 
     [Theory, InlineData("/callback/ada"), InlineData("/route/ada")]
+    [Trait("Tier", "Slow")]
     public async Task A_forwarded_request_counts_once_whatever_its_client_claims(string path)
     {
         await using var shards = new Shards

@@ -103,6 +103,7 @@ public sealed class BacklogBudgetTests : HubFarm
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task By_default_stalled_clients_delay_no_send_and_make_room_for_one_that_reads()
     {
         var server = await StartWithClockAsync();
@@ -143,6 +144,7 @@ public sealed class BacklogBudgetTests : HubFarm
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task By_default_stalled_clients_do_not_delay_the_clients_of_another_instance()
     {
         var server = await StartAsync();

@@ -14,6 +14,7 @@ public sealed class HubLifetimeTests : HubFarm
     [InlineData("adds the backplane before the member")]
     [InlineData("stops its services concurrently")]
     [InlineData("is only disposed")]
+    [Trait("Tier", "Slow")]
     public async Task A_tool_that_sends_while_it_starts_and_stops_at_once_reaches_the_clients(string how)
     {
         var first = await StartAsync();

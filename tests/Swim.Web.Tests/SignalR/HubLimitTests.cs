@@ -5,6 +5,7 @@ using Swim.Web.SignalR;
 namespace Swim.Web.Tests.SignalR;
 
 /// <summary>The backplane gives back what it holds for a client or a peer, and acts alike on both sides of its thresholds.</summary>
+[Trait("Tier", "Slow")]
 public sealed class HubLimitTests : HubFarm
 {
     [Fact]

@@ -93,6 +93,50 @@ public sealed class HubMistakeTests : HubFarm
         Assert.Equal(1, full.Count("losses/protocol"));
     }
 
+    [Theory]
+    [InlineData(HubClient.Json, HubClient.MsgPack)]
+    [InlineData(HubClient.MsgPack, HubClient.Json)]
+    public async Task A_protocol_that_cannot_write_a_message_does_not_keep_it_from_the_other_clients(
+        string able,
+        string unable
+    )
+    {
+        var sender = await StartAsync();
+        var other = await StartAsync(sender);
+        HubClient[] receivers = [await ConnectAsync(sender, able), await ConnectAsync(other, able)];
+        var bystander = await ConnectAsync(other, unable);
+        await ConnectAsync(sender, unable);
+        object value = able == HubClient.Json ? new Reading(21.5) : double.NaN;
+        var received = receivers.Select(Receive).ToList();
+        receivers[1].Connection.On("Echo", (object _) => "echo");
+
+        await sender
+            .Clients.Clients([receivers[0].Id, receivers[1].Id])
+            .SendAsync("Value", value, Deadline.Token);
+
+        await Task.WhenAll(received).Within("the value at both receivers");
+        Assert.Equal("echo", await EchoAsync(receivers[1]));
+        Assert.Empty(other.Warnings);
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => EchoAsync(bystander));
+        Assert.IsNotType<IOException>(error);
+
+        await sender.Clients.Client(bystander.Id).SendAsync("Value", value, Deadline.Token);
+        await sender.Clients.Client(bystander.Id).SendAsync("Text", "next", Deadline.Token);
+
+        await bystander.ExpectAsync("next");
+        Assert.Equal(205, Assert.Single(other.Warnings).Id.Id);
+
+        Task<string> EchoAsync(HubClient client) =>
+            sender.Clients.Client(client.Id).InvokeAsync<string>("Echo", value, Deadline.Token);
+
+        static Task Receive(HubClient client)
+        {
+            var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            client.Connection.On<object>("Value", _ => arrived.SetResult());
+            return arrived.Task;
+        }
+    }
+
     [Fact]
     public async Task A_message_that_is_too_long_or_cannot_be_serialized_fails_and_reaches_no_client()
     {
@@ -169,4 +213,7 @@ public sealed class HubMistakeTests : HubFarm
         Assert.Equal(frames.Length + 1, server.Count("losses/unreadable"));
         Assert.Contains("It has version 2", Assert.Single(server.Warnings).Message);
     }
+
+    /// <summary>MessagePack cannot write a type that is not public.</summary>
+    private sealed record Reading(double Degrees);
 }

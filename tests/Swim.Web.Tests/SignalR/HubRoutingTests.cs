@@ -198,6 +198,7 @@ public sealed class HubRoutingTests : HubFarm
         "A.Name.That.Is.Longer.Than.The.Eighty.Characters.Of.A.Message's.Name.Ünd.Ends.With.One",
         "A.Name.That.Is.Longer.Than.The.Eighty.Characters.Of.A.Message's.Name.Ünd.Ends.With.Two"
     )]
+    [Trait("Tier", "Slow")]
     public async Task Two_applications_in_one_cluster_stay_apart_unless_they_share_a_name(
         string one,
         string other

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.SignalR;
 namespace Swim.Web.Tests.SignalR;
 
 /// <summary>A client that does not read holds up no other. The slow client is a bare WebSocket, because SignalR's client always reads.</summary>
+[Trait("Tier", "Slow")]
 public sealed class SlowClientTests : HubFarm
 {
     // Together the messages exceed what the sockets and pipes of a connection can hold.

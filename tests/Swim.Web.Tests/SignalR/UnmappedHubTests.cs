@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
 
+[Trait("Tier", "Slow")]
 public sealed class UnmappedHubTests : HubFarm
 {
     [Fact]

@@ -78,7 +78,7 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
     {
         var change = (StateChange)(byte)(reader.Byte() - EventKinds.FirstStateChange);
 
-        if (change > StateChange.Drop)
+        if (change > StateChange.RestateMetadata)
         {
             reader.Fail();
         }

@@ -94,6 +94,9 @@ internal sealed class Diagnosis : Feature
             case Finding.SeedQuorumReached:
                 _awaitsSeedQuorum = false;
                 break;
+            case Finding.Displaced:
+                Hints.Add(Trouble.AddressConflict(Self.EndPoint));
+                break;
             case Finding.OnlySeed:
                 Joining.IsOnlySeed = true;
                 break;

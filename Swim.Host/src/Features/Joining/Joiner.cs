@@ -13,6 +13,7 @@ internal sealed class Joiner : Feature
     private readonly SeedResolver _resolver;
     private readonly JoinSettings _settings;
     private JoinProgress _progress;
+    private volatile KnownSeeds _known = KnownSeeds.None;
     private bool _hasRefreshed;
     private bool _hasDecided;
 
@@ -33,6 +34,15 @@ internal sealed class Joiner : Feature
 
     /// <summary>How many other instances the seeds stand for; null until the first decision, and while an answer is missing.</summary>
     public int? OtherInstances => _hasDecided ? _resolver.OtherInstances : null;
+
+    /// <summary>The seeds at the last decision. Any thread may read them.</summary>
+    public KnownSeeds Known => _known;
+
+    /// <inheritdoc cref="SeedResolver.NamesSelf"/>
+    public bool NamesSelf => _resolver.NamesSelf;
+
+    public AskedSeeds Seeds =>
+        new(_hasDecided ? _resolver.Seeds : [], AreComplete: _hasDecided && !_resolver.IsWaiting);
 
     /// <summary>Whether the latest lookup of the seeds has given this address.</summary>
     public bool IsSeed(NodeIdentity address) => _resolver.Seeds.Any(address.HasSameAddress);
@@ -58,6 +68,10 @@ internal sealed class Joiner : Feature
         {
             Reconsider();
         }
+        else if (finding is Finding.SeedsWanted)
+        {
+            _resolver.Refresh();
+        }
     }
 
     public override void Tick()
@@ -74,6 +88,7 @@ internal sealed class Joiner : Feature
         {
             _hasRefreshed = false;
             _hasDecided = true;
+            NoteSeeds();
             Decide(_resolver.Seeds, _member.Snapshot);
         }
         catch (SwimException exception)
@@ -92,6 +107,18 @@ internal sealed class Joiner : Feature
             && !_resolver.Seeds.Any(_member.IsActive)
             && _resolver.Seeds.Any(occurred.Identity.HasSameAddress)
         );
+
+    private void NoteSeeds()
+    {
+        var present = _resolver.Instances;
+        var first = _known.First ?? (_resolver.IsWaiting ? null : [.. present]);
+
+        if (first != _known.First || !present.ToHashSet().SetEquals(_known.Present))
+        {
+            _known = new KnownSeeds(present, first);
+            _member.Notice(new Finding.SeedsChanged());
+        }
+    }
 
     private void Reconsider()
     {

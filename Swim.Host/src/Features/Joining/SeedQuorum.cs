@@ -1,8 +1,9 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R25.4: finds out when a strict member has met more than half of the instances that its seeds stand for. It compares numbers and not
-/// addresses, because a seed may be the address of a load balancer.
+/// R25.4: finds out when a strict member has met more than half of the instances that its seeds stand for. A seed may be the address of a load
+/// balancer or of an instance that has been replaced, so another member can count in its place. But no member counts for a seed whose own
+/// member does not answer. And once any seed is known to be a member's own address, only strict members of this service count for others.
 /// <para>
 /// A member counts only when it has answered a probe. One whose packets merely arrive here may hold a lease that this member cannot learn of.
 /// </para>
@@ -26,15 +27,34 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
 
     public override void Tick()
     {
-        var met = member.Snapshot.Members.Count(other => _answered.Contains(other.Identity));
+        var answering = member.Snapshot.Members.Select(other => other.Identity).Where(_answered.Contains);
+        var counted = AreSeedsMembers() ? answering.Where(MayCount) : answering;
+        var seeds = joiner.OtherInstances;
+        var met = Math.Min(counted.Count(), (seeds ?? 0) - joiner.Known.Present.Count(IsMissing));
 
-        if (2 * (met + 1) > joiner.OtherInstances + 1)
+        if (2 * (met + 1) > seeds + 1)
         {
             _isReached = true;
             _answered.Clear();
             member.Notice(new Finding.SeedQuorumReached());
         }
     }
+
+    private bool AreSeedsMembers() =>
+        joiner.NamesSelf || joiner.Known.Present.Any(seed => member.Snapshot.TryGetMember(seed, out _));
+
+    private bool MayCount(NodeIdentity other) =>
+        joiner.Known.Present.Any(other.HasSameAddress)
+        || (member.Snapshot.GetMetadata(other).Offer.IsStrict && member.Snapshot.IsOfOwnService(other));
+
+    private bool IsMissing(NodeIdentity seed) =>
+        member.Snapshot.TryGetMember(seed, out var record)
+        && member.Snapshot.StandingOf(record.Identity) switch
+        {
+            Standing.Active => !_answered.Contains(record.Identity),
+            Standing.Silent => true,
+            _ => false,
+        };
 
     private void LookSoon() => DueAt = _isReached ? MemberClock.Never : 0;
 }

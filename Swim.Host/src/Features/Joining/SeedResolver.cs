@@ -43,6 +43,10 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
     /// <summary>The providers that have failed before they gave any seeds. A cluster may run at the seeds that they would give.</summary>
     public string[] FailedProviders => [.. _failed.Select(provider => provider.GetType().Name)];
 
+    /// <summary>Whether this member's own address is among the seeds.</summary>
+    public bool NamesSelf =>
+        All.Union(member.Options.Seeds).SelectMany(EndPointsOf).Contains(member.Instance.Identity.EndPoint);
+
     public bool NamesSelfOnly =>
         !IsWaiting && _failed.Count == 0 && All.Any() && Unresolved.Length == 0 && Seeds.All(IsOwnByLoopback);
 
@@ -55,16 +59,15 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
             _provided.GetValueOrDefault(provider) is { Seeds.Count: > 0, Fault: null }
         ) && All.All(seed => EndPointsOf(seed).Count > 0);
 
-    /// <summary>
-    /// How many other instances the seeds stand for; null while an answer is missing. A name without addresses counts as one. An instance may
-    /// have an address of each family, so only those of this member's family count.
-    /// </summary>
-    public int? OtherInstances =>
-        IsWaiting
-            ? null
-            : Seeds.Count(seed => seed.IsIPv4 == member.Instance.Identity.IsIPv4 && !IsOwnByLoopback(seed))
-                + Unresolved.Length
-                + _failed.Count;
+    /// <summary>One address for each other instance that the seeds name. An instance may have one of each family, so only this member's family counts.</summary>
+    public NodeIdentity[] Instances =>
+        Array.FindAll(
+            Seeds,
+            seed => seed.IsIPv4 == member.Instance.Identity.IsIPv4 && !IsOwnByLoopback(seed)
+        );
+
+    /// <summary>How many other instances the seeds stand for; null while an answer is missing. A name without addresses counts as one.</summary>
+    public int? OtherInstances => IsWaiting ? null : Instances.Length + Unresolved.Length + _failed.Count;
 
     private IEnumerable<SeedAddress> All =>
         given

@@ -82,6 +82,13 @@ internal sealed class QueryAnswering(
     {
         try
         {
+            // The core of a member that has left answers no query, but its application may still ask its own member.
+            if (fault is null && member.Writes.AreLate)
+            {
+                DeliverIfOwn(asked, answer);
+                return;
+            }
+
             if (fault is null)
             {
                 member.Instance.AnswerEvent(asked, answer, member.Runtime);
@@ -94,6 +101,23 @@ internal sealed class QueryAnswering(
         }
 
         Log.QueryFailed(member.Repeats, fault, name, asked.Owner);
+    }
+
+    private void DeliverIfOwn(SharedItem<NodeIdentity> asked, ReadOnlyMemory<byte> answer)
+    {
+        if (asked.Owner == member.Identity)
+        {
+            member.Deliver(
+                new(
+                    SharedItemKind.Answer,
+                    asked.Key,
+                    asked.Owner,
+                    asked.Version,
+                    answer.Length,
+                    answer.ToArray()
+                )
+            );
+        }
     }
 
     private QueryHandler? HandlerOf(QueryFormat query) =>

@@ -14,7 +14,7 @@ internal sealed class QueryAsking(HostedMember member) : Feature
     public ulong Ask(ReadOnlyMemory<byte> content, Action<QueryAnswer?> answered)
     {
         // It is delivered here before this call returns.
-        member.Instance.PublishEvent(QueryFormat.EventName, content, member.Runtime);
+        member.Writes.Publish(QueryFormat.EventName, content);
         var (query, snapshot) = (QueryFormat.Decode(content)!, member.Snapshot);
         var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
         var awaited = all.Where(other => MayMatch(snapshot.GetMetadata(other))).ToHashSet();

@@ -32,6 +32,11 @@ internal sealed class StateAgenda
         }
     }
 
+    public (SharedItem<NodeIdentity> State, long At)? Find(string key, ulong version) =>
+        _byKey.TryGetValue(key, out var entry) && entry.State.Version == version
+            ? (entry.State, entry.At)
+            : null;
+
     /// <summary>Whether this version is there, with that time or an earlier one.</summary>
     public bool Has(SharedItem<NodeIdentity> state, long until) =>
         _byKey.TryGetValue(state.Key, out var entry)

@@ -1,10 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Removes keys: when asked to, and when their lifetime is over (R17.4). Each member counts a lifetime from when it got the value, and
-/// never by the time of day. So none is early, and the first that is done removes the key at all.
+/// Removes keys: when asked to, and when their lifetime is over (R17.4). Each member counts a lifetime from when it got the value,
+/// less the age that a handover tells it, and never by the time of day. So none is early, and the first that is done removes the key at all.
 /// </summary>
-internal sealed class StateLifetimes(HostedMember member) : Feature
+internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
 {
     /// <summary>
     /// The longest lifetime of a value. A lifetime is counted in 255 stages, so at 30 days a stage is almost three
@@ -12,7 +12,7 @@ internal sealed class StateLifetimes(HostedMember member) : Feature
     /// </summary>
     public static readonly TimeSpan Longest = TimeSpan.FromDays(30);
 
-    // So often the members say how much of a lifetime is over. Or each deployment would begin it anew.
+    // So often the members say how much of a lifetime is over. Members of earlier releases learn no age in another way.
     private static readonly TimeSpan Restating = TimeSpan.FromHours(1);
 
     private readonly StateAgenda _stages = new();
@@ -25,7 +25,7 @@ internal sealed class StateLifetimes(HostedMember member) : Feature
     {
         var writer = member.Snapshot.FingerprintOf(member.Identity) >> 16;
         var mark = new StateMark((uint)Math.Ceiling(lifetime.TotalMilliseconds), 0, writer);
-        member.Instance.SetMarkedState(key, OwnerOf(mark), value, member.Runtime);
+        member.Writes.SetState(key, value, OwnerOf(mark));
     }
 
     public void Remove(string key)
@@ -33,7 +33,7 @@ internal sealed class StateLifetimes(HostedMember member) : Feature
         try
         {
             // Also if the key is unknown: its value may be on its way.
-            member.Instance.SetMarkedState(key, Removed, default, member.Runtime);
+            member.Writes.SetState(key, default, Removed);
         }
         catch (SwimException refusal) when (refusal.Error == SwimError.NoRoom)
         {
@@ -43,16 +43,19 @@ internal sealed class StateLifetimes(HostedMember member) : Feature
 
     /// <summary>How long each key with a lifetime has left by this member's count: until its next stage, and the stages after that.</summary>
     public Dictionary<string, TimeSpan> Remaining() =>
-        _stages.All.ToDictionary(
-            one => one.State.Key,
-            one =>
-            {
-                var next = Next(StateMark.Of(one.State)!.Value);
-                var share = (double)(StateMark.LastStage - next.Stage) / StateMark.LastStage;
-                return TimeSpan.FromTicks(one.At - member.Clock.Now)
-                    + TimeSpan.FromMilliseconds(next.Milliseconds * share);
-            }
-        );
+        _stages.All.ToDictionary(one => one.State.Key, RemainingOf);
+
+    public TimeSpan? RemainingOf(string key, ulong version) =>
+        _stages.Find(key, version) is { } stage ? RemainingOf(stage) : null;
+
+    public void Shorten(string key, ulong version, TimeSpan remaining)
+    {
+        if (_stages.Find(key, version) is { } stage && remaining < RemainingOf(stage))
+        {
+            _stages.Add(stage.State, stage.At - (RemainingOf(stage) - remaining).Ticks);
+            DueAt = _stages.Earliest;
+        }
+    }
 
     public SharedItem<NodeIdentity> RemovalOf(string key, ulong version) =>
         new(SharedItemKind.State, key, Removed, version, 0, default);
@@ -98,6 +101,14 @@ internal sealed class StateLifetimes(HostedMember member) : Feature
     {
         var stages = Math.Ceiling(StateMark.LastStage * Restating.TotalMilliseconds / mark.Milliseconds);
         return mark with { Stage = (byte)Math.Min(StateMark.LastStage, mark.Stage + stages) };
+    }
+
+    private TimeSpan RemainingOf((SharedItem<NodeIdentity> State, long At) stage)
+    {
+        var next = Next(StateMark.Of(stage.State)!.Value);
+        var share = (double)(StateMark.LastStage - next.Stage) / StateMark.LastStage;
+        return TimeSpan.FromTicks(stage.At - member.Clock.Now)
+            + TimeSpan.FromMilliseconds(next.Milliseconds * share);
     }
 
     // The search takes some hundred fingerprints, and most keys have the lifetime of the one before.

@@ -6,8 +6,8 @@ namespace Swim.Host;
 internal delegate IChannelSocket Dialer(ChannelConnection connection, NodeIdentity to);
 
 /// <summary>
-/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer call it under one lock, on their own threads, so a message passes
-/// no further thread on its way. No call to the system is made under that lock, except to wake a thread or to close a socket.
+/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer call it under one lock, on their own threads. The socket thread
+/// then writes the queued bytes to TCP. No call to the system is made under that lock, except to wake a thread or to close a socket.
 /// </summary>
 #pragma warning disable CA1001 // The timer is disposed when the messenger closes.
 internal sealed class MessengerDriver : IMessengerEffects

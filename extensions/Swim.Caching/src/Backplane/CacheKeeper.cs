@@ -50,7 +50,7 @@ internal sealed class CacheKeeper : Extension
         Sender = new RemovalSender(effects, Memory, _events, logger);
         _waits = new InstanceWaits(effects, _instances, Sender, Trust, options, logger);
         _receiver = new RemovalReceiver(effects, Memory, _absences, _catchUp, _relay, _events, _waits);
-        _report = new TrustReport(effects, Memory, options, WhyUnconfirmed, logger);
+        _report = new TrustReport(effects, Memory, _absences, options, WhyUnconfirmed, logger);
     }
 
     public TrustedMemory Memory { get; }
@@ -124,7 +124,10 @@ internal sealed class CacheKeeper : Extension
     {
         _events.OnMembersChanged(members);
 
-        if (!Sender.IsReady && _instances.UnconfirmedTime != TimeSpan.MaxValue)
+        // R21.5: a newcomer's removals do not wait for a member that has left, so that member must know at once.
+        var hasLeft = View.Snapshot is { HasLeft: true };
+
+        if (hasLeft || (!Sender.IsReady && _instances.UnconfirmedTime != TimeSpan.MaxValue))
         {
             Step();
         }
@@ -200,6 +203,12 @@ internal sealed class CacheKeeper : Extension
         Trust.Keys.Seed = (uint)snapshot.Identity.Generation ^ (uint)snapshot.Identity.EndPoint.Port;
         Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor &= snapshot.Members.Count == 0;
+
+        if (_absences.TakeRefuted(Trust.Now))
+        {
+            _catchUp.Require();
+        }
+
         _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
 
         if (
@@ -300,9 +309,8 @@ internal sealed class CacheKeeper : Extension
         {
             null => "its member has not started",
             _ when _isStopped => "its member has stopped",
-            _ when ProcessEnds.Of(Member).IsStrict
-                    && _absences.Instances.Where(_absences.IsSilent).ToList() is [var silent, ..] =>
-                $"{View.NameOf(silent)} cannot be heard, and may still be changing data. If its process has ended, run: {ProcessEnds.RemovalCommand(silent)}",
+            _ when _absences.AwaitingRemoval is [_, ..] silent =>
+                $"{string.Join(", ", silent.Select(View.NameOf).Distinct())} cannot be heard, and may still be changing data. For each process that has ended, run: {ProcessEnds.RemovalCommands(silent)}",
             _ when !_absences.IsEmpty =>
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",

@@ -13,6 +13,7 @@ internal sealed class InstanceWaits(
     ILogger logger
 )
 {
+    private readonly ProcessEnds _ends = ProcessEnds.Of(effects.Member);
     private readonly HashSet<InstanceWait> _waits = [];
 
     // When each instance was lost that may still be running. It may only be paused, and trusts its memory for MaxStaleTime.
@@ -36,7 +37,7 @@ internal sealed class InstanceWaits(
     {
         foreach (var (instance, at) in _lostAt)
         {
-            if (Now - at >= options.MaxStaleTime.Ticks)
+            if (Now - at >= options.MaxStaleTime.Ticks || HasEnded(instance))
             {
                 _lostAt.Remove(instance);
             }
@@ -44,9 +45,14 @@ internal sealed class InstanceWaits(
 
         foreach (var wait in _waits.Count == 0 ? [] : _waits.ToList())
         {
+            // A call can fail before the end of its receiver is certain, or before the witness has confirmed that end.
+            wait.Open?.RemoveWhere(HasEnded);
             Check(wait);
         }
     }
+
+    private bool HasEnded(NodeIdentity instance) =>
+        _ends.HasEnded(instance, effects.Member.StateOf(instance));
 
     private void Check(InstanceWait wait)
     {
@@ -91,8 +97,7 @@ internal sealed class InstanceWaits(
             var hasStopped =
                 end.Failure is SwimMessageException { Error: MessageError.NoReceiver }
                 || (
-                    end.Failure is SwimMessageException { HasReceiverEnded: true }
-                    && !ProcessEnds.Of(effects.Member).IsStrict
+                    end.Failure is SwimMessageException { HasReceiverEnded: true } && _ends.BelievesEnd(other)
                 );
 
             if ((end.Reply is not null || hasStopped) && wait.Open.Remove(other))

@@ -104,15 +104,10 @@ internal sealed class RemovalReceiver(
             ClearForLoss(mark, hasEnded);
         }
 
-        // R21.5: a caller's removal does not wait until the witness has confirmed an end.
-        if (hasEnded || (mark.HasSenderEnded && !ProcessEnds.Of(effects.Member).IsStrict))
-        {
-            waits.StopWaitingFor(sender);
-        }
-
         if (hasEnded)
         {
-            absences.Remove(sender);
+            waits.StopWaitingFor(sender);
+            absences.Remove(sender, mark.HasSenderSaidFarewell);
             events.Ended(sender);
             relay.SenderEnded(sender);
 

@@ -120,7 +120,7 @@ internal sealed class CachesPage : IDashboardPage
                 Troubles =
                 [
                     .. all.Where(one => one.Condition >= Condition.Cleared)
-                        .GroupBy(one => (one.Name, one.Condition))
+                        .GroupBy(one => (one.Name, one.Condition, RemovalAdviceOf(one.Cache)))
                         .Select(same => TroubleOf([.. same])),
                 ],
             }
@@ -135,6 +135,12 @@ internal sealed class CachesPage : IDashboardPage
             { IsTrusted: false } => Condition.Syncing,
             _ => Condition.Ok,
         };
+
+    /// <summary>Strict instances may wait for different processes, and an operator needs the commands for all of them.</summary>
+    private static string? RemovalAdviceOf(CacheReport cache) =>
+        cache.Doubt?.Contains(ProcessEnds.RemovalCommand, StringComparison.Ordinal) == true
+            ? cache.Doubt
+            : null;
 
     /// <summary>One sentence for all instances of a cache that are in the same condition, because one crash clears them all.</summary>
     private static PageTrouble TroubleOf(List<Instance> instances)

@@ -198,7 +198,12 @@ public static class PartitioningBuilderExtensions
 
         builder.Services.AddKeyedSingleton(
             name,
-            (provider, _) => new ClusterLeader(own.SettleTime / 2, provider.GetMemberContext(builder.Name))
+            (provider, _) =>
+                new ClusterLeader(
+                    own.SettleTime / 2,
+                    provider.GetMemberContext(builder.Name),
+                    provider.GetService<ILogger<IClusterLeader>>() ?? NullLogger<IClusterLeader>.Instance
+                )
         );
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);

@@ -157,7 +157,8 @@ public sealed class ClusterJobOptions
     /// </summary>
     /// <remarks>
     /// The callback returns null if the lock is held elsewhere. The run then fails, and so does a run that is
-    /// cancelled because its lock was lost.
+    /// cancelled because its lock was lost. Such a run is retried after <see cref="SettleTime"/>, and so is a
+    /// run whose callback has thrown. For a leader, the lock is held for the whole leadership.
     /// </remarks>
     public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 

@@ -1,10 +1,12 @@
+using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Swim.Partitioning;
 
 /// <summary>A job without a schedule, whose run is the leadership.</summary>
 /// <param name="maxEndTime">How long the end of a leadership waits for its users.</param>
-internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) : IClusterLeader
+internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member, ILogger logger)
+    : IClusterLeader
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -41,7 +43,8 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) 
     /// <summary>Leads until the token is cancelled, and then waits for the work of the leader.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        var term = new Term(JobRun.Current!.HolderNumber, stop);
+        var run = JobRun.Current!;
+        var term = new Term(run.HolderNumber, stop);
 
         lock (_lock)
         {
@@ -55,6 +58,11 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member) 
         await term
             .Unused.Task.WaitAsync(maxEndTime, member.Clock, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (!term.Unused.Task.IsCompleted)
+        {
+            JobLog.LeadershipOutlasts(member.CreateLogger(logger), run.Name, maxEndTime.TotalSeconds);
+        }
     }
 
     private void Leave(Term term)

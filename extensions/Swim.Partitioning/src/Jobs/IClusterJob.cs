@@ -4,9 +4,9 @@ namespace Swim.Partitioning;
 /// A background job that runs on one member of the cluster at a time. Register it with <c>AddClusterJob</c>.
 /// </summary>
 /// <remarks>
-/// The job runs on the member that holds its lease. No two members run it at once during any fault that is
-/// shorter than <see cref="ClusterJobOptions.MaxPartitionTime"/>, provided that it stops promptly when it is
-/// cancelled. An interrupted run is repeated, so inject <see cref="JobRun"/> to make the work idempotent.
+/// The job runs on the member that holds its lease. Two runs can still overlap, for example in a partition that
+/// outlasts <see cref="ClusterJobOptions.MaxPartitionTime"/>, so use <see cref="ClusterJobOptions.AcquireLock"/> if
+/// they never may. An interrupted run is repeated, so inject <see cref="JobRun"/> to make the work idempotent.
 /// </remarks>
 public interface IClusterJob
 {

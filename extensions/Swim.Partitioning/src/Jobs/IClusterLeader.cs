@@ -4,8 +4,10 @@ namespace Swim.Partitioning;
 /// A leader election among the instances of a service. Register it with <c>AddClusterLeader</c>.
 /// </summary>
 /// <remarks>
-/// The leader holds the same kind of lease as a cluster job. So no two instances lead at once during any
-/// fault that is shorter than <see cref="ClusterJobOptions.MaxPartitionTime"/>.
+/// The leader holds the same kind of lease as a cluster job, so usually only one instance leads. Two can
+/// lead at once, for example after a pause of the process, in a partition that outlasts
+/// <see cref="ClusterJobOptions.MaxPartitionTime"/>, or if new instances start behind a partition. If that
+/// would do harm, set <see cref="ClusterJobOptions.AcquireLock"/>, and let your store check a fencing token.
 /// </remarks>
 public interface IClusterLeader
 {
@@ -17,7 +19,12 @@ public interface IClusterLeader
 
     /// <summary>Waits until this instance is the leader. Completes immediately if it already is.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The leadership. Dispose it when your work has ended, because an orderly handover waits for that, up to half of the settle time.</returns>
+    /// <returns>The leadership. Dispose it when your work has ended.</returns>
+    /// <remarks>
+    /// An orderly handover waits for the disposal, but only for half of
+    /// <see cref="ClusterJobOptions.SettleTime"/>. After that, a warning is logged, and the next leader may
+    /// begin while your work still runs.
+    /// </remarks>
     Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default);
 }
 
@@ -40,6 +47,10 @@ public sealed class Leadership : IDisposable
     /// The fencing token of the term: a number that increases with each new leader, so that a store can
     /// reject the writes of an earlier one.
     /// </summary>
+    /// <remarks>
+    /// If the new leader reaches no instance that knew the last number, the number comes from its clock, and
+    /// can be lower than before. Only a token that your store issues never falls.
+    /// </remarks>
     public long Number { get; }
 
     /// <summary>A token that is cancelled when this instance stops being the leader.</summary>

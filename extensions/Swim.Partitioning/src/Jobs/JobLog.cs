@@ -141,6 +141,13 @@ internal static partial class JobLog
     public static partial void NoLongerLeads(ILogger logger, string leader, string reason);
 
     [LoggerMessage(
+        23,
+        LogLevel.Warning,
+        "A leadership of {Leader} is not disposed {Seconds} s after its end, so its work may overlap with that of the next leader. Dispose it sooner, or raise SettleTime to twice the time that the work needs to stop"
+    )]
+    public static partial void LeadershipOutlasts(ILogger logger, string leader, double seconds);
+
+    [LoggerMessage(
         33,
         LogLevel.Warning,
         "The job {Job} still runs, but this member stops and cannot wait any longer. Unless this process ends now, the job may run at two members. Pass its CancellationToken on, or raise HostOptions.ShutdownTimeout"

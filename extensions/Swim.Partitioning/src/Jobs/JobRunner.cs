@@ -293,14 +293,14 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         EndIfDone();
     }
 
-    private void RunEnded(Exception? fault, bool hasLostLease)
+    private void RunEnded(RunEnd end)
     {
-        if (hasLostLease)
+        if (end.HasLostLease)
         {
             Turns!.LoseTurn();
         }
 
-        Turns!.Ended(fault, JobView);
+        Turns!.Ended(end, JobView);
         Step();
     }
 

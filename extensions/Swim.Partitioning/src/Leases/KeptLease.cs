@@ -40,6 +40,8 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
         set => _candidates = value;
     }
 
+    public Census<NodeIdentity> Census { get; set; } = new([], []);
+
     /// <summary>The jobs that have a <see cref="Lease"/> for it.</summary>
     public int Users { get; set; }
 

@@ -28,6 +28,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     private readonly HashSet<KeptLease> _arePollers = [];
     private readonly LeaseLists _lists;
     private readonly MemberWitness _witness;
+    private readonly FounderInquiries _inquiries;
     private LeaseMembers _members;
     private Moment _beatAt;
     private long _sleptAtBeat;
@@ -40,10 +41,11 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     {
         _lists = new LeaseLists(effects, () => StepAll(isNews: false));
         _lists.Announce();
-        _lists.ReadOffers(View.Snapshot!);
+        _lists.ReadOffers(View);
         _members = new LeaseMembers(Member, View, _lists, earlier: null);
         _beatAt = Now;
         _witness = MemberWitness.Of(Member);
+        _inquiries = new FounderInquiries(effects);
         _witness.Changed += () => effects.Post(() => CatchUp(mayHaveNews: true));
         LeaseChecks.CheckPlatform(Member, OperatingSystem.IsWindows());
     }
@@ -71,6 +73,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
 
         lease.Users++;
         lease.Candidates = _members.CandidatesOf(lease.Settings);
+        lease.Census = _members.Census.Of(lease.Settings);
         Step(lease, Event.Tick);
         return lease;
     }
@@ -178,6 +181,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             Now.TimeOfDay.ToUnixTimeMilliseconds(),
             lease.Settings.Times,
             lease.Candidates,
+            lease.Census,
             _members.Surroundings,
             MayPoll,
             ImplicitRenewals.LatestOf(lease),
@@ -233,7 +237,10 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
                 _witness.AskForVote(asked.tiebreaker, asked.witnessVote);
                 break;
             case { IsAskWhoRuns: true }:
-                _witness.Watch();
+                _inquiries.AskWhoRuns();
+                break;
+            case Effect.CheckPorts check:
+                _inquiries.CheckPorts(check.members);
                 break;
             case Effect.Answer answer:
                 return result with { Reply = answer.reply };
@@ -328,7 +335,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
     /// <summary>Has all leases take a step with what is known now.</summary>
     private void StepAll(bool isNews)
     {
-        _lists.ReadOffers(View.Snapshot!);
+        _lists.ReadOffers(View);
         _members = new LeaseMembers(Member, View, _lists, _members);
         LeaseChecks.CheckGuarantees(Member, View);
 
@@ -342,6 +349,7 @@ internal sealed class LeaseKeeper : Extension, ILeaseSteps
             var candidates = _members.CandidatesOf(lease.Settings);
             var hasOthers = !candidates.SequenceEqual(lease.Candidates);
             lease.Candidates = candidates;
+            lease.Census = _members.Census.Of(lease.Settings);
             Step(lease, Event.Tick, isNews || hasOthers);
         }
 

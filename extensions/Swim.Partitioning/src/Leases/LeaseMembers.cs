@@ -7,9 +7,11 @@ namespace Swim.Partitioning;
 internal sealed class LeaseMembers
 {
     private readonly IMemberContext _member;
+    private readonly MemberView _view;
     private readonly LeaseLists _lists;
     private readonly MemberWitness _witness;
     private readonly ProcessEnds _ends;
+    private readonly RivalRows _rivals;
     private readonly WitnessVotes _votes;
     private readonly Dictionary<string, Chosen> _byFilter = [];
 
@@ -24,11 +26,17 @@ internal sealed class LeaseMembers
         _member = member;
         _ends = ProcessEnds.Of(member);
         _earlierFacts = earlier?._facts ?? [];
+        _view = view;
         _lists = lists;
         _witness = MemberWitness.Of(member);
         _votes = _witness.Votes;
         Snapshot = view.Snapshot!;
+        Census = new InstanceCensus(member, view, lists);
+        _rivals = new RivalRows(_witness, Snapshot);
         var self = Snapshot.Identity;
+
+        // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.
+        var openVote = _votes.HasFailed && !_ends.IsStrict ? null : _votes.Open;
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
         Surroundings = new Surroundings<NodeIdentity>(
             self,
@@ -38,21 +46,27 @@ internal sealed class LeaseMembers
             isAlone: Snapshot.Members.Count == 0,
             strangers,
             hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
-            _votes.Open is { } witnessVote ? new(witnessVote) : null,
+            openVote is { } witnessVote ? new(witnessVote) : null,
             _votes.Won,
-            FindOlderOutOfReach(),
+            _rivals.Running,
+            _rivals.IsUndecided,
+            view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
             FactsOf
         );
     }
 
     public SwimSnapshot<NodeIdentity> Snapshot { get; }
 
+    public InstanceCensus Census { get; }
+
     public Surroundings<NodeIdentity> Surroundings { get; }
 
     /// <summary>Whether the witness votes, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
     public bool IsOutdated =>
         _votes != _witness.Votes
-        || !FindOlderOutOfReach().SequenceEqual(Surroundings.OlderOutOfReach)
+        || !_rivals.Running.SequenceEqual(Surroundings.OutOfReach)
+        || _rivals.IsUndecided != Surroundings.IsWitnessUndecided
+        || Census.IsOutdated
         || _facts.Any(known => Read(known.Key) != known.Value);
 
     /// <summary>The active members that have the job and match its filter, the oldest first. Most leases share one array.</summary>
@@ -89,16 +103,12 @@ internal sealed class LeaseMembers
         return new Chosen(members, Array.ConvertAll(members, member => member.Identity));
     }
 
-    private NodeIdentity[] FindOlderOutOfReach() =>
-        [
-            .. from row in _witness.Rows
-            where row.Value.IsRenewed && row.Key.Generation < Snapshot.Identity.Generation
-            where Snapshot.StandingOf(row.Key) is Standing.Unknown or Standing.Silent
-            orderby row.Key.Generation
-            select row.Key,
-        ];
+    private bool IsSuspected(NodeIdentity process) =>
+        Snapshot.TryGetMember(process, out var record)
+        && record.Identity == process
+        && record.Status == MemberStatus.Suspect;
 
-    private bool LacksMetadata(NodeIdentity member) => Snapshot.GetMetadata(member).InstanceId == Guid.Empty;
+    private bool LacksMetadata(NodeIdentity member) => !Snapshot.HasMetadataOf(member);
 
     private Facts FactsOf(NodeIdentity process)
     {
@@ -127,6 +137,11 @@ internal sealed class LeaseMembers
             | If(_witness.Rows.GetValueOrDefault(process) is { IsRenewed: true }, Facts.RenewsRow)
             | If(metadata.Offer.IsReplaceableVoter, Facts.Replaceable)
             | If(metadata.Offer.IsStrict, Facts.Strict)
+            | If(IsSuspected(process), Facts.Suspected)
+            | If(process.Generation < Snapshot.Identity.Generation, Facts.Older)
+            | If(_view.Silences.ContainsKey(process), Facts.Watched)
+            | If(_rivals.MayBeHeir(process), Facts.MayBeHeir)
+            | If(_ends.IsRefuted(process), Facts.Refuted)
             | (_earlierFacts.GetValueOrDefault(process) & (Facts.Replaceable | Facts.Strict));
 
         static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;

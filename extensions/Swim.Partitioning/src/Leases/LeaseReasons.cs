@@ -48,6 +48,11 @@ internal static class LeaseReasons
                 $"it may be running at {NamesOf([.. running], members.Snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals",
                 IsStuck: true
             ),
+            Verdict.SeedsUnmet { seeds: var seeds } => new(
+                null,
+                $"it may be running at {string.Join(", ", seeds.Take(3).Select(seed => seed.EndPoint))}, which its seeds name but this member has never reached. Restore the network to those instances, or take them out of the seeds if they do not run",
+                IsStuck: true
+            ),
             { IsSeedsSilent: true } => new(
                 null,
                 $"it may be running at the seeds or other members, which do not answer. {Outlook(settings)}",
@@ -93,12 +98,12 @@ internal static class LeaseReasons
         SwimSnapshot<NodeIdentity> snapshot
     ) =>
         silent.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList() is [_, ..] inactive
-            ? $". If those processes have ended, run: {string.Join("; ", inactive.Select(ProcessEnds.RemovalCommand))}"
+            ? $". If those processes have ended, and no other instance runs where this member cannot reach it, run: {ProcessEnds.RemovalCommands(inactive)}"
             : "";
 
     private static string Outlook(LeaseSettings settings) =>
         settings.Times.MaxPartitionTime is { Value: var ticks }
-            ? $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime)"
+            ? $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime), or later if further members fall silent"
                 + (settings.IsOfJob ? ". A job with RunOnEachSide would not wait for a majority" : "")
             : "It waits until they answer, or an operator removes them (swim remove)";
 

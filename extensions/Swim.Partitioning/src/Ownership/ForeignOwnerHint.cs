@@ -85,9 +85,7 @@ internal sealed class ForeignOwnerHint : IDisposable
     private static HashSet<string> ServicesOf(MemberMetadata metadata) =>
         [
             .. metadata.Tags.Keys.Where(key => key.StartsWith("service.", StringComparison.Ordinal)),
-            .. metadata
-                .Tags.Where(tag => tag.Key == SwimOptions.InstanceOfTag)
-                .Select(tag => $"service.{tag.Value}"),
+            .. metadata.Tags.Where(tag => tag.Key == ServiceTag.Key).Select(tag => $"service.{tag.Value}"),
         ];
 
     private void Check()

@@ -9,62 +9,58 @@ namespace Swim.Web.Checks;
 /// <summary>Names the calls that a web application needs and has not made. Swim.Host finds this class by its name.</summary>
 internal sealed class WebChecks : IApplicationChecks
 {
-    public void Attach(IServiceProvider services, IMemberContext member)
-    {
-        var application = new WebFeatures(services);
-        var uses = new Lazy<ApplicationUses>(() => new(services));
-        Run(member, ProductionCheck.NoPresence, () => FindMissingPresence(application, uses));
-        Run(member, ProductionCheck.NoRateLimits, () => FindMissingRateLimits(application, uses));
-
-        // Only then does the member have its options.
+    /// <summary>The checks wait for the start, because only then does the member know its seeds and the acknowledged checks.</summary>
+    public void Attach(
+        IServiceProvider services,
+        IEnumerable<ServiceDescriptor> registrations,
+        IMemberContext member
+    ) =>
         services
             .GetService<IHostApplicationLifetime>()
-            ?.ApplicationStarted.Register(() => CheckDeployment(application, uses, member));
-    }
+            ?.WhenServing(() => RunAll(new WebFeatures(services, registrations), member));
 
-    /// <summary>A member without seeds is meant to be alone, or another check reports that it has none.</summary>
-    private static void CheckDeployment(
-        WebFeatures application,
-        Lazy<ApplicationUses> uses,
-        IMemberContext member
-    )
+    private static void RunAll(WebFeatures application, IMemberContext member)
     {
+        Run(member, ProductionCheck.NoPresence, () => FindMissingPresence(application));
+        Run(member, ProductionCheck.NoRateLimits, () => FindMissingRateLimits(application));
+
+        // A member without seeds is meant to be alone, or another check reports that it has none.
         var hasSeeds = member.Options is { Seeds.Count: > 0 } or { SeedProviders.Count: > 0 };
 
         if (hasSeeds && !member.Checks.IsDevelopment)
         {
             Run(member, ProductionCheck.LoginKeysLocal, () => FindLocalKeys(application));
-            Run(member, ProductionCheck.NoAffinity, () => FindMissingAffinity(application, uses.Value));
+            Run(member, ProductionCheck.NoAffinity, () => FindMissingAffinity(application));
         }
     }
 
     /// <summary>An application that has the call, and has not made it, has turned the feature off on purpose.</summary>
-    private static string? FindMissingPresence(WebFeatures application, Lazy<ApplicationUses> uses) =>
+    private static string? FindMissingPresence(WebFeatures application) =>
         !application.Has<ISwimPresence>()
         && Array.Exists(
             [typeof(ISwimPresence), typeof(SwimCircuitPresence), typeof(SwimPresenceHubExtensions)],
-            uses.Value.RefersTo
+            application.Uses.CallsMethodOf
         )
-        && !uses.Value.Calls(nameof(SwimPresenceBuilderExtensions.AddClusterPresence))
+        && !application.Uses.Calls(nameof(SwimPresenceBuilderExtensions.AddClusterPresence))
             ? "This application uses presence, but has not added it, so requests that need ISwimPresence or SwimCircuitPresence fail, and no connection is tracked. Call AddSwim().AddClusterPresence()."
             : null;
 
     /// <inheritdoc cref="FindMissingPresence"/>
-    private static string? FindMissingRateLimits(WebFeatures application, Lazy<ApplicationUses> uses) =>
+    private static string? FindMissingRateLimits(WebFeatures application) =>
         !application.Has<NamedLimits>()
-        && uses.Value.RefersTo(typeof(SwimRateLimitExtensions))
-        && !uses.Value.Calls(nameof(SwimRateLimitExtensions.AddClusterRateLimits))
+        && application.Uses.CallsMethodOf(typeof(SwimRateLimitExtensions))
+        && !application.Uses.Calls(nameof(SwimRateLimitExtensions.AddClusterRateLimits))
             ? "This application uses Swim's rate limits, but has not added them, so each request that they limit fails. Call AddSwim().AddClusterRateLimits()."
             : null;
 
     private static string? FindLocalKeys(WebFeatures application) =>
         application.UsersOfDataProtection().ToList() is [_, ..] users && !application.HasKeyStore()
-            ? $"Data Protection has no shared store for its keys, so {List(users)} of one instance fail at the others. Call AddDataProtection().PersistKeysToSwim(), or use another store that all instances share."
+            ? $"Data Protection has no shared store for its keys, so {List(users)} of one instance fail at the others. Call AddDataProtection().PersistKeysToSwim with a directory, or use another store that all instances share."
             : null;
 
-    private static string? FindMissingAffinity(WebFeatures application, ApplicationUses uses) =>
+    private static string? FindMissingAffinity(WebFeatures application) =>
         !application.Satisfies(ProductionCheck.NoAffinity)
-        && application.StatesInMemory(uses).ToList() is [_, ..] states
+        && application.StatesInMemory().ToList() is [_, ..] states
             ? $"This application has {List(states)}, whose requests fail if they reach another instance. Add the package Swim.Yarp and call AddSwim().AddInstanceAffinity(), unless the load balancer has sticky sessions."
             : null;
 
@@ -73,11 +69,16 @@ internal sealed class WebChecks : IApplicationChecks
 
     private static void Run(IMemberContext member, ProductionCheck check, Func<string?> find)
     {
+        if (member.Checks.IsAcknowledged(check.Id))
+        {
+            return;
+        }
+
         try
         {
             member.Checks.Set(check, find());
         }
-#pragma warning disable CA1031 // Options and endpoints are the application's code, whose failure must not stop a start that worked before.
+#pragma warning disable CA1031 // A check that cannot read the application's assembly must not keep the other checks from running.
         catch (Exception exception)
 #pragma warning restore CA1031
         {

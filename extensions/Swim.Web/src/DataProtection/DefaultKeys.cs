@@ -30,7 +30,8 @@ internal sealed class DefaultKeys(
     /// <summary>It only logs a failure, because an application that never used these keys must still start.</summary>
     /// <param name="readOnlyDirectory">The value of <see cref="ReadOnlySetting"/>.</param>
     /// <param name="isRequested">Whether the application has called <c>ImportDefaultKeysToSwim</c>.</param>
-    public void Take(string? readOnlyDirectory, bool isRequested)
+    /// <param name="isDevelopment">Whether the application runs on a developer's machine, where the import needs no warning.</param>
+    public void Take(string? readOnlyDirectory, bool isRequested, bool isDevelopment)
     {
         // A directory of its own may be all that keeps this deployment apart from another one under the same account and name.
         var mayTake = isRequested || store.DirectoryName is null;
@@ -50,6 +51,11 @@ internal sealed class DefaultKeys(
             if (mayTake)
             {
                 Import(keys, place);
+
+                if (keys.Count > 0 && !isRequested && !isDevelopment)
+                {
+                    KeyRingLog.DefaultKeysUnasked(logger, place);
+                }
             }
             else if (keys.Count > 0)
             {

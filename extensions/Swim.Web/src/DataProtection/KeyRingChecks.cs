@@ -63,7 +63,8 @@ internal sealed class KeyRingChecks(
         _users = new DirectoryUsers(directory, names.Default, deployment, names.ContentRoot ?? "");
         _users.Note(usesName: names.Own == names.Default);
 
-        if (names.IsChosen)
+        // The note is written in any case, because the check of another deployment needs it.
+        if (names.IsChosen || member.Checks.IsAcknowledged(ProductionCheck.LoginName.Id))
         {
             return;
         }

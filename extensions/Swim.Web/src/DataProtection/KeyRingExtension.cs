@@ -17,6 +17,7 @@ internal sealed class KeyRingExtension(
 
     private static readonly TimeSpan MaxStartWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StragglerWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UsualJoinTime = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MeetingTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DirectoryPeriod = TimeSpan.FromMinutes(1);
 
@@ -107,7 +108,13 @@ internal sealed class KeyRingExtension(
         if (_exchange is not null && store.Replica.Version > 0)
         {
             _handOvers++;
-            When(() => Topic.IsReady || View.Phase == MemberPhase.Left, () => When(Sync(), HandOver));
+            When(HasJoined, () => When(Sync(), HandOver));
+        }
+        else if (_exchange is not null)
+        {
+            // One of the last requests may still make a key.
+            _handOvers++;
+            When(HasJoined, () => _handOvers--, UsualJoinTime);
         }
 
         Proceed();
@@ -141,6 +148,8 @@ internal sealed class KeyRingExtension(
         application.Length <= MaxReadableName && application.All(one => one is > ' ' and <= '~')
             ? $"data-protection.{application}"
             : $"data-protection#{KeyRingEntry.HashOf(application)}";
+
+    private bool HasJoined() => Topic.IsReady || View.Phase == MemberPhase.Left;
 
     /// <summary>The rule comes from the running member, because settings, code and providers can all change its address and keys.</summary>
     private void Open()

@@ -71,7 +71,8 @@ internal sealed class KeyRingParts
             var formerName = Names.IsChosen ? null : Names.ContentRoot;
             new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Take(
                 _readOnlyDirectory,
-                _wantsDefaultKeys
+                _wantsDefaultKeys,
+                _member.Checks.IsDevelopment
             );
         }
         else

@@ -145,7 +145,7 @@ internal sealed class SharedKeyRing(
         {
             problems.Report(
                 $"{id}",
-                $"The Data Protection key {id} cannot be decrypted here, so this instance rejects the logins that use it. Give all instances the same certificate or vault in ProtectKeysWith."
+                $"The Data Protection key {id} cannot be decrypted here, so this instance rejects the logins that use it. Give all instances the same certificate or vault in ProtectKeysWith. If a call to the vault has failed, restart this instance, because ASP.NET Core does not try that key again."
             );
             throw;
         }

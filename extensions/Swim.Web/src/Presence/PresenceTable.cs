@@ -192,7 +192,8 @@ internal sealed class PresenceTable(
     /// <summary>R28.6: takes over another instance's leaver, for the rest of its time.</summary>
     public void Inherit(LeaverContent leaver)
     {
-        if (Find(leaver.Group, leaver.User) is null)
+        // An instance that stops keeps leavers whose time is over.
+        if (leaver.Remaining > TimeSpan.Zero && Find(leaver.Group, leaver.User) is null)
         {
             var remaining = leaver.Remaining < options.LeaveDelay ? leaver.Remaining : options.LeaveDelay;
             AddLeaver(Create(leaver.Group, leaver.User, leaver.Data), remaining);

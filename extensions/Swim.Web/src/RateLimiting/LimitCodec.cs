@@ -15,6 +15,7 @@ internal static class LimitCodec
     private const byte WillRepeat = 1;
     private const byte RefillsEvenly = 2;
     private const byte KeepsOrder = 4;
+    private const byte HasMore = 8;
 
     private const int KeyAndRuleSize = 8 + 16 + 1 + 4 + 8 + 4 + 4;
     private const int UsageSize = KeyAndRuleSize + 4 + 8 + 8;
@@ -91,7 +92,8 @@ internal static class LimitCodec
         var flags =
             (take.WillRepeat ? WillRepeat : 0)
             | (take.Rule.RefillsEvenly ? RefillsEvenly : 0)
-            | (take.KeepsOrder ? KeepsOrder : 0);
+            | (take.KeepsOrder ? KeepsOrder : 0)
+            | (take.HasMore ? HasMore : 0);
         writer.WriteNumber((byte)flags);
     }
 
@@ -152,6 +154,7 @@ internal static class LimitCodec
         return new Take(key, rule, permits, prefetch, (flags & WillRepeat) != 0)
         {
             KeepsOrder = (flags & KeepsOrder) != 0,
+            HasMore = (flags & HasMore) != 0,
         };
     }
 

@@ -9,6 +9,9 @@ internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, 
 {
     /// <summary>R27.7: whether its refusal also refuses the later takes of its key in the same call, because these must wait behind it.</summary>
     public bool KeepsOrder { get; init; }
+
+    /// <summary>R27.7: whether further requests wait in the instance's queue, so that the owner should keep its share after a grant.</summary>
+    public bool HasMore { get; init; }
 }
 
 /// <summary>Permits that are in use already, and that the owner of their key must count.</summary>

@@ -93,6 +93,15 @@ internal sealed class HubBackplaneTelemetry
         }
     }
 
+    /// <summary>This is no loss unless a receiver uses such a protocol, and that receiver's instance then warns.</summary>
+    public void NotSerialized(string hub, List<(string Protocol, Exception Error)> failures)
+    {
+        foreach (var (protocol, error) in failures)
+        {
+            SignalRLog.NotSerialized(_logger, error, hub, protocol);
+        }
+    }
+
     public void Unreadable(SwimMessage message)
     {
         if (CountAndMayLog("unreadable"))

@@ -31,7 +31,7 @@ internal sealed class HubSender(
             return false;
         }
 
-        var delivery = address with { Forms = Serialize(message, protocols, _ => true) };
+        var delivery = address with { Forms = Serialize(hub, message, protocols, _ => true) };
 
         if (!HeldBack.TryAdd(WriteWithinLimit(delivery), out var isFull) && !isFull)
         {
@@ -59,7 +59,7 @@ internal sealed class HubSender(
     {
         var isTrusted = peers.AreTablesTrusted;
         var targets = TargetsOf(address, isTrusted);
-        var delivery = address with { Forms = Serialize(message, protocols, IsInUse) };
+        var delivery = address with { Forms = Serialize(hub, message, protocols, IsInUse) };
         var sent = SendToPeers(delivery, targets);
         var room = hub.Deliver(delivery) is { } local
             ? backlogs.WaitForRoomAsync(local, targets.Count > 0)
@@ -95,27 +95,6 @@ internal sealed class HubSender(
     public void GiveUp(HubPeer peer, string reason) =>
         peer.Outage.Close(_ => telemetry.NotSent(peer.Identity, reason));
 
-    /// <summary>Returns a form for each protocol, which is empty unless it is needed.</summary>
-    public static SerializedMessage[] Serialize(
-        HubMessage message,
-        IHubProtocol[] protocols,
-        Func<IHubProtocol, bool> isNeeded
-    )
-    {
-        var forms = new SerializedMessage[protocols.Length];
-
-        for (var i = 0; i < forms.Length; i++)
-        {
-            var protocol = protocols[i];
-            forms[i] = new SerializedMessage(
-                protocol.Name,
-                isNeeded(protocol) ? protocol.GetMessageBytes(message) : default
-            );
-        }
-
-        return forms;
-    }
-
     public static byte[] WriteWithinLimit(Frame frame)
     {
         var bytes = HubFrameCodec.Write(frame);
@@ -125,6 +104,23 @@ internal sealed class HubSender(
                 $"A SignalR message for another instance has at most {MessagingOptions.MaxPayloadBytes} bytes, in all hub protocols "
                     + $"together, but this one has {bytes.Length}. Send it in parts, or send a link to the data."
             );
+    }
+
+    private SerializedMessage[] Serialize(
+        LocalHub hub,
+        HubMessage message,
+        IHubProtocol[] protocols,
+        Func<IHubProtocol, bool> isNeeded
+    )
+    {
+        var (forms, failures) = HubForms.Of(message, protocols, isNeeded);
+
+        if (failures is not null)
+        {
+            telemetry.NotSerialized(hub.Name, failures);
+        }
+
+        return forms;
     }
 
     private static bool AnyMayHave(List<Target> targets, ulong route)

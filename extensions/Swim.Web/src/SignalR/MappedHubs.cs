@@ -65,6 +65,11 @@ internal sealed class MappedHubs(IExtensionEffects effects, HubExtension backpla
 
     public override void Tick()
     {
+        if (Member.Checks.IsAcknowledged(ProductionCheck.UnmappedHub.Id))
+        {
+            return;
+        }
+
         var peers = backplane.Peers.All;
         var knowsAll =
             backplane.Start is { IsReady: true, MayBeUnknown: false }

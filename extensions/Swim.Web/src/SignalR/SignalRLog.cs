@@ -43,9 +43,21 @@ internal static partial class SignalRLog
     [LoggerMessage(
         205,
         LogLevel.Warning,
-        "A client of {Hub} missed a message whose sender lacks the hub protocol {Protocol}. Add the same protocols to all instances"
+        "A client of {Hub} missed a message whose sender lacks the hub protocol {Protocol}, or could not serialize the message in it. Add the same protocols to all instances, or read the debug entry 211 of the sender"
     )]
     public static partial void ProtocolMissing(ILogger logger, string hub, string protocol);
+
+    [LoggerMessage(
+        211,
+        LogLevel.Debug,
+        "A message of {Hub} cannot be serialized in the hub protocol {Protocol}"
+    )]
+    public static partial void NotSerialized(
+        ILogger logger,
+        Exception exception,
+        string hub,
+        string protocol
+    );
 
     [LoggerMessage(
         206,

@@ -287,7 +287,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
         CancellationToken token
     )
     {
-        var forms = HubSender.Serialize(invocation, [connection.Context.Protocol], _ => true);
+        var forms = HubForms.Of(invocation, [connection.Context.Protocol], _ => true).Forms;
         return _hub.Results.InvokeAsync(connection, invocation.InvocationId!, forms, resultType, token);
     }
 
@@ -298,9 +298,10 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
         CancellationToken token
     )
     {
-        var forms = HubSender.Serialize(invocation, _protocols, _ => true);
-        var request = new ResultRequest(_hub.Name, connectionId, invocation.InvocationId!, forms);
+        var forms = HubForms.Of(invocation, _protocols, _ => true);
+        var request = new ResultRequest(_hub.Name, connectionId, invocation.InvocationId!, forms.Forms);
         var reply = await _backplane.AskOwnerAsync(request, ResultTimeout, token).ConfigureAwait(false);
+        forms.ThrowIfFailedIn(reply.Protocol);
 
         return reply.Outcome switch
         {

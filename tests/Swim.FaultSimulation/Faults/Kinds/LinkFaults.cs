@@ -85,7 +85,7 @@ internal static class LinkFaults
         return machine => side.Contains(machine) || (machine.Number >= firstNew && machine.Number % 2 == 0);
     }
 
-    private static void Cut(InjectedFault fault, Func<VirtualMachine, VirtualMachine, bool> isCut) =>
+    public static void Cut(InjectedFault fault, Func<VirtualMachine, VirtualMachine, bool> isCut) =>
         fault.Keep(() =>
         {
             foreach (var from in fault.Cluster.Machines)

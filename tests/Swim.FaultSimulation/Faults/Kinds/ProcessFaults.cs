@@ -78,7 +78,7 @@ internal static class ProcessFaults
         LostMachine,
     ];
 
-    private static void StopInOrder(InjectedFault fault, VirtualProcess process) =>
+    public static void StopInOrder(InjectedFault fault, VirtualProcess process) =>
         fault.Fleet.Stop(process, finishSeconds: fault.Random.Draw([0, 0.5, 8]));
 
     private static void StopOne(InjectedFault fault)
@@ -96,7 +96,11 @@ internal static class ProcessFaults
 
         void StartWhenEnded()
         {
-            if (old.IsRunning)
+            if (old.IsServing && fault.Cluster.Seconds > fault.From + Fleet.ReadinessSeconds)
+            {
+                fault.Tell($"{old} is not restarted, because it is the only instance");
+            }
+            else if (old.IsRunning)
             {
                 fault.Until = fault.Cluster.Seconds + 0.1;
                 fault.Cluster.After(0.1, StartWhenEnded);

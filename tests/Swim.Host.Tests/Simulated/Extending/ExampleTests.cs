@@ -24,6 +24,7 @@ public sealed class ExampleTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task In_real_hosts_it_has_the_load_of_the_other_and_a_metric_and_a_page()
     {
         ExtensionDriver<LoadBoard> driver = null!;

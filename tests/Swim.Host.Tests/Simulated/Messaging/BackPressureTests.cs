@@ -142,6 +142,7 @@ public sealed class BackPressureTests : ChannelTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void R20_5_What_many_senders_have_under_way_to_a_late_reader_is_kept()
     {
         var members = Cluster.Form(13);

@@ -203,6 +203,7 @@ public sealed class ChannelSecurityTests : ChannelTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Any_bytes_on_a_channel_close_it_or_are_taken_and_disturb_no_other() =>
         RandomRuns.Play(1, 3, Fuzz);
 

@@ -19,6 +19,7 @@ public sealed class DatagramTests : ChannelTest
     [InlineData(false, 1400, 0)]
     [InlineData(true, 1400, 15)]
     [InlineData(false, 400, 15)]
+    [Trait("Tier", "Slow")]
     public void Messages_of_all_sizes_arrive_whole_and_in_order(bool isEncrypted, int packetSize, int loss)
     {
         var longest = 0;

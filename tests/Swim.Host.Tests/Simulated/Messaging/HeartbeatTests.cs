@@ -10,6 +10,7 @@ public sealed class HeartbeatTests : ChannelTest
     [InlineData(3, Topic, 4, 1)]
     [InlineData(Heartbeats.ManyConnections + 2, "swim:news", 1.5, 2)]
     [InlineData(Heartbeats.ManyConnections + 2, Topic, 4, 1)]
+    [Trait("Tier", "Slow")]
     public void R20_2_Heartbeats_for_features_share_frames_and_are_rarer_among_many_members(
         int size,
         string topic,

@@ -6,6 +6,7 @@ public sealed class MessageSimulationTests
     private static readonly Simulator Simulator = new(run => new MessageWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_faults() =>
         Simulator.Play(1, 6);
 

@@ -16,6 +16,12 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
 
     public override double Pace => 0.4;
 
+    public override IEnumerable<Floor> Floors =>
+        [
+            new("messages read", Seen(SwimMessageKind.Message), LeastMean: 1),
+            new("gaps", Seen(SwimMessageKind.Gap), IsTight && !Run.Scenario.IsOrdinaryDay ? 0.01 : 0),
+        ];
+
     private List<Service> Serving =>
         [.. Fleet.Running.Where(one => one.IsServing).Select(one => _services[one])];
 
@@ -29,7 +35,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             return;
         }
 
-        var isForgetful = Run.Scenario.RandomSeed % 3 == 1;
+        var isForgetful = Run.Scenario.RandomSeed % 3 == 1 && !Run.Scenario.IsOrdinaryDay;
         _history.ForgettableName = Run.Excuses(Exemptions.MessagesForgotten, isForgetful) ? Direct : null;
         machine.Options = machine.Options with
         {
@@ -70,11 +76,17 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             return;
         }
 
-        var from = Random.Draw(serving);
+        // A service that shuts down can still send.
+        var from = _services[Random.Draw(Fleet.Running.FindAll(one => one.IsAvailable))];
         var to = Random.Draw(serving).Identity;
-        var size = Random.Draw([4, 4, 4, 200, 200, IsTight ? 20_000 : 2000]);
 
-        for (var count = Random.Draw([1, 1, 1, 3, 3, 20]); count > 0; count--)
+        // The sizes lie on both sides of a datagram and of a frame.
+        var size =
+            Random.Next(40) == 0 && IsTight
+                ? 140_000
+                : Random.Draw([4, 4, 4, 200, 1000, 1200, IsTight ? 20_000 : 2000]);
+
+        for (var count = size > 20_000 ? 1 : Random.Draw([1, 1, 1, 3, 3, 20]); count > 0; count--)
         {
             Use(from, to, size);
         }
@@ -100,6 +112,8 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             _history.Check(service.Identity, Direct, service.Direct.Read, 0, isRunning);
         }
 
+        RequireFarewells();
+
         foreach (var (number, (caller, call, since)) in _calls.Index())
         {
             Assert.True(
@@ -113,6 +127,24 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             }
         }
     }
+
+    /// <summary>A member that has left is not dialled, so only a member that stays is sure to get a farewell.</summary>
+    private void RequireFarewells()
+    {
+        foreach (var service in Timeline.Has(~Harm.Replacement, 0, Now) ? [] : Serving)
+        {
+            foreach (var mark in service.Topic.Read.Where(one => one.Kind == SwimMessageKind.Vanished))
+            {
+                var sender = Fleet.All.Single(one => one.Identity == mark.Sender);
+                Assert.True(
+                    Fleet.MayHaveEndedUntold(sender, service.Process),
+                    $"A graceful stop has left the mark of a crash: that of {sender} at {service.Process}."
+                );
+            }
+        }
+    }
+
+    private int Seen(SwimMessageKind kind) => _history.Seen.GetValueOrDefault(kind);
 
     /// <summary>Each channel works again, and without a delay.</summary>
     private void RequireDelivery()

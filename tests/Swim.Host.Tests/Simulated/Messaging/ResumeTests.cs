@@ -183,6 +183,7 @@ public sealed class ResumeTests : ChannelTest
         Cluster.Run(0.1);
         from.Options = from.Options with { Seeds = [Cluster.Machines[1].Seed] };
         from.Start();
+        Cluster.Run(0.01);
         PublishInTurn(from, 2, 2);
         Cluster.Run(1);
 

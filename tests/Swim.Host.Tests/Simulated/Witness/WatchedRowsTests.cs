@@ -19,12 +19,21 @@ public sealed class WatchedRowsTests
     public void R24_4_A_row_expires_ten_seconds_after_its_last_change_and_changes_by_that_once()
     {
         Assert.True(Read(5, 6, 6, 6, 6, 6, 6, 6, 6, 6, 6).IsRenewed);
-        Assert.Equal(new WatchedRow(false, TicksOf(12), TicksOf(9), TimeSpan.FromSeconds(11)), Read(6, 6));
+        Assert.Equal(
+            new WatchedRow(
+                false,
+                TicksOf(12),
+                TicksOf(9),
+                TimeSpan.FromSeconds(11),
+                TimeSpan.FromSeconds(12)
+            ),
+            Read(6, 6)
+        );
     }
 
     [Fact]
     public void R24_4_A_row_that_a_failover_has_set_back_is_read_as_a_new_one() =>
-        Assert.Equal(new WatchedRow(false, TicksOf(4), null, default), Read(5, 6, 7, 6));
+        Assert.Equal(new WatchedRow(false, TicksOf(4), null, default, default), Read(5, 6, 7, 6));
 
     private WatchedRow Read(params long[] renewals)
     {

@@ -14,6 +14,7 @@ public sealed class BlackoutTests
     [InlineData(5, 110)]
     [InlineData(12, 30)]
     [InlineData(40, 60)]
+    [Trait("Tier", "Slow")]
     public void A_blackout_begins_no_second_run(int size, int seconds)
     {
         var all = Form(size);

@@ -114,6 +114,7 @@ public sealed class TurnTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void With_zones_a_member_owns_keys_once_it_spoke_and_each_zone_and_name_has_its_fingerprint()
     {
         var all = _cluster.Form(2);

@@ -19,6 +19,7 @@ public sealed class FalseEndTests : LeasedCluster
         };
 
     [Theory, MemberData(nameof(Victims))]
+    [Trait("Tier", "Slow")]
     public void A_reset_of_TCP_for_five_seconds_cancels_nothing(int size, int victim)
     {
         var all = Form(size);
@@ -31,6 +32,7 @@ public sealed class FalseEndTests : LeasedCluster
     }
 
     [Theory, MemberData(nameof(Victims))]
+    [Trait("Tier", "Slow")]
     public void A_sidecar_that_is_down_for_long_gives_no_second_holder(int size, int victim)
     {
         var all = Form(size);
@@ -44,6 +46,7 @@ public sealed class FalseEndTests : LeasedCluster
     }
 
     [Theory, MemberData(nameof(Victims))]
+    [Trait("Tier", "Slow")]
     public void A_reset_and_then_a_partition_give_no_second_holder(int size, int victim)
     {
         var all = Form(size);

@@ -1,9 +1,9 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>The checker of the runs of a job with a lease.</summary>
-internal sealed class JobHistory(FaultRun run)
+internal sealed class JobHistory(FaultRun run, LeaseOverlaps? overlaps = null)
 {
-    private readonly LeaseOverlaps _overlaps = new(run);
+    private readonly LeaseOverlaps _overlaps = overlaps ?? new(run);
 
     /// <summary>Checks the runs of a scripted test, whose faults excuse nothing.</summary>
     public static void CheckStrictly(List<VirtualRun> runs) =>

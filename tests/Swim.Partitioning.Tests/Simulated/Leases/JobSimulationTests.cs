@@ -6,6 +6,7 @@ public sealed class JobSimulationTests
     private static readonly Simulator Simulator = new(run => new JobWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Runs_neither_overlap_nor_repeat_nor_stop_under_faults() => Simulator.Play(1, 24);
 
     [Fact, Trait("Tier", "Long")]

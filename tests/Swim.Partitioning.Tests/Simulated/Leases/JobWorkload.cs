@@ -35,6 +35,15 @@ internal sealed class JobWorkload : Workload
 
     public override bool HasRecovered => Job.Holders is [_] && Job.Runners.Length <= 1 && HasRunSinceFaults;
 
+    public override IEnumerable<Floor> Floors =>
+        [
+            new(
+                "holders of the job",
+                Job.History.DistinctBy(one => one.Occasion.HolderNumber).Count(),
+                LeastMean: 1
+            ),
+        ];
+
     private bool HasRunSinceFaults =>
         _isScheduled ? Job.History is [.., var last] && last.BeganAt > Run.CalmSince : Job.Runners is [_];
 

@@ -9,6 +9,7 @@ public sealed class LeaseLimitTests : LeasedCluster
         ["poll", "claim", "renewal", "released", "electorate", "progress", "reply"];
 
     [Theory, MemberData(nameof(Fields))]
+    [Trait("Tier", "Slow")]
     public void An_absurd_number_is_ignored(string field)
     {
         Options.Schedule = "1s";
@@ -53,6 +54,7 @@ public sealed class LeaseLimitTests : LeasedCluster
     [InlineData(1, 50)]
     [InlineData(3, 50)]
     [InlineData(3, 90)]
+    [Trait("Tier", "Slow")]
     public void A_job_continues_and_repeats_nothing_when_the_clock_of_its_holder_is_set_back(
         int size,
         int seconds

@@ -5,6 +5,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.1 to R22.5: holds the step of a lease against <c>tla/leases/LeaseMember.tla</c>, in both directions, and
 /// the repeated renewals against <c>LeaseRepetition.tla</c>.</summary>
+[Trait("Tier", "Slow")]
 public sealed class LeaseModelTests
 {
     [Fact]

@@ -5,6 +5,12 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <summary>The exceptions of <c>docs/jobs.md</c> to its guarantee, in terms of the faults of a run. Jobs and workers share them.</summary>
 internal sealed class LeaseOverlaps(FaultRun run)
 {
+    /// <summary>Tells the instances of the service from other members of the cluster.</summary>
+    public Predicate<VirtualProcess> IsInstance { get; init; } = _ => true;
+
+    /// <summary>About when the running instances have added the job; 0 if they have had it from their start.</summary>
+    public double AddedAt { get; init; }
+
     private Timeline Timeline => run.Timeline;
 
     /// <summary>Whether the manual allows that these two processes have each held the lease without knowing of the other, in this time.</summary>
@@ -13,12 +19,10 @@ internal sealed class LeaseOverlaps(FaultRun run)
         var since = from - SilenceSeconds;
         var hasLostWrites =
             Timeline.Has(Harm.DatabaseLoss, since, to) && Timeline.Has(Harm.Silence, since, to);
-        var hasStartedApart = HasStartedApart(earlier, since, to) || HasStartedApart(later, since, to);
-        return (
-                run.Scenario.IsStrict
-                    ? run.Excuses(Exemptions.StrictFounders, hasStartedApart && AreMostNew(to))
-                    : AllowsInference(from, to) || run.Excuses(Exemptions.StartsWhileCutOff, hasStartedApart)
-            ) || run.Excuses(Exemptions.DatabaseLoss, hasLostWrites);
+        var hasStartedApart = !IsWitnessed(since, to) && HaveStartedApart([earlier, later], since, to);
+        return (!run.Scenario.IsStrict && AllowsInference(from, to))
+            || run.Excuses(Exemptions.StartsWhileCutOff, hasStartedApart)
+            || run.Excuses(Exemptions.DatabaseLoss, hasLostWrites);
     }
 
     /// <summary>Whether the manual allows that a run has ended only after its successor began.</summary>
@@ -66,9 +70,7 @@ internal sealed class LeaseOverlaps(FaultRun run)
             .During(Harm.ForgedEnd, since, to)
             .Where(one => !run.WitnessRefutes(one))
             .ToList();
-        var isWitnessed =
-            run.Scenario.HasWitness
-            && !Timeline.Has(Harm.DatabaseOutage | Harm.Replacement, from - PartitionSeconds, to);
+        var isWitnessed = IsWitnessed(from - PartitionSeconds, to);
         var isLong =
             Timeline.LongestStretch(Harm.Silence, since, to, gap: SilenceSeconds) >= PartitionSeconds - 1;
         var hasFormedApart =
@@ -88,14 +90,8 @@ internal sealed class LeaseOverlaps(FaultRun run)
             );
     }
 
-    /// <summary>Whether more than half of the instances that the seeds list have started since a network fault began.</summary>
-    private bool AreMostNew(double time) =>
-        Timeline
-            .During(Harm.Silence, time - SilenceSeconds, time)
-            .Any(silence =>
-                run.Fleet.RunningAt(time) is var running
-                && 2 * running.Count(one => one.StartedAt >= silence.From - 3) > running.Count
-            );
+    private bool IsWitnessed(double from, double to) =>
+        run.Scenario.HasWitness && !Timeline.Has(Harm.DatabaseOutage | Harm.DatabaseLoss, from, to);
 
     /// <summary>R22.7: one of at least three members notices a firewall that rejects all its packets, if nothing else happens.</summary>
     private bool IsNoticed(InjectedFault firewall) =>
@@ -109,12 +105,28 @@ internal sealed class LeaseOverlaps(FaultRun run)
             .Count() == 1
         && firewall.From > SettleSeconds;
 
-    private bool HasStartedApart(VirtualProcess process, double from, double to) =>
-        Timeline
-            .During(Harm.Silence, from, to)
-            .Any(silence =>
-                run.Fleet.All.FindAll(one => one.StartedAt >= silence.From - 3 && one.StartedAt <= to)
-                    is { Count: > 1 } newcomers
-                && newcomers.Contains(process)
+    /// <summary>Whether instances have started during a network fault, and have then found enough others to begin a lease.</summary>
+    private bool HaveStartedApart(VirtualProcess[] holders, double from, double to)
+    {
+        var running = run.Fleet.RunningAt(to).FindAll(IsInstance);
+        return Timeline.During(Harm.Silence, from, to).Any(AreEnough);
+
+        bool AreEnough(InjectedFault silence)
+        {
+            var newcomers = run.Fleet.All.FindAll(one =>
+                one.StartedAt >= silence.From - 3 && one.StartedAt <= to
             );
+
+            // A job that is added during the fault has no voters yet, so each new instance counts for its side.
+            if (AddedAt > silence.From - SettleSeconds && newcomers.Exists(IsInstance))
+            {
+                return true;
+            }
+
+            var areEnough = run.Scenario.IsStrict
+                ? 2 * running.Count(newcomers.Contains) > running.Count
+                : newcomers.Count > 1 || !run.Fleet.All.TrueForAll(IsInstance);
+            return (areEnough || silence.HidesSeeds) && holders.Any(newcomers.Contains);
+        }
+    }
 }

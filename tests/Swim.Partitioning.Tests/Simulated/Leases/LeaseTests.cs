@@ -14,6 +14,7 @@ public sealed class LeaseTests
     public static TheoryData<int> Sizes => [2, 3, 5, 12];
 
     [Theory, MemberData(nameof(Sizes))]
+    [Trait("Tier", "Slow")]
     public void The_oldest_member_begins_after_the_settle_time_and_keeps_the_job(int size)
     {
         Form(size);
@@ -35,6 +36,7 @@ public sealed class LeaseTests
     }
 
     [Theory, MemberData(nameof(Sizes))]
+    [Trait("Tier", "Slow")]
     public void At_an_orderly_stop_the_youngest_takes_over_when_the_run_has_ended(int size)
     {
         _job.CancelSeconds = 30;
@@ -64,6 +66,7 @@ public sealed class LeaseTests
     [InlineData(3)]
     [InlineData(5)]
     [InlineData(12)]
+    [Trait("Tier", "Slow")]
     public void After_a_silent_loss_another_takes_over_when_the_lease_is_surely_over(int size)
     {
         var all = Form(size);
@@ -76,6 +79,7 @@ public sealed class LeaseTests
     }
 
     [Theory, MemberData(nameof(Sizes))]
+    [Trait("Tier", "Slow")]
     public void A_blackout_of_eight_seconds_cancels_nothing(int size)
     {
         var all = Form(size);

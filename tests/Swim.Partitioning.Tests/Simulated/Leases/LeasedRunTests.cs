@@ -169,6 +169,7 @@ public sealed class LeasedRunTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_job_that_fails_everywhere_is_tried_ever_more_seldom()
     {
         (_options.Schedule, _job.FailingAt, _job.RunSeconds) = ("1 0 * * *", [1, 2], 0);

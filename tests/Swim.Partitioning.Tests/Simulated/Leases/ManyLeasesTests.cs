@@ -9,6 +9,7 @@ public sealed class ManyLeasesTests
     private readonly List<VirtualJob> _jobs = [];
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Each_job_gets_a_lease_and_the_application_keeps_its_names()
     {
         var all = Form(3, Many);
@@ -54,6 +55,7 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Idle_leases_cost_as_many_bytes_as_one()
     {
         var one = new ManyLeasesTests().IdleBytes(1);
@@ -66,6 +68,7 @@ public sealed class ManyLeasesTests
     [InlineData("stop", 1)]
     [InlineData("crash", 6)]
     [InlineData("partition", 24)]
+    [Trait("Tier", "Slow")]
     public void All_jobs_move_as_soon_as_one_would(string fault, int seconds)
     {
         var holder = Form(3, Many)[0];
@@ -84,6 +87,7 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Lost_exchanges_cancel_no_run()
     {
         var holder = Form(3, Many)[0];
@@ -113,6 +117,7 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_with_other_jobs_shares_the_leases_that_it_has_too()
     {
         var first = Form(1, Many)[0];
@@ -128,6 +133,7 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_with_other_jobs_does_not_hold_up_a_lease_that_it_lacks()
     {
         var first = Form(1, Many)[0];

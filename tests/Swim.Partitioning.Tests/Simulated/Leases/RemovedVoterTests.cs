@@ -16,6 +16,7 @@ public sealed class RemovedVoterTests
     [InlineData(2, 1)]
     [InlineData(3, 2)]
     [InlineData(5, 3)]
+    [Trait("Tier", "Slow")]
     public void A_minority_takes_the_job_over_once_all_silent_voters_are_removed(int size, int lost)
     {
         var all = Form(size);

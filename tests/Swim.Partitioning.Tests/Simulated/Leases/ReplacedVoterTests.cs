@@ -10,6 +10,7 @@ public sealed class ReplacedVoterTests : LeasedCluster
         new([0, 2], [false, true], [false, true], [false, true]);
 
     [Theory, MemberData(nameof(Deployments))]
+    [Trait("Tier", "Slow")]
     public void R22_3_A_deployment_after_a_lost_machine_stops_no_job(
         int lost,
         bool startsFirst,

@@ -20,6 +20,7 @@ public sealed class SpreadJobTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_newcomer_gets_its_jobs_after_the_settle_time_and_no_run_is_cancelled_or_repeated()
     {
         var all = Form(2, Many, "10s");
@@ -60,6 +61,7 @@ public sealed class SpreadJobTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void The_jobs_of_a_member_that_crashes_are_spread_and_no_others_move()
     {
         var all = Form(4, Many, schedule: null);
@@ -71,6 +73,7 @@ public sealed class SpreadJobTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void The_jobs_of_a_member_that_stops_go_to_one_that_has_just_started()
     {
         var all = Form(3, Many, schedule: null);
@@ -113,6 +116,7 @@ public sealed class SpreadJobTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Members_with_different_options_do_not_pass_a_job_back_and_forth()
     {
         Create(Many, "10s", spreads: true, runSeconds: 1);
@@ -137,6 +141,7 @@ public sealed class SpreadJobTests
     [InlineData(3, SpreadHint.ManyJobs - 1, null, false)]
     [InlineData(3, SpreadHint.ManyJobs, false, false)]
     [InlineData(1, SpreadHint.ManyJobs, null, false)]
+    [Trait("Tier", "Slow")]
     public void A_member_that_holds_many_jobs_proposes_the_option(
         int size,
         int jobs,

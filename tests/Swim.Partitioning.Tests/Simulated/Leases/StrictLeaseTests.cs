@@ -9,6 +9,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         new([2, 3, 5], [Partition, Firewall, ReusedAddress, NewMemberAtAddress], [false, true]);
 
     [Theory, MemberData(nameof(Faults))]
+    [Trait("Tier", "Slow")]
     public void R25_1_No_fault_around_the_holder_gives_a_second_one(int size, string fault, bool hasWitness)
     {
         Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
@@ -128,6 +129,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         Cluster.Run(200);
 
         Assert.Null(Assert.Single(Job.History).CancelledAt);
+        Assert.True(all[3].Parts.Diagnosis.MayBeUnheard);
     }
 
     [Fact]

@@ -13,6 +13,7 @@ public sealed class WitnessEndTests : LeasedCluster
         new([2, 3, 5], [Firewall, ReusedAddress, NewMemberAtAddress]);
 
     [Theory, MemberData(nameof(Forgeries))]
+    [Trait("Tier", "Slow")]
     public void R24_6_A_row_that_is_renewed_refutes_the_signs_of_an_end(int size, string fault)
     {
         Cluster.CutOff(Form(size)[0], fault);
@@ -29,7 +30,9 @@ public sealed class WitnessEndTests : LeasedCluster
     public void R24_6_A_row_that_stands_still_confirms_a_crash(int size, double phase)
     {
         var holder = Form(size)[0];
-        Cluster.Run(phase);
+
+        // The rows are read for some seconds after the first lease has begun, which would confirm the crash sooner.
+        Cluster.Run(10 + phase);
         holder.Crash();
 
         Assert.InRange(UntilRun(2, 30), 3, 5.5);
@@ -48,14 +51,73 @@ public sealed class WitnessEndTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_6_The_rows_are_no_longer_read_once_an_end_is_confirmed()
+    public void R24_6_The_rows_are_read_only_every_ten_seconds_once_an_end_is_confirmed()
     {
         Form(3)[0].Crash();
-        Cluster.Run(20);
+        Cluster.Run(30);
         var before = _database.Statements;
         Cluster.Run(100);
 
-        Assert.InRange(_database.Statements - before, 98, 102);
+        Assert.InRange(_database.Statements - before, 116, 122);
+    }
+
+    [Fact]
+    public void R24_6_A_late_renewal_confirms_no_signs_that_earlier_renewals_have_refuted()
+    {
+        var holder = Form(2)[0];
+        Cluster.CutOff(holder, ReusedAddress);
+        Cluster.Run(130);
+        DelayRenewals(holder, seconds: 4);
+        Cluster.Run(30);
+
+        Assert.Null(Assert.Single(Job.History).CancelledAt);
+    }
+
+    [Theory]
+    [InlineData(6, 8)]
+    [InlineData(60, 20)]
+    public void R22_9_A_renewal_ends_the_lease_that_was_won_by_taking_the_holder_for_ended(
+        double outage,
+        double refutedWithin
+    )
+    {
+        var all = Form(2);
+        Cluster.CutOff(all[0], ReusedAddress);
+        Cluster.Run(130);
+        DelayRenewals(all[0], seconds: 14 + outage);
+        Assert.Equal(all, Job.Runners);
+
+        Cluster.Run(refutedWithin);
+        Assert.Equal([all[0]], Job.Runners);
+
+        Cluster.Run(200);
+        Assert.Equal(2, Job.History.Count);
+    }
+
+    [Fact]
+    public void R22_9_A_majority_keeps_its_lease_when_an_end_is_refuted()
+    {
+        var all = Form(3);
+        _database.Unreached.Add(all[0]);
+        Cluster.CutOff(all[0], ReusedAddress);
+        Cluster.Run(30);
+        _database.Heal();
+        Cluster.Run(60);
+
+        Assert.Null(Job.History.Single(run => run.Process != all[0].Process).CancelledAt);
+    }
+
+    [Fact]
+    public void R24_2_The_strict_survivor_of_two_continues_when_the_database_is_back()
+    {
+        var all = Form(2, Strict);
+        _database.IsDown = true;
+        Cluster.Run(15);
+        all[0].Crash();
+        Cluster.Run(40);
+        _database.Heal();
+
+        UntilRun(2, 10);
     }
 
     [Fact]
@@ -102,5 +164,12 @@ public sealed class WitnessEndTests : LeasedCluster
 
         _database.Heal();
         Cluster.Within(5, () => all[1].Hint(SwimHintKind.WitnessFails) is null);
+    }
+
+    private void DelayRenewals(VirtualMachine machine, double seconds)
+    {
+        _database.Unreached.Add(machine);
+        Cluster.Run(seconds);
+        _database.Heal();
     }
 }

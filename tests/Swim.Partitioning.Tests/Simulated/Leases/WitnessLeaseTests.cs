@@ -56,6 +56,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Tier", "Slow")]
     public void R24_3_Only_the_holder_runs_in_a_long_partition_in_which_both_sides_reach_the_witness(int size)
     {
         Cluster.Split(Form(size)[..((size + 1) / 2)]);

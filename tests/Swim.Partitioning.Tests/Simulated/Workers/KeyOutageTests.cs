@@ -1,6 +1,7 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.14: members that have read their keys once, and then cannot.</summary>
+[Trait("Tier", "Slow")]
 public sealed class KeyOutageTests
 {
     private readonly VirtualCluster _cluster = new();

@@ -1,6 +1,7 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.14: workers that are slow to end after their cancellation, or never do.</summary>
+[Trait("Tier", "Slow")]
 public sealed class SlowWorkerTests
 {
     private readonly VirtualCluster _cluster = new();

@@ -17,6 +17,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Workers_that_fail_stay_by_default()
     {
         _workers.Options.HandOverAfterFailures = new SwimKeyedWorkerOptions().HandOverAfterFailures;
@@ -29,6 +30,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_worker_moves_after_that_many_failures_in_a_row_and_its_member_keeps_the_others()
     {
         var all = _workers.Form(3);
@@ -51,6 +53,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_at_which_all_workers_fail_gets_none_for_a_while_and_its_share_when_it_is_mended()
     {
         var broken = BreakOneOf(3);
@@ -79,6 +82,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_worker_that_fails_everywhere_is_tried_once_at_each_member()
     {
         _workers.Form(3);
@@ -108,6 +112,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Workers_that_fail_at_the_only_member_move_when_another_joins()
     {
         _workers.Options.BalanceDelay = Timeout.InfiniteTimeSpan;
@@ -123,6 +128,7 @@ public sealed class WorkerHandOverTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Slow")]
     public void A_member_that_stands_back_takes_the_workers_if_no_other_is_left(bool crashes)
     {
         var broken = BreakOneOf(2);
@@ -142,6 +148,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void The_workers_of_a_member_that_is_lost_pass_over_one_that_stands_back()
     {
         var broken = BreakOneOf(3);
@@ -154,6 +161,7 @@ public sealed class WorkerHandOverTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_that_gave_workers_up_can_get_them_back_after_they_have_run_well()
     {
         _workers.Options.BalanceDelay = Timeout.InfiniteTimeSpan;

@@ -16,6 +16,7 @@ public sealed class WorkerKeyTests
     [InlineData("hangs", "has not returned within a minute")]
     [InlineData("null", "Return an empty one")]
     [InlineData("endless", "more than 100,000 keys")]
+    [Trait("Tier", "Slow")]
     public void A_reading_that_fails_ends_no_worker_and_is_logged_once(string fault, string text)
     {
         var member = _workers.Form(1)[0];
@@ -45,6 +46,7 @@ public sealed class WorkerKeyTests
     [InlineData("", "null or empty")]
     [InlineData("long", "has 257 characters")]
     [InlineData("tenant-7", "'tenant-7' is listed more than once")]
+    [Trait("Tier", "Slow")]
     public void A_bad_key_is_named_and_all_others_get_their_workers(string? key, string text)
     {
         _workers.Keys.Add(new string('y', KeyList.MaxKeyLength));
@@ -55,6 +57,7 @@ public sealed class WorkerKeyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_takes_no_keys_until_it_has_read_them()
     {
         _workers.Read = machine => machine.Number == 1 ? throw new IOException("No database") : null;
@@ -78,6 +81,7 @@ public sealed class WorkerKeyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_page_counts_many_workers_lists_the_failing_ones_first_and_finds_any_key()
     {
         _workers.Keys.AddRange(Enumerable.Range(60, 9940).Select(number => $"tenant-{number}"));
@@ -109,6 +113,7 @@ public sealed class WorkerKeyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_page_warns_of_members_that_keep_reading_different_keys()
     {
         var all = _workers.Form(2);
@@ -132,6 +137,7 @@ public sealed class WorkerKeyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_page_warns_of_the_keys_of_a_member_that_does_not_answer()
     {
         var all = _workers.Form(3);

@@ -4,6 +4,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 public sealed class WorkerMoveTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public void No_key_of_a_hundred_has_two_workers_and_each_instance_gets_its_share() =>
         RandomRuns.Play(1, 1, randomSeed => Play(randomSeed, keys: 100));
 

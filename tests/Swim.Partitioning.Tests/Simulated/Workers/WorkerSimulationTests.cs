@@ -6,6 +6,7 @@ public sealed class WorkerSimulationTests
     private static readonly Simulator Simulator = new(run => new WorkerWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Each_key_has_one_worker_under_faults() => Simulator.Play(1, 3);
 
     [Fact, Trait("Tier", "Long")]

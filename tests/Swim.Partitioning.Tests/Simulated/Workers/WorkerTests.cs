@@ -11,6 +11,7 @@ public sealed class WorkerTests
     public WorkerTests() => _workers = new VirtualWorkers(_cluster, 60);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Workers_begin_once_in_equal_shares_and_use_no_states_and_no_names()
     {
         var all = _workers.Form(3);
@@ -26,6 +27,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_new_key_gets_its_worker_with_the_next_reading_and_a_removed_one_loses_it()
     {
         _workers.Options.RefreshInterval = TimeSpan.FromSeconds(1);
@@ -54,6 +56,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_key_that_is_added_in_a_partition_gets_one_worker()
     {
         var all = _workers.Form(5);
@@ -67,6 +70,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_survivor_runs_all_workers_after_the_longest_partition_and_says_so_once()
     {
         var all = _workers.Form(3);
@@ -123,6 +127,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_newcomer_gets_its_share_once_the_members_have_been_the_same_for_the_delay()
     {
         var all = _workers.Form(2);
@@ -139,6 +144,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_that_keeps_restarting_gets_nothing_and_does_not_keep_the_others_uneven()
     {
         _workers.Options.BalanceDelay = TimeSpan.FromSeconds(6);
@@ -186,6 +192,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_that_stops_waits_for_its_workers_and_hands_them_over()
     {
         _workers.CancelSeconds = _ => 8;
@@ -221,6 +228,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_member_whose_tags_leave_no_room_for_its_offer_gives_its_workers_up()
     {
         var all = _workers.Form(3);

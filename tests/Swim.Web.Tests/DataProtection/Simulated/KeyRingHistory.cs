@@ -11,6 +11,8 @@ internal sealed class KeyRingHistory
         (int Version, Dictionary<string, KeyRingEntry> Entries)
     > _seen = [];
 
+    public int Entries => _applicationOfXml.Count;
+
     public void Made(VirtualKeyRing ring, KeyRingEntry entry) =>
         _applicationOfXml[entry.Xml] = ring.Application;
 

@@ -6,6 +6,7 @@ public sealed class KeyRingSimulationTests
     private static readonly Simulator Simulator = new(run => new KeyRingWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Key_rings_lose_nothing_and_become_equal_under_faults() => Simulator.Play(1, 6);
 
     [Fact, Trait("Tier", "Long")]

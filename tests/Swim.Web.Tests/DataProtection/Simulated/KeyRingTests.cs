@@ -32,6 +32,7 @@ public sealed class KeyRingTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void One_exchange_carries_a_ring_that_needs_more_than_ten_calls()
     {
         // A real instance would begin exchanges of its own, which would carry the rest.
@@ -46,6 +47,7 @@ public sealed class KeyRingTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void An_exchange_with_a_full_ring_ends_and_is_reported()
     {
         var (one, two) = Pair();

@@ -7,13 +7,16 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Options;
 using Swim.Yarp;
@@ -123,6 +126,27 @@ internal sealed class GuardedApplication : IAsyncDisposable
         return $"{(bool)items["is internal"]!} {(int)items["position"]!} {(string)items["zone"]!}";
     }
 
+    private static void Mark(IFeatureCollection features, int position)
+    {
+        var isInternal = position == InternalListener;
+        features.Set(isInternal ? new Trusted() : null);
+        features.Set(isInternal ? null : new Untrusted());
+        features.Set<IZone>(new Zone(isInternal ? "internal" : null, position, (DayOfWeek)position));
+        features.Set(new Networks([IPAddress.Loopback]));
+        features.Set(isInternal ? Site.Office : Site.Street);
+    }
+
+    private static string TransportOf(IFeatureCollection features)
+    {
+        object?[] parts =
+        [
+            features.Get<IConnectionLifetimeFeature>() as ConnectionContext,
+            features.Get<IConnectionSocketFeature>(),
+            features.Get<ISslStreamFeature>(),
+        ];
+        return $"{parts.Count(part => part is not null)} features";
+    }
+
     private static bool IsKnown(X509Certificate2? certificate) =>
         certificate?.Subject is "CN=customer" or "CN=instance";
 
@@ -215,7 +239,7 @@ internal sealed class GuardedApplication : IAsyncDisposable
         });
         builder.Services.AddSingleton<IDataProtectionProvider>(_protection);
         builder.Services.AddAntiforgery(options => options.Cookie.Name = "antiforgery");
-        builder.Services.AddAuthentication().AddBearerToken();
+        builder.Services.AddHttpContextAccessor().AddAuthentication().AddBearerToken();
         builder
             .Services.AddAuthorizationBuilder()
             .SetFallbackPolicy(PolicyOf(context => context.User.Identity?.Name == "ann"));
@@ -228,6 +252,7 @@ internal sealed class GuardedApplication : IAsyncDisposable
                     connection.Items["is internal"] = position == InternalListener;
                     connection.Items["position"] = position;
                     connection.Items["zone"] = position == InternalListener ? "internal" : "public";
+                    Mark(connection.Features, position);
                     return next(connection);
                 }
             );
@@ -275,6 +300,26 @@ internal sealed class GuardedApplication : IAsyncDisposable
             )
         );
         group.MapGet("/items", (HttpContext context) => $"{shard.Name} {ItemsOf(context)}").AllowAnonymous();
+        Require(
+            "trusted",
+            PolicyOf(_ =>
+                shard.Services.GetRequiredService<IHttpContextAccessor>().HttpContext!.Features.Get<Trusted>()
+                    is not null
+            )
+        );
+        Require("untrusted", PolicyOf(context => context.Features[typeof(Untrusted)] is null));
+        group
+            .MapGet("/zone", (HttpContext context) => $"{shard.Name} {context.Features.Get<IZone>()}")
+            .AllowAnonymous();
+        group.MapGet("/transport", (HttpContext context) => TransportOf(context.Features)).AllowAnonymous();
+        Require("site", PolicyOf(context => context.Features.Get<Site>() != Site.Street));
+        Require("networks", PolicyOf(context => context.Features.Get<Networks>() is null));
+        Require(
+            "fresh",
+            PolicyOf(context =>
+                context.Features.Get<IPersistentStateFeature>()!.State.TryAdd(Guid.Empty, true)
+            )
+        );
         group.MapGet("/fallback", () => shard.Name);
         group.MapGet("/host", () => shard.Name).RequireHost("admin.example").AllowAnonymous();
         group.MapGet("/api-key", () => shard.Name).AllowAnonymous();
@@ -289,4 +334,20 @@ internal sealed class GuardedApplication : IAsyncDisposable
         void Require(string name, AuthorizationPolicy policy) =>
             group.MapGet($"/{name}", () => shard.Name).RequireAuthorization(policy);
     }
+
+    private interface IZone;
+
+    private sealed class Site
+    {
+        public static readonly Site Office = new();
+        public static readonly Site Street = new();
+    }
+
+    private sealed class Trusted;
+
+    private sealed class Untrusted;
+
+    private sealed record Zone(string? Name, int? Level, DayOfWeek Day) : IZone;
+
+    private sealed record Networks(List<IPAddress> Addresses);
 }

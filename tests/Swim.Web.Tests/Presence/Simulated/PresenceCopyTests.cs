@@ -7,6 +7,7 @@ namespace Swim.Web.Tests.Simulated;
 public sealed class PresenceCopyTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public void R28_3_A_complete_copy_with_the_last_version_equals_its_writer() =>
         RandomRuns.Play(1, 6, Play);
 

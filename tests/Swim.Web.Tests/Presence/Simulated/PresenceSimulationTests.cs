@@ -8,6 +8,7 @@ public sealed class PresenceSimulationTests
     private static readonly Simulator Simulator = new(run => new PresenceWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Instances_show_the_users_who_are_there_under_faults() => Simulator.Play(1, 4);
 
     [Fact, Trait("Tier", "Long")]

@@ -205,6 +205,7 @@ public sealed class PresenceTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void R28_6_A_new_instance_waits_for_a_large_table_while_its_pages_arrive()
     {
         var entries = 32 * PresenceLimits.TickItems;

@@ -11,11 +11,19 @@ internal sealed class PresenceWorkload : Workload
     // An instance that stops while its channels are changing to datagrams can look like a lost one.
     private const double FallbackSeconds = 6 + RecoverySeconds;
 
+    // R28.3: the periodic request repairs a lost batch.
+    private const double RepairSeconds = 7;
+
+    private const string Crowd = "crowd";
+
     private readonly PresenceHistory _history;
     private readonly Dictionary<VirtualProcess, VirtualPresence> _instances = [];
     private readonly List<Client> _clients = [];
     private readonly Dictionary<string, double> _dataSetAt = [];
+    private readonly int _crowdSize;
     private double _lastConnectedAt;
+    private double _batchLostAt = double.NegativeInfinity;
+    private int _lostBatches;
 
     public PresenceWorkload(FaultRun run)
         : base(run)
@@ -25,6 +33,9 @@ internal sealed class PresenceWorkload : Workload
             MayLag = MayLag,
             MayKeepUsers = instance => WasPaused(instance) || HasJustHealed,
         };
+
+        // The users who never move are on both sides of a frame and of a tick.
+        _crowdSize = Random.Draw([0, 0, 100, 200, 200, 1100]);
         Cluster.Happened += TakeChanges;
     }
 
@@ -39,7 +50,17 @@ internal sealed class PresenceWorkload : Workload
             Timeline.During(Harm.Silence, Now - 7, Now).Any(one => one.Until < Now)
         );
 
-    public override void Attach(VirtualProcess process) => _instances[process] = new VirtualPresence(process);
+    public override IEnumerable<Floor> Floors =>
+        [
+            new("promised answers of presence", _history.Kept, LeastMean: 1),
+            new("lost batches", _lostBatches, Run.Scenario.IsOrdinaryDay ? 0 : 0.01),
+        ];
+
+    public override void Attach(VirtualProcess process)
+    {
+        _instances[process] = new VirtualPresence(process);
+        _instances[process].TrackMany(_crowdSize, CrowdOf(process));
+    }
 
     public override void Stopping(VirtualProcess process) => MoveClients(process);
 
@@ -65,10 +86,44 @@ internal sealed class PresenceWorkload : Workload
         {
             Disconnect(Random.Draw(clients));
         }
+
+        if (Random.Next(300) == 0 && !Run.Scenario.IsOrdinaryDay && Serving() is [_, ..] serving)
+        {
+            LoseBatch(Random.Draw(serving));
+        }
     }
 
-    public override void Finish() =>
+    public override void Finish()
+    {
         Assert.True(_history.Kept > 50, $"Only {_history.Kept} answers were promised.");
+
+        foreach (var instance in Serving())
+        {
+            foreach (var process in Fleet.All)
+            {
+                var shown = Enumerable
+                    .Range(0, _crowdSize)
+                    .Count(number => instance.Find($"{CrowdOf(process)}{number}") is not null);
+                Assert.True(
+                    shown == (process.IsRunning ? _crowdSize : 0),
+                    $"A wrong crowd is shown: {instance} has {shown} of the {_crowdSize} users of {process}."
+                );
+            }
+        }
+    }
+
+    private static string CrowdOf(VirtualProcess process) =>
+        $"{Crowd} {process.Machine.Number} {process.StartedAt} ";
+
+    /// <summary>The messenger drops a batch if the others cannot keep up.</summary>
+    private void LoseBatch(VirtualPresence instance)
+    {
+        Timeline.Tell($"{instance} loses a batch");
+        MoveClients(instance.Process);
+        instance.LoseBatch();
+        _batchLostAt = Now;
+        _lostBatches++;
+    }
 
     private List<VirtualPresence> Serving() =>
         [.. Fleet.Running.Where(one => one.IsServing).Select(one => _instances[one])];
@@ -81,22 +136,30 @@ internal sealed class PresenceWorkload : Workload
 
             if (instance.HasChanges)
             {
-                instance.TakeChanges().ForEach(change => _history.Told(instance, change));
+                instance
+                    .TakeChanges()
+                    .FindAll(change => !change.UserId.StartsWith(Crowd, StringComparison.Ordinal))
+                    .ForEach(change => _history.Told(instance, change));
             }
         }
     }
 
     private bool MayLag(object instance)
     {
-        var startedAt = ((VirtualPresence)instance).Process.StartedAt;
+        var process = ((VirtualPresence)instance).Process;
+        var startedAt = process.StartedAt;
         var brokenTcp = Timeline.During(Harm.BrokenTcp, Now - FallbackSeconds, Now);
-        return Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
+        return Now < _batchLostAt + RepairSeconds + PresenceHistory.LeaveDelay
+            || Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
             || Run.Excuses(
                 Exemptions.SlowFallback,
                 brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
             )
             || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
-            || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(Now, 6));
+            || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(Now, 6))
+            || Fleet.All.Exists(one =>
+                one.StoppingSince > Now - PresenceHistory.LeaveDelay && Fleet.MayHaveEndedUntold(one, process)
+            );
     }
 
     /// <summary>A newcomer gets the leavers of the others, including those that a pause has kept.</summary>

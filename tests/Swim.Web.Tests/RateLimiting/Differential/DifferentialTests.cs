@@ -10,10 +10,12 @@ public sealed class DifferentialTests
         new(Enum.GetValues<LimiterUse>(), [1, 3]);
 
     [Theory, MemberData(nameof(KindsAndMembers))]
+    [Trait("Tier", "Slow")]
     public Task A_limiter_grants_queues_and_refills_like_the_original(LimiterKind kind, int members) =>
         RandomRuns.PlayAsync(1, 12, randomSeed => new TimedScript(kind, members, randomSeed).PlayAsync());
 
     [Theory, MemberData(nameof(UsesAndInstances))]
+    [Trait("Tier", "Slow")]
     public async Task An_application_runs_the_same_work_as_with_the_originals(LimiterUse use, int instances)
     {
         await using var original = new LimitedApplication(use);
@@ -24,6 +26,7 @@ public sealed class DifferentialTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_middleware_that_is_passed_its_options_runs_the_same_work_as_with_the_originals()
     {
         const LimiterUse Use = LimiterUse.PolicyBehindGlobalLimiter;

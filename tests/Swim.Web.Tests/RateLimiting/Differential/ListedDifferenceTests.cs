@@ -52,6 +52,7 @@ public sealed class ListedDifferenceTests
     public void Each_row_has_an_example() => Assert.Equal(Examples.Keys.Order(), Difference.Listed.Order());
 
     [Theory, MemberData(nameof(Rows))]
+    [Trait("Tier", "Slow")]
     public async Task The_example_of_a_row_shows_its_difference(string row)
     {
         var (run, microsoft, swim) = Examples[row];

@@ -87,6 +87,7 @@ public sealed class CountingTests : LimitedCluster
     }
 
     [Theory, InlineData(7), InlineData(15), InlineData(333)]
+    [Trait("Tier", "Slow")]
     public void A_bucket_that_refills_evenly_grants_its_rate_in_each_half_of_a_period(int perSecond)
     {
         var rule = LimitRule.OfBucket(10 * perSecond, 10 * Second, 10 * perSecond) with
@@ -143,6 +144,7 @@ public sealed class CountingTests : LimitedCluster
         InlineData(0, 1),
         InlineData(0, 3)
     ]
+    [Trait("Tier", "Slow")]
     public void A_hot_key_gets_nearly_its_limit_and_never_more_with_few_round_trips(
         int segments,
         int instances

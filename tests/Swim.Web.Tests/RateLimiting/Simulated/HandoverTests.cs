@@ -8,6 +8,7 @@ public sealed class HandoverTests : LimitedCluster
     private static readonly LimitRule Once = LimitRule.OfWindow(1, TimeSpan.FromHours(1), 1);
 
     [Theory, InlineData(60), InlineData(1_500), InlineData(15_000)]
+    [Trait("Tier", "Slow")]
     public void R27_3_No_spent_key_is_granted_again_after_two_of_three_instances_have_stopped_together(
         int size
     )

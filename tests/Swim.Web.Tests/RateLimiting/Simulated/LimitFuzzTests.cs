@@ -6,6 +6,7 @@ namespace Swim.Web.Tests.Simulated;
 public sealed class LimitFuzzTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_limit_is_exact_after_any_messages_about_permits() => RandomRuns.Play(1, 3, Fuzz);
 
     [Fact]

@@ -4,8 +4,10 @@ namespace Swim.Web.Tests.Simulated;
 public sealed class LimitSimulationTests
 {
     private static readonly Simulator Simulator = new(run => new LimitWorkload(run));
+    private static readonly Simulator Queues = new(run => new QueueWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_key_is_granted_its_limit_and_no_more_than_the_bound_under_faults() => Simulator.Play(1, 6);
 
     [Fact, Trait("Tier", "Long")]
@@ -13,6 +15,11 @@ public sealed class LimitSimulationTests
         Simulator.Play(7, 60);
 
     [Fact]
+    [Trait("Tier", "Slow")]
+    public void R27_7_Instances_that_wait_get_about_equal_shares() => Queues.Play(1, 6);
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public void R27_4_An_instance_that_a_firewall_made_look_crashed_is_an_owner_again_when_it_is_heard() =>
         Assert.Null(Simulator.Try(Scenario.Of(1958).With([1, 2, 3])).Failure);
 }

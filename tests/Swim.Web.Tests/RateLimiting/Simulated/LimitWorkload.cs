@@ -28,6 +28,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     ];
 
     private readonly Dictionary<VirtualProcess, VirtualLimits> _instances = [];
+    private readonly HashSet<VirtualProcess> _hasServed = [];
     private readonly List<(VirtualLimits At, PermitRequest Request, Count? Count, double Since)> _open = [];
     private readonly List<(VirtualLimits At, PermitRequest Request, double Until)> _held = [];
     private readonly Dictionary<(LimitRule Rule, int Period), Count> _counts = [];
@@ -35,6 +36,9 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     public override double Pace => 0.06;
 
     public override bool HasRecovered => Now > Run.CalmSince + RecoverySeconds;
+
+    public override IEnumerable<Floor> Floors =>
+        [new("keys at their limit", _counts.Values.Count(one => one.LeastRefused is not null), LeastMean: 1)];
 
     /// <summary>A readiness probe keeps requests from an instance that has not joined.</summary>
     private List<VirtualLimits> Serving =>
@@ -58,7 +62,12 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             return;
         }
 
-        var at = Random.Draw(serving);
+        // An instance that stops still has its last requests.
+        var stopping = Fleet.Running.Where(one =>
+            one is { IsStopping: true, IsAvailable: true } && _hasServed.Contains(one)
+        );
+        _hasServed.UnionWith(serving.Select(one => one.Process));
+        var at = Random.Draw([.. serving, .. stopping.Select(one => _instances[one])]);
 
         if (Random.Next(3) == 0)
         {
@@ -86,7 +95,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         {
             // The prefetched permits of the instances may leave 4% unused.
             Assert.True(
-                count.Granted + count.LeastRefused > count.Limit * 96 / 100
+                count.Granted + count.Unknown + count.LeastRefused > count.Limit * 96 / 100
                     || MayExceed(count.Limit, 1, count.From, count.From + KeySeconds),
                 $"A request was refused although only {count.Granted} of {count.Limit} permits were granted from {count.From} s on."
             );
@@ -111,6 +120,13 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         _held.RemoveAll(one =>
             !one.At.Process.IsRunning || one.At.Process.Context.View.Phase == MemberPhase.Stopped
         );
+
+        // The owner may have counted a request whose process has ended before it was looked at.
+        foreach (var ended in _open.Where(one => !one.At.Process.IsRunning))
+        {
+            ended.Count?.Unknown += ended.Request.Permits;
+        }
+
         _open.RemoveAll(one => !one.At.Process.IsRunning);
 
         foreach (var (at, request, count, since) in _open)
@@ -181,6 +197,20 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             || Run.Excuses(
                 Exemptions.LimitChangesAtOnce,
                 excess <= shares + ((lostOwners + sides + changesAtOnce) * limit)
+            )
+            || (
+                excess <= limit + running.Count + ((lostOwners + sides + changesAtOnce) * limit)
+                && running.Exists(one => running.Exists(other => MayMissOwner(one, other)))
+            );
+
+        // An instance that stops falls back on its local quota while it does not know a new owner.
+        bool MayMissOwner(VirtualProcess stopping, VirtualProcess owner) =>
+            stopping != owner
+            && !(stopping.EndedAt < owner.StartedAt)
+            && Fleet.MayMissNewcomer(
+                stopping,
+                owner,
+                Math.Max(from, Math.Max(owner.StartedAt, stopping.StoppingSince ?? 0))
             );
     }
 
@@ -200,6 +230,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         public int Limit => limit;
         public double From => from;
         public int Granted { get; set; }
+        public int Unknown { get; set; }
 
         /// <summary>The smallest request that was refused.</summary>
         public int? LeastRefused { get; set; }

@@ -164,13 +164,7 @@ internal sealed class HubHistory(FaultRun run)
     {
         var sender = message.Sender;
 
-        // An instance that has left learns of no newcomer, and gossip may not have told it of one that came just before.
-        if (
-            run.Excuses(
-                Exemptions.HubLateNewcomer,
-                owner.Process.StartedAt > sender.Process.StoppingSince - 2
-            )
-        )
+        if (run.Fleet.MayMissNewcomer(sender.Process, owner.Process, message.At))
         {
             return true;
         }

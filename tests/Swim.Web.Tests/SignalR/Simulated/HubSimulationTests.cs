@@ -6,6 +6,7 @@ public sealed class HubSimulationTests
     private static readonly Simulator Simulator = new(run => new HubWorkload(run));
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Clients_get_their_messages_once_and_in_order_under_faults() => Simulator.Play(1, 4);
 
     [Fact, Trait("Tier", "Long")]

@@ -169,10 +169,8 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
                         Exemptions.RejectedCalls,
                         !hasSucceeded && run.Timeline.Has(Harm.BrokenTcp, began - 1, Now)
                     )
-                    || run.Excuses(
-                        Exemptions.HubJoinFails,
-                        hub.Process.IsStopping || !history.IsCalm(began, Now)
-                    )
+                    || run.Fleet.MayMissNewcomer(hub.Process, client.Hub.Process, began)
+                    || run.Excuses(Exemptions.HubJoinFails, !history.IsCalm(began, Now))
                 );
 
             if (hasSucceeded && client.IsIn(group) == isAdded)
@@ -180,7 +178,11 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
                 _memberships[(client, group)] = isAdded ? Membership.In : Membership.Out;
                 TryAtOnce(sender => SendToGroup(sender, group));
             }
-            else if (_connected.Contains(client) && !MayFail())
+            else if (
+                _connected.Contains(client)
+                && hub.Process.Context.View.Phase != MemberPhase.Stopped
+                && !MayFail()
+            )
             {
                 history.Fail($"This had no effect: {what}");
             }
@@ -211,8 +213,12 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
             client => MembershipOf(client, group) != Membership.Out,
             members
         );
-        Sent(sender, sender.Manager.SendGroupAsync(group, text, [], None), text);
+        Sent(sender, sender.Manager.SendGroupAsync(group, text, DrawArguments(), None), text);
     }
+
+    /// <summary>A few messages are longer than a datagram or a frame.</summary>
+    private object[] DrawArguments() =>
+        Cluster.Random.Next(20) == 0 ? [new string('x', Cluster.Draw([1200, 1200, 9000, 140_000]))] : [];
 
     private void Send(VirtualHub sender, Func<VirtualClient, bool> isFor, Func<string, Task> send)
     {

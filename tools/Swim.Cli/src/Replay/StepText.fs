@@ -97,6 +97,13 @@ module StepText =
         | HealthObserved isHealthy -> if isHealthy then "its host keeps up again" else "its host runs late"
         | StreamFailed peer -> $"no stream leads to {peer}"
         | Share(kind, name, content) -> $"asked to share {kind} '{name}' of {content.Length} bytes"
+        | ChangeState(StateChange.Fetch, item) -> $"asked to fetch the shared state of {item.Owner}"
+        | ChangeState((StateChange.SayAt | StateChange.SayEvent), item) ->
+            $"asked to share {item.Kind} '{item.Key}' of {item.Length} bytes"
+        | ChangeState(StateChange.RestateEvent, item) -> $"asked to pass on the event '{item.Key}'"
+        | ChangeState(StateChange.RestateMetadata, item) -> $"asked to take the metadata of {item.Owner}"
+        | ChangeState(StateChange.Restate, state) ->
+            $"asked to take over the key '{state.Key}', or to count its lifetime"
         | ChangeState(_, state) -> $"asked to remove the key '{state.Key}', or to count its lifetime"
         | AnswerEvent(asked, content) -> $"asked to answer {asked} with {content.Length} bytes"
         | BroadcastAccepted(_, payload) -> $"its handler accepted a broadcast of {payload.Length} bytes"

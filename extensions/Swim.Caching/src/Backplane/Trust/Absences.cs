@@ -24,6 +24,9 @@ internal sealed class Absences(
     // The silent instances that are no longer waited for. If one comes back after all, its removals were missed.
     private readonly Queue<NodeIdentity> _writtenOff = [];
 
+    // R24.6: the instances whose signs of an end were believed, the oldest first. The witness may yet show that one of them runs.
+    private readonly List<NodeIdentity> _takenForEnded = [];
+
     // Whether an absence has ended, and the memory has not been cleared for that yet because others last.
     private bool _hasEnded;
 
@@ -33,6 +36,10 @@ internal sealed class Absences(
     public bool IsEmpty => _absent.Count == 0;
 
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
+
+    /// <summary>R25.3: the processes for which a strict member waits until an operator removes them.</summary>
+    public NodeIdentity[] AwaitingRemoval =>
+        ends.IsStrict ? [.. Instances.Where(IsSilent).OrderBy(one => one.Generation)] : [];
 
     /// <param name="hasLeft">Whether it has left the cluster.</param>
     /// <param name="seemsEnded">Whether it shows the signs of an end, which are not believed yet.</param>
@@ -60,7 +67,29 @@ internal sealed class Absences(
             .Select(one => (one.Key, TimeSpan.FromTicks(now - one.Value.Since)));
 
     /// <summary>The instance has ended, and its mark has dealt with what is missing of it.</summary>
-    public void Remove(NodeIdentity instance) => _absent.Remove(instance);
+    public void Remove(NodeIdentity instance, bool hasSaidFarewell)
+    {
+        _absent.Remove(instance);
+
+        if (!hasSaidFarewell)
+        {
+            NoteTakenForEnded(instance);
+        }
+    }
+
+    /// <summary>R24.6: an instance is absent again if the witness has refuted its end. Returns whether there is such an instance.</summary>
+    public bool TakeRefuted(long now)
+    {
+        var refuted = _takenForEnded.FindAll(ends.IsRefuted);
+
+        foreach (var instance in refuted)
+        {
+            _takenForEnded.Remove(instance);
+            Add(instance, hasLeft: false, now, seemsEnded: true);
+        }
+
+        return refuted.Count > 0;
+    }
 
     /// <summary>Ends the absences that are over. Returns true if removals may have been missed until now, and are no longer.</summary>
     /// <param name="snapshot">What the member knows.</param>
@@ -88,6 +117,10 @@ internal sealed class Absences(
                     if (!isBack && !absence.HasLeft)
                     {
                         WriteOff(instance);
+                    }
+                    else if (isBack && snapshot.StandingOf(instance) != Standing.Active)
+                    {
+                        NoteTakenForEnded(instance);
                     }
                 }
             }
@@ -140,6 +173,15 @@ internal sealed class Absences(
         return !isMinority
             && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
             && silence >= options.MaxPartitionTime;
+    }
+
+    private void NoteTakenForEnded(NodeIdentity instance)
+    {
+        if (ends.CanBeRefuted)
+        {
+            _takenForEnded.Add(instance);
+            _takenForEnded.RemoveRange(0, Math.Max(0, _takenForEnded.Count - MaxWrittenOff));
+        }
     }
 
     private void WriteOff(NodeIdentity instance)

@@ -9,11 +9,14 @@ namespace Swim.Caching;
 internal sealed class TrustReport(
     IExtensionEffects effects,
     TrustedMemory memory,
+    Absences absences,
     ClusterCacheOptions options,
     Func<string> whyUnconfirmed,
     ILogger logger
 )
 {
+    // The processes that the last warning has asked an operator to remove.
+    private NodeIdentity[] _named = [];
     private bool _hasWarned;
     private bool _wasLate;
     private bool _wasTrusted;
@@ -38,11 +41,13 @@ internal sealed class TrustReport(
         // One late step is no problem, because the member may just have started, or the clock may have jumped.
         var staysLate = isLate && _wasLate;
         _wasLate = isLate;
+        var isNews = staysLate && (!_hasWarned || absences.AwaitingRemoval.Except(_named).Any());
 
         // A member logs by itself why it does not join.
-        if (staysLate && !_hasWarned && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
+        if (isNews && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
         {
             _hasWarned = true;
+            _named = absences.AwaitingRemoval;
             var effect = options.WaitForAllInstances
                 ? "are not used (WaitForAllInstances)"
                 : $"expire after {options.MaxStaleTime.TotalSeconds} s (MaxStaleTime)";

@@ -26,7 +26,7 @@ internal sealed class WitnessCover(
     private Trust Trust => memory.Trust;
 
     /// <summary>A removal that waits for all instances relies on the expiry of the memories that it cannot reach (R21.5).</summary>
-    private bool IsUsed => _witness.IsPresent && !options.WaitForAllInstances;
+    private bool UsesCounts => _witness.IsPresent && !options.WaitForAllInstances;
 
     /// <summary>Whether an absent instance renews its row, or another process has long done so out of reach, as one that has replaced it does.</summary>
     public bool IsAnyRunning =>
@@ -35,19 +35,19 @@ internal sealed class WitnessCover(
     /// <param name="isStalled">Whether confirmations are late. The reads begin then, so that a lost instance's row expires soon after it is Down.</param>
     public void Step(bool isStalled)
     {
-        if (IsUsed && (isStalled || !absences.IsEmpty))
+        if (_witness.IsPresent && (isStalled || !absences.IsEmpty))
         {
             _witness.Watch();
         }
 
-        if (IsUsed)
+        if (_witness.IsPresent)
         {
             _runningSince = _witness
                 .Rows.Where(row => row.Value.IsRenewed && IsUnheard(row.Key))
                 .ToDictionary(row => row.Key, row => _runningSince.GetValueOrDefault(row.Key, Trust.Now));
         }
 
-        QuietUntil = IsUsed && !absences.IsEmpty ? Conclude(_witness.Rows) : null;
+        QuietUntil = UsesCounts && !absences.IsEmpty ? Conclude(_witness.Rows) : null;
     }
 
     /// <summary>
@@ -59,7 +59,8 @@ internal sealed class WitnessCover(
     {
         var metadata = effects.View.Snapshot!.GetMetadata(other);
         var isUseful =
-            (IsUsed && MemberWitness.IsUsedBy(metadata)) || (_ends.IsStrict && metadata.Offer.IsStrict);
+            (_witness.IsPresent && MemberWitness.IsUsedBy(metadata))
+            || (_ends.IsStrict && metadata.Offer.IsStrict);
 
         if (isUseful && _asked.Add(other))
         {

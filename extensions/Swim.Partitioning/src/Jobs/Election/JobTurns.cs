@@ -151,7 +151,7 @@ internal sealed class JobTurns
     }
 
     /// <inheritdoc cref="JobRuns.Ended"/>
-    public void Ended(Exception? fault, JobView view) => _runs.Ended(fault, view.Elapsed, view.Now);
+    public void Ended(RunEnd end, JobView view) => _runs.Ended(end, view.Elapsed, view.Now);
 
     /// <summary>Returns why this member cannot run the job now, or null if it can. If no member has its turn yet, that is hurried.</summary>
     public string? WhyNotRunNow()
@@ -218,7 +218,9 @@ internal sealed class JobTurns
 
         // A lease is proof enough that no other member runs the job, so only a failed run is followed by a wait.
         var settles = !UsesLease || _runs.OwnFailures > 0;
-        _runs.SettledAt ??= settles ? view.Elapsed + _options.SettleTime : oldest.OthersEndAt;
+        _runs.SettledAt ??= settles
+            ? view.Elapsed + _options.SettleTime
+            : new[] { oldest.OthersEndAt, _runs.RetryAt }.Max();
 
         if (
             _requests.Count > 0

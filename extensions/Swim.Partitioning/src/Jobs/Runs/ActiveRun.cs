@@ -41,6 +41,9 @@ internal sealed class ActiveRun(
     /// <summary>For a run that was asked for, those who wait for its end.</summary>
     public List<Action<RunNowReply>>? Requests { get; set; }
 
+    /// <inheritdoc cref="RunEnd.LacksLock"/>
+    public bool LacksLock { get; set; }
+
     public bool IsOverdue { get; private set; }
 
     /// <summary>Whether a caller has cancelled it. Unlike with <see cref="JobPhase.Cancelled"/>, the member keeps the job.</summary>

@@ -8,18 +8,42 @@ namespace Swim.Partitioning;
 public sealed record JobLock(IAsyncDisposable Handle, CancellationToken Lost = default)
 {
     /// <summary>Runs a job while it has its lock.</summary>
+    /// <param name="acquire">Takes the lock.</param>
+    /// <param name="run">The run that needs the lock.</param>
+    /// <param name="job">The code of the application.</param>
+    /// <param name="lacksLock">Is called before the end if the lock could not be had, or was lost.</param>
+    /// <param name="stop">Cancels the run.</param>
     /// <exception cref="InvalidOperationException">The lock is held elsewhere, or was lost.</exception>
     internal static async Task RunAsync(
         Func<JobRun, CancellationToken, ValueTask<JobLock?>> acquire,
         JobRun run,
         Func<CancellationToken, Task> job,
+        Action lacksLock,
         CancellationToken stop
     )
     {
-        var held =
-            await acquire(run, stop).ConfigureAwait(false)
-            ?? throw new InvalidOperationException("The job's own lock is held elsewhere.");
+        JobLock? held = null;
 
+        try
+        {
+            held =
+                await acquire(run, stop).ConfigureAwait(false)
+                ?? throw new InvalidOperationException("The job's own lock is held elsewhere.");
+            await RunWithLockAsync(held, job, stop).ConfigureAwait(false);
+        }
+        catch (Exception) when (held is null || held.Lost.IsCancellationRequested)
+        {
+            lacksLock();
+            throw;
+        }
+    }
+
+    private static async Task RunWithLockAsync(
+        JobLock held,
+        Func<CancellationToken, Task> job,
+        CancellationToken stop
+    )
+    {
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, held.Lost);

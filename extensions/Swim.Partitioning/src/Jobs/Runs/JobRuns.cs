@@ -38,6 +38,9 @@ internal sealed class JobRuns
     private LatestRun? _ownLatest;
     private bool _wasOverdue;
 
+    // What this holder has last counted as Failures. Without a lease, no report keeps that number.
+    private int _failures;
+
     public JobRuns(
         JobIdentity job,
         ClusterJobOptions options,
@@ -70,14 +73,17 @@ internal sealed class JobRuns
     /// <summary>The runs in a row that have failed since this member became the holder.</summary>
     public int OwnFailures { get; private set; }
 
+    /// <summary>When this member may try again, if it has handed the job over at its first failure and gets it back.</summary>
+    public TimeSpan RetryAt { get; private set; }
+
     /// <summary>Whether a scheduled run only waits until a quorum knows of it.</summary>
     public bool HasAnnounced => _announced is not null;
 
     /// <inheritdoc cref="RunHistory.Runs"/>
     public IReadOnlyList<JobRunRecord> Recent => _history.Runs;
 
-    /// <summary>The runs in a row that have failed, at any member that this one knows of.</summary>
-    public int Failures => Math.Max(OwnFailures, Lease?.Progress?.Failures ?? 0);
+    /// <summary>The runs in a row that have failed, at any member that this one knows of. A run without its lock begins a new row.</summary>
+    public int Failures => Math.Max(_failures, Lease?.Progress?.Failures ?? 0);
 
     private Lease? Lease => _election.Lease;
 
@@ -112,6 +118,7 @@ internal sealed class JobRuns
         Phase = Phase is JobPhase.Running or JobPhase.Cancelled ? JobPhase.Cancelled : JobPhase.Waiting;
         SettledAt = null;
         OwnFailures = 0;
+        _failures = 0;
         _schedule?.ForgetFailures();
         _effects.Hint(SwimHintKind.JobFails, null);
     }
@@ -131,12 +138,12 @@ internal sealed class JobRuns
         SkipIfCancelRequested(run, view.Elapsed, view.Now);
     }
 
-    /// <summary>The run returned, or threw this.</summary>
-    public void Ended(Exception? fault, TimeSpan elapsed, DateTimeOffset now)
+    /// <summary>The run has returned or thrown.</summary>
+    public void Ended(RunEnd end, TimeSpan elapsed, DateTimeOffset now)
     {
         var run = Active!;
         var wasCancelled = Phase == JobPhase.Cancelled;
-        var (record, failure) = run.End(fault, wasCancelled, elapsed);
+        var (record, failure) = run.End(end.Fault, wasCancelled, elapsed);
         Active = null;
         _wasOverdue = run.IsOverdue;
         _history.Add(record);
@@ -149,6 +156,7 @@ internal sealed class JobRuns
 
         _effects.Hint(SwimHintKind.JobOverdue, null);
         SkipIfCancelRequested(run, elapsed, now);
+        run.LacksLock = end.LacksLock;
         Conclude(run, record, failure, wasCancelled, elapsed, now);
 
         if (run.IsCancelRequested && _schedule is null && !wasCancelled)
@@ -179,8 +187,9 @@ internal sealed class JobRuns
         DateTimeOffset now
     )
     {
+        // A lock can be free again at any moment, so a run without its lock must not double the wait for the retry.
         var failures =
-            failure is not null ? Failures + 1
+            failure is not null ? (run.LacksLock ? 1 : Failures + 1)
             : record.Outcome == JobOutcome.Succeeded ? 0
             : Failures;
         Phase = wasCancelled ? JobPhase.Waiting : run.PhaseAfter;
@@ -193,6 +202,7 @@ internal sealed class JobRuns
         {
             JobLog.Done(_logger, _job.Name, record.Duration!.Value.TotalSeconds);
             OwnFailures = 0;
+            _failures = 0;
             _effects.Hint(SwimHintKind.JobFails, null);
         }
         else if (run.Requests is not null)
@@ -224,6 +234,8 @@ internal sealed class JobRuns
         DateTimeOffset now
     )
     {
+        var wait = _options.SettleTime;
+
         if (_schedule is null || wasCancelled)
         {
             JobLog.Failed(_logger, failure, _job.Name);
@@ -231,7 +243,7 @@ internal sealed class JobRuns
         }
         else
         {
-            _schedule.Failed(failure, failures, elapsed, now);
+            wait = _schedule.Failed(failure, failures, elapsed, now);
         }
 
         if (wasCancelled)
@@ -240,6 +252,7 @@ internal sealed class JobRuns
         }
 
         OwnFailures++;
+        _failures = failures;
         _effects.Hint(
             SwimHintKind.JobFails,
             $"The last run of the job {_job.Name} has failed here. {record.Error}"
@@ -248,6 +261,9 @@ internal sealed class JobRuns
         if (OwnFailures >= _options.HandOverAfterFailures && Lease?.TryHandOver() == true)
         {
             JobLog.HandsOver(_logger, _job.Name, OwnFailures);
+
+            // If no holder waited for a retry, a job that fails everywhere would pass from member to member at full speed.
+            RetryAt = OwnFailures == 1 ? elapsed + wait : default;
         }
     }
 

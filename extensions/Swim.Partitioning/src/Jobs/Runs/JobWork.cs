@@ -3,6 +3,12 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
+/// <summary>How the application's code of a run has ended.</summary>
+/// <param name="Fault">What it has thrown; null if it has returned.</param>
+/// <param name="HasLostLease">Whether the lease under which it began has ended.</param>
+/// <param name="LacksLock">Whether it could not get or keep the lock of <see cref="ClusterJobOptions.AcquireLock"/>.</param>
+internal readonly record struct RunEnd(Exception? Fault, bool HasLostLease, bool LacksLock);
+
 /// <summary>Runs the application's code of a job, without the job's lock, and cancels it. One run is under way at a time.</summary>
 internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger logger)
 {
@@ -19,8 +25,8 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     public bool IsRunning => _run is not null;
 
     /// <param name="lease">The lease under which it runs; null for none.</param>
-    /// <param name="ended">Is called later, under the job's lock, with what the run has thrown, and with whether it has lost that lease.</param>
-    public void Begin(JobRun run, Lease? lease, Action<Exception?, bool> ended)
+    /// <param name="ended">Is called later, under the job's lock.</param>
+    public void Begin(JobRun run, Lease? lease, Action<RunEnd> ended)
     {
         var running = new Running(run, lease, new CancellationTokenSource(), ended, effects.Now.Ticks);
         _run = running;
@@ -90,7 +96,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             Cancel();
             _run = null;
             _patience = running.IsWithdrawn ? _patience : FirstPatience;
-            running.Ended(fault, running.HasLostLease);
+            running.Ended(new RunEnd(fault, running.HasLostLease, running.LacksLock));
         }
     }
 
@@ -142,7 +148,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             stop.ThrowIfCancellationRequested();
             JobRun.Current = running.Run;
             var work = setup.Options.AcquireLock is { } acquire
-                ? JobLock.RunAsync(acquire, running.Run, setup.Work, stop)
+                ? JobLock.RunAsync(acquire, running.Run, setup.Work, () => running.LacksLock = true, stop)
                 : setup.Work(stop);
             await work.ConfigureAwait(false);
         }
@@ -164,7 +170,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         JobRun Run,
         Lease? Lease,
         CancellationTokenSource Cancellation,
-        Action<Exception?, bool> Ended,
+        Action<RunEnd> Ended,
         long QueuedAt
     )
     {
@@ -175,5 +181,6 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         public bool IsWithdrawn { get; set; }
         public bool HasEnded { get; set; }
         public bool HasLostLease { get; set; }
+        public bool LacksLock { get; set; }
     }
 }

@@ -112,11 +112,12 @@ internal sealed class ScheduledRuns(
         ForgetFailures();
     }
 
+    /// <summary>Plans the retry, and returns how long until it is due.</summary>
     /// <param name="fault">What the run has thrown.</param>
     /// <param name="failures">The runs in a row that have failed, also at other members.</param>
     /// <param name="elapsed">The time by a clock that never jumps.</param>
     /// <param name="clock">The time of day.</param>
-    public void Failed(Exception fault, int failures, TimeSpan elapsed, DateTimeOffset clock)
+    public TimeSpan Failed(Exception fault, int failures, TimeSpan elapsed, DateTimeOffset clock)
     {
         _time.Advance(clock, elapsed);
         var now = _time.Now;
@@ -124,6 +125,7 @@ internal sealed class ScheduledRuns(
         var wait = failures == 1 ? options.SettleTime : Min(doubled, MaxRetryWait);
         _loggedDue = _retryAt = _skippedUntil >= now ? NextAfter(now) : Min(now + wait, NextAfter(now));
         JobLog.RunFailed(logger, fault, name, _retryAt);
+        return _retryAt - now;
     }
 
     /// <summary>

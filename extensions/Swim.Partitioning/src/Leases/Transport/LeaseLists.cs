@@ -15,6 +15,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     private const string DigestPrefix = LeaseKeeper.TopicName + "/";
 
     private readonly Dictionary<NodeIdentity, OtherList> _others = [];
+    private readonly Dictionary<NodeIdentity, OtherList> _silent = [];
     private readonly HashSet<LeaseId> _own = [];
     private readonly HashSet<LeaseId> _named = [];
     private HashSet<LeaseId> _announced = [];
@@ -49,6 +50,10 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     public bool MayHave(NodeIdentity member, LeaseId lease) =>
         _others.TryGetValue(member, out var other) && other.Leases?.Contains(lease) != false;
 
+    /// <summary>Whether a silent member is known to have had a lease when it was last heard.</summary>
+    public bool Had(NodeIdentity member, LeaseId lease) =>
+        _silent.GetValueOrDefault(member)?.Leases?.Contains(lease) == true;
+
     /// <summary>The answer to a member that fetches this one's list.</summary>
     public byte[] Encode() => ExchangeCodec.WriteList(_announced);
 
@@ -75,9 +80,12 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         );
     }
 
-    /// <summary>Reads the offers of the active members.</summary>
-    public void ReadOffers(SwimSnapshot<NodeIdentity> snapshot)
+    /// <summary>Reads the offers of the active members, and the last ones of the silent members.</summary>
+    public void ReadOffers(MemberView view)
     {
+        var snapshot = view.Snapshot!;
+        KeepSilent(view);
+
         foreach (var gone in _others.Keys.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList())
         {
             _others.Remove(gone);
@@ -131,9 +139,28 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
             ? digest
             : null;
 
+    /// <summary>The list of a silent member cannot be fetched, so its names must do if it has not arrived before.</summary>
+    private void KeepSilent(MemberView view)
+    {
+        foreach (var back in _silent.Keys.Where(member => !view.Silences.ContainsKey(member)).ToList())
+        {
+            _silent.Remove(back);
+        }
+
+        foreach (var member in view.Silences.Keys.Where(member => !_silent.ContainsKey(member)))
+        {
+            var offer = view.Snapshot!.GetMetadata(member).Offer;
+            _silent[member] = Read(offer, _others.GetValueOrDefault(member));
+            _silent[member].Leases ??= NamedIn(offer);
+        }
+    }
+
+    private static HashSet<LeaseId> NamedIn(MemberOffer offer) =>
+        [.. offer.Subscriptions.Keys.Select(LeaseId.Parse).OfType<LeaseId>()];
+
     private OtherList Read(MemberOffer offer, OtherList? known)
     {
-        var named = offer.Subscriptions.Keys.Select(LeaseId.Parse).OfType<LeaseId>().ToHashSet();
+        var named = NamedIn(offer);
         var digest = DigestIn(offer);
         var leases =
             digest is null || digest == DigestOf(named) ? named

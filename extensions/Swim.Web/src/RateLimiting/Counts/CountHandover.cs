@@ -62,6 +62,14 @@ internal sealed class CountHandover(
 
         _areRolesNew |= roster.Peers.Update([.. effects.Topic.Receivers.Where(IsActive)]);
 
+        // No instance tells its role to one that has left, and a guest either becomes an owner or leaves within moments.
+        foreach (var peer in snapshot.HasLeft ? roster.Peers.All : [])
+        {
+            _areRolesNew |= peer.Role != LimitRole.Owner;
+            peer.Role = LimitRole.Owner;
+            peer.Seen = Self.Role;
+        }
+
         bool IsActive(NodeIdentity member) =>
             effects.Member.StateOf(member) is { Standing: Standing.Active, HasEnded: false };
     }

@@ -6,13 +6,15 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
     /// <summary>How soon a request asks again if no rule says when permits come back.</summary>
     public const long PollTime = 20 * TimeSpan.TicksPerMillisecond;
 
-    private WaitingLine? _line;
     private long _decidedAt;
 
     public LimitKey Key => key;
 
     /// <summary>The rule of the latest request, because a deployment may change the limit.</summary>
     public LimitRule Rule { get; set; } = rule;
+
+    /// <summary>Null until a queue has waited for the key.</summary>
+    protected WaitingLine? Line { get; private set; }
 
     public static PermitCount Create(LimitKey key, LimitRule rule) =>
         rule.Kind switch
@@ -37,7 +39,7 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
     public virtual double WorthAt(long now)
     {
         var used = (double)UsedAt(now) / Rule.Limit;
-        return _line?.IsEmptyAt(now) == false ? Math.Max(used, double.Epsilon) : used;
+        return Line?.IsEmptyAt(now) == false ? Math.Max(used, double.Epsilon) : used;
     }
 
     public Answer Decide(Take take, ulong asker, long now)
@@ -46,7 +48,7 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
         now = _decidedAt = Math.Max(now, _decidedAt);
         var free = Rule.Limit - UsedAt(now);
         var needed = Math.Max(take.Permits, 1);
-        var open = free - (_line?.PermitsAheadOf(asker, now) ?? 0);
+        var open = free - (Line?.PermitsAheadOf(asker, take, now) ?? 0);
 
         if (open < needed)
         {
@@ -54,15 +56,10 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
 
             if (take.WillRepeat)
             {
-                (_line ??= new()).Join(asker, needed, now + wait);
+                KeepPlace(take, asker, wait, now);
             }
 
             return new Answer(Verdict.Refused, 0, (int)Math.Max(free, 0), wait);
-        }
-
-        if (take.Permits > 0)
-        {
-            _line?.Leave(asker);
         }
 
         var prefetch = (int)Math.Min(take.Prefetch, open - take.Permits);
@@ -70,11 +67,15 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
 
         if (granted > 0)
         {
+            Line?.NoteGrant(asker, take, granted, now);
             Grant(granted, asker, now);
         }
 
         return new Answer(Verdict.Granted, prefetch, (int)(free - granted), RestOfPeriod(now));
     }
+
+    protected virtual void KeepPlace(Take take, ulong asker, long wait, long now) =>
+        (Line ??= new()).NoteRefusal(asker, take, wait, now);
 
     protected virtual void Grant(int permits, ulong asker, long now) =>
         Add(new PermitUse(Key, Rule, permits, 0, 0), now);
@@ -243,11 +244,14 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
 
     public void Release(ulong holder) => _holders.RemoveAll(one => one.Holder == holder);
 
-    protected override void Grant(int permits, ulong asker, long now)
+    protected override void KeepPlace(Take take, ulong asker, long wait, long now)
     {
-        var held = PlaceOf(asker) is >= 0 and var place ? _holders[place].Permits : 0;
-        Add(new PermitUse(Key, Rule, held + permits, 0, asker), now);
+        base.KeepPlace(take, asker, wait, now);
+        Line?.NoteHeld(asker, HeldBy(asker));
     }
+
+    protected override void Grant(int permits, ulong asker, long now) =>
+        Add(new PermitUse(Key, Rule, HeldBy(asker) + permits, 0, asker), now);
 
     protected override long TimeUntilReturn(long permits, long now) => PollTime;
 
@@ -255,8 +259,12 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
 
     private int PlaceOf(ulong holder) => _holders.FindIndex(one => one.Holder == holder);
 
+    private int HeldBy(ulong holder) => PlaceOf(holder) is >= 0 and var place ? _holders[place].Permits : 0;
+
     private void Keep(Holding holding)
     {
+        Line?.NoteHeld(holding.Holder, holding.Permits);
+
         if (PlaceOf(holding.Holder) is not (>= 0 and var place))
         {
             _holders.Add(holding);

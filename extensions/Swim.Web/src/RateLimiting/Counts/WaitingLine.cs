@@ -1,39 +1,121 @@
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.7: the instances whose queues wait for a key, in the order in which they were refused. Without it the owner's own queue would get
-/// every permit that comes back, because it needs no round trip.
+/// R27.7: the instances whose queues wait for a key. The owner's own queue needs no round trip, so without this line it would take all permits
+/// that come back.
 /// </summary>
+/// <remarks>
+/// This is fair queueing. Each place counts the permits that its instance was served. A place is in front of another if it was served less, or
+/// equally much and has waited longer. An instance gets a permit only if enough stay free for those in front to catch up with it. So the
+/// instances can ask in any order, and still get equal shares.
+/// </remarks>
 internal sealed class WaitingLine
 {
     // An instance loses its place if it is this late with its next request.
     private const long Patience = 100 * TimeSpan.TicksPerMillisecond;
 
-    private readonly List<(ulong Asker, int Permits, long DueAt)> _places = [];
+    // The place that has waited longest is first.
+    private readonly List<Place> _places = [];
 
     public bool IsEmptyAt(long now)
     {
         _places.RemoveAll(place => place.DueAt + Patience <= now);
+
+        if (!_places.Exists(place => place.Permits > 0 || place.WantsShare))
+        {
+            _places.Clear();
+        }
+
         return _places.Count == 0;
     }
 
-    /// <summary>The permits that are kept for the instances that have waited longer.</summary>
-    public long PermitsAheadOf(ulong asker, long now) =>
-        IsEmptyAt(now)
-            ? 0
-            : _places.TakeWhile(place => place.Asker != asker).Sum(place => (long)place.Permits);
-
-    public void Join(ulong asker, int permits, long dueAt)
+    /// <summary>
+    /// The permits that are kept for the instances in front. A request that cannot wait leaves them only the permits of their refused requests,
+    /// because its own refusal would be final.
+    /// </summary>
+    public long PermitsAheadOf(ulong asker, Take take, long now)
     {
-        if (_places.FindIndex(place => place.Asker == asker) is >= 0 and var index)
+        if (IsEmptyAt(now))
         {
-            _places[index] = (asker, permits, dueAt);
+            return 0;
+        }
+
+        var served = ServedOf(asker);
+        var hasWaitedLonger = true;
+        var kept = 0L;
+
+        foreach (var place in _places)
+        {
+            hasWaitedLonger &= place.Asker != asker;
+            var lag = served - place.Served;
+
+            if (lag > 0 || (lag == 0 && hasWaitedLonger))
+            {
+                kept += place.WantsShare && take.WillRepeat ? Math.Max(place.Permits, lag) : place.Permits;
+            }
+        }
+
+        return kept;
+    }
+
+    public void NoteRefusal(ulong asker, Take take, long wait, long now)
+    {
+        // A queue can grow during a long wait, and its instance tells that only with its next request.
+        var wantsShare = take.HasMore || wait > PermitCount.PollTime;
+        var place = new Place(asker, ServedOf(asker), Math.Max(take.Permits, 1), now + wait, wantsShare);
+
+        if (IndexOf(asker) is >= 0 and var index)
+        {
+            _places[index] = place;
         }
         else
         {
-            _places.Add((asker, permits, dueAt));
+            _places.Add(place);
         }
     }
 
-    public void Leave(ulong asker) => _places.RemoveAll(place => place.Asker == asker);
+    /// <summary>An instance whose queue is empty keeps its count for a moment, because its callers may come back at once.</summary>
+    public void NoteGrant(ulong asker, Take take, int permits, long now)
+    {
+        if (IsEmptyAt(now))
+        {
+            return;
+        }
+
+        var served = ServedOf(asker) + permits;
+        _places.RemoveAll(place => place.Asker == asker);
+        _places.Add(new Place(asker, served, Permits: 0, now, take.HasMore));
+
+        // An instance is owed about one share at most, so that a slow one does not hold the others to its pace.
+        var least = served - (take.Rule.Limit / _places.Count) - 1;
+
+        for (var index = 0; index < _places.Count; index++)
+        {
+            _places[index] = _places[index] with { Served = Math.Max(_places[index].Served, least) };
+        }
+    }
+
+    /// <summary>Under a limit of concurrency, an instance counts as served the permits that it holds now.</summary>
+    public void NoteHeld(ulong holder, int permits)
+    {
+        if (IndexOf(holder) is >= 0 and var index)
+        {
+            _places[index] = _places[index] with { Served = permits };
+        }
+    }
+
+    private int IndexOf(ulong asker) => _places.FindIndex(place => place.Asker == asker);
+
+    /// <summary>An instance without a place begins level with the one that was served most.</summary>
+    private long ServedOf(ulong asker) =>
+        IndexOf(asker) is >= 0 and var index
+            ? _places[index].Served
+            : _places.Select(place => place.Served).DefaultIfEmpty().Max();
+
+    /// <param name="Asker">The id of the instance.</param>
+    /// <param name="Served">The permits that it has got. Only the differences between places matter.</param>
+    /// <param name="Permits">The size of its refused request; zero after a grant.</param>
+    /// <param name="DueAt">When it is expected to ask again.</param>
+    /// <param name="WantsShare">Whether its queue may have further requests.</param>
+    private readonly record struct Place(ulong Asker, long Served, int Permits, long DueAt, bool WantsShare);
 }

@@ -219,7 +219,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     }
 
     private RateLimitLease LeaseOf(PermitRequest request) =>
-        request.Result != PermitResult.Granted ? PermitLeases.Refused(request, options.Rule)
+        request.Result != PermitResult.Granted ? PermitLeases.Refused(request)
         : request.NeedsRelease ? PermitLeases.Held(() => Release(request))
         : PermitLeases.Granted(options.Rule);
 

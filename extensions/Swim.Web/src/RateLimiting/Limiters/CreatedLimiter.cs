@@ -58,20 +58,19 @@ internal sealed class KeylessLimiter : CreatedLimiter
     public KeylessLimiter(LimitSource source, LimiterOptions options)
         : base(source, "", options) => source.Warnings.NoteKeyless(this, Key, isPartition: false);
 
-    /// <summary>An application may return one such limiter for several partitions, so it must outlast the drop of each.</summary>
+    /// <summary>
+    /// It is never idle, because a chain reports the idle time of any of its limiters. A partitioned limiter would then drop the chain, and
+    /// with it the counts of the chain's other limiters.
+    /// </summary>
     public override TimeSpan? IdleDuration
     {
         get
         {
             Source.Warnings.NoteKeyless(this, Key, isPartition: true);
-            var idle = base.IdleDuration;
 
-            if (idle > DropTime)
-            {
-                IsDropped = true;
-            }
-
-            return idle;
+            // The chain may be dropped for its other limiters, and dispose this one, which other chains still use.
+            IsDropped |= base.IdleDuration > DropTime;
+            return null;
         }
     }
 

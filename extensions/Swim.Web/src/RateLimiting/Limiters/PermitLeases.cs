@@ -11,7 +11,7 @@ internal static class PermitLeases
     /// <summary>The result of an attempt that must be repeated with <c>AcquireAsync</c>.</summary>
     public static readonly RateLimitLease Undecided = new Refusal(
         TimeSpan.FromTicks(PermitCount.PollTime),
-        "Another instance has the count, and AttemptAcquire cannot wait for it. Call AcquireAsync, or set BlockForOwner."
+        "AttemptAcquire does not wait for the instance that has the count. Call AcquireAsync. BlockForOwner also helps, except for the GlobalLimiter, which refuses every attempt."
     );
 
     // Microsoft's leases name the metadata of their limiter even if they are granted and have none.
@@ -25,24 +25,17 @@ internal static class PermitLeases
 
     public static RateLimitLease Held(Action release) => new Grant(ConcurrencyNames, release);
 
-    public static RateLimitLease Refused(PermitRequest request, LimitRule rule) =>
+    public static RateLimitLease Refused(PermitRequest request) =>
         request.Result switch
         {
             PermitResult.Undecided => Undecided,
             PermitResult.Abandoned => new Refusal(TimeSpan.FromSeconds(1), "The limiter has stopped."),
-            _ => new Refusal(RoundUp(request.RetryAfter, rule), "The limit of all instances is reached."),
+            _ => new Refusal(RoundUp(request.RetryAfter), "The limit of all instances is reached."),
         };
 
-    /// <summary>
-    /// Applications cut this time to whole seconds for their header, and a client that came back early would be refused again. Only a limit whose
-    /// period is under a second gets a finer time, as from Microsoft's limiters.
-    /// </summary>
-    private static TimeSpan RoundUp(long ticks, LimitRule rule)
-    {
-        var isShort = rule.Kind != LimitKind.Concurrency && rule.Window < TimeSpan.TicksPerSecond;
-        var unit = isShort ? TimeSpan.TicksPerMillisecond : TimeSpan.TicksPerSecond;
-        return TimeSpan.FromTicks((((Math.Max(ticks, 1) - 1) / unit) + 1) * unit);
-    }
+    /// <summary>Applications cut this time to whole seconds for their header, and a client that came back early would be refused again.</summary>
+    private static TimeSpan RoundUp(long ticks) =>
+        TimeSpan.FromSeconds(((Math.Max(ticks, 1) - 1) / TimeSpan.TicksPerSecond) + 1);
 
     private sealed class Grant(string[] metadataNames, Action? release) : RateLimitLease
     {

@@ -10,6 +10,8 @@ internal sealed class PermitQueue
 
     public bool IsEmpty => _requests.Count == 0;
 
+    public int Count => _requests.Count;
+
     public long Permits { get; private set; }
 
     public PermitRequest? Next => _requests.First?.Value;

@@ -89,6 +89,7 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
         new(key.Key, key.Rule, permits, prefetch, WillRepeat: FitsQueue)
         {
             KeepsOrder = FitsQueue && KeepsOrder,
+            HasMore = FitsQueue && key.Queue?.Count > (Place is null ? 0 : 1),
         };
 
     public void End(PermitResult result, long retryAfter = 0)

@@ -1,0 +1,173 @@
+# shellcheck shell=bash
+# The stages of .ci/run, which sources this file. The function stage_job_faults is the stage job-faults.
+
+# .ci/run sets these variables. $quick is empty with --full, $room is a temporary folder, and $engine names the model checker.
+declare quick room log engine
+
+stage_format() {
+    step dotnet tool restore
+    step dotnet fantomas --check Swim.Core tools demo tests docs samples
+    step dotnet csharpier check .
+}
+
+stage_lint() {
+    step .ci/lint
+    step .ci/lint-test
+    step .ci/results-test
+}
+
+stage_models() {
+    with_npm node --test tla/engine/engine.test.cjs
+    with_npm tla/check --quick --engine "$engine"
+    [ -n "$quick" ] || with_npm tla/mutants --engine tla-checker
+    [ -n "$quick" ] || with_tlc tla/check --all
+    [ -n "$quick" ] || with_tlc tla/mutants --only-tlc
+    with_npm npx --yes dockerfile-utils@0.16.3 lint deploy/Dockerfile
+}
+
+# This is the README's command, so a whole run calls it before anything else is built.
+stage_quick() {
+    step dotnet test Swim.sln | tee -a "$log"
+}
+
+# This build runs the analyzers, and also builds the projects that no quick test needs.
+stage_build() {
+    step dotnet build Swim.sln
+}
+
+stage_units() {
+    step deploy/verify-units
+}
+
+# It packs the last commit in a clone, because two builds cannot share a folder.
+stage_pack() {
+    git clone -q . "$room/swim"
+    "$room/swim/.ci/packages" pack "$PWD/artifacts/packages"
+}
+
+stage_long() {
+    step env SWIM_TESTS=long dotnet test Swim.sln --no-build | tee -a "$log"
+}
+
+stage_net11() {
+    step .ci/net11 --no-build
+}
+
+# What members really did must be steps of the models: the harness, and the agents that the tests recorded.
+stage_traces() {
+    local traces=artifacts/traces conformance=tests/Swim.Conformance/bin/Debug/net10.0/Swim.Conformance.dll
+    local features=tests/Swim.Features.Tests/bin/Debug/net10.0/Swim.Features.Tests.dll
+    local partitioning=tests/Swim.Partitioning.Tests/bin/Debug/net10.0/Swim.Partitioning.Tests.dll
+    rm -rf "$traces"
+    step dotnet "$conformance" traces "$traces"
+    step dotnet "$conformance" traces "$traces/agents" artifacts/recordings/agents
+    step dotnet "$conformance" traces "$traces/default-agents" artifacts/recordings/default-agents
+    step env "SWIM_TRACES=$PWD/$traces" dotnet "$features" -class '*.TraceTests'
+    step env "SWIM_TRACES=$PWD/$traces" dotnet "$partitioning" -class '*.LeaseModelTests'
+    with_npm tla/check --traces "$traces" --engine "$engine"
+    [ -z "$quick" ] || return 0
+    with_npm tla/check --traces "$traces/channel" --corrupt --engine tla-checker
+    with_npm tla/check --traces "$traces/lease" --corrupt --engine tla-checker
+    with_npm tla/check --traces "$traces/cache" --corrupt --engine tla-checker
+    with_npm tla/check --traces "$traces/handover" --corrupt --engine tla-checker
+    with_npm tla/check --traces "$traces/two-false-suspicion" --corrupt --engine tla-checker
+    mkdir "$traces/presets"
+    cp -r "$traces"/lan-* "$traces"/local-* "$traces/presets"
+    with_npm tla/check --traces "$traces/presets" --corrupt --engine tla-checker
+    step dotnet "$conformance" random-traces "$traces/random" 1 6
+    with_npm tla/check --traces "$traces/random" --engine "$engine"
+}
+
+# The sample is the same for each run of one commit.
+stage_mutants() {
+    step dotnet fsi tests/Swim.Mutants/host.fsx ${quick:+--recent 24}
+}
+
+stage_demo() {
+    step dotnet run --project demo -c Quick -v m
+}
+
+stage_packages() {
+    step .ci/packages use ${quick:+--quick}
+}
+
+stage_site() {
+    step docs/build --no-build
+    step dotnet tests/Swim.AspNetCore.Tests/bin/Debug/net10.0/Swim.AspNetCore.Tests.dll -noColor -explicit only -class '*.SiteTests'
+}
+
+# With --full, the commands of all pages run, including those that make the packages.
+stage_guides() {
+    local some=(--packages artifacts/packages docs/{getting-started,membership,scale-out}.md)
+    with_namespaces dotnet run --project tests/Swim.Guides --no-build -- ${quick:+"${some[@]}"}
+}
+
+stage_job_faults() {
+    with_namespaces play_job_faults
+}
+
+play_job_faults() {
+    local traces=$PWD/artifacts/traces/processes
+    SWIM_TRACES=$traces dotnet run --project tests/Swim.Scenarios --no-build -- job-faults \
+        ${quick:+--sizes 3 --faults short-blackout,short-reset-other,proxy-holder,kill,stop}
+    with_npm tla/check --traces "$traces" --engine "$engine"
+}
+
+stage_lock_faults() {
+    with_namespaces dotnet run --project tests/Swim.Scenarios --no-build -- lock-faults
+}
+
+stage_search() {
+    local suite
+    step env SWIM_SEEDS=300 dotnet test tests/Swim.Partitioning.Tests --no-build --filter Runs_neither_overlap_nor_repeat_nor_stop_under_many_faults
+    for suite in Swim.Host.Tests Swim.Features.Tests Swim.Web.Tests Swim.Caching.Adapters.Tests; do
+        step env SWIM_FUZZ_SECONDS=5 dotnet "tests/$suite/bin/Debug/net10.0/$suite.dll" -noColor -showLiveOutput \
+            -class '*FuzzTests' -class '*.FusionMessageTests'
+    done
+}
+
+stage_trace_mutants() {
+    with_npm dotnet fsi tests/Swim.Mutants/host.fsx --traces
+}
+
+# The members of the benchmark `peers` are not in the solution, because they need packages that nothing else does.
+stage_peers() {
+    local source=tests/Swim.Peers/memberlist/main.go
+    step dotnet build tests/Swim.Peers
+    step env GO111MODULE=off GOPATH=/usr/share/gocode go vet "$source"
+    gofmt "$source" | diff "$source" -
+}
+
+stage_kubernetes() {
+    with_namespaces .ci/kubernetes --no-build
+}
+
+# The loopback interface of macOS has only 127.0.0.1, and many users of Windows have a temporary folder with a blank in its path.
+stage_one_address() {
+    mkdir "$room/with blank"
+    with_namespaces with_one_loopback_address env "TMPDIR=$room/with blank" dotnet test Swim.sln
+}
+
+with_one_loopback_address() {
+    unshare --net bash -ec '
+        ip link set lo up
+        ip address add 127.0.0.1/32 dev lo
+        ip address delete 127.0.0.1/8 dev lo
+        exec "$@"' bash "$@"
+}
+
+stage_oldest_sdk() {
+    step .ci/oldest-sdk
+}
+
+stage_platforms() {
+    step .ci/platforms
+}
+
+# These are the packages that publish.yml makes, with the tool for the systems that get no native code.
+stage_release() {
+    git clone -q . "$room/release"
+    step dotnet pack "$room/release/Swim.sln" -p:PackForAllSystems=true -o "$room/portable"
+    step dotnet tool install Swim.Cli --prerelease --source "$room/portable" --tool-path "$room/tool"
+    step "$room/tool/swim" --version
+}

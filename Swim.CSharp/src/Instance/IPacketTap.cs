@@ -1,0 +1,14 @@
+using Swim.Core;
+
+namespace Swim;
+
+/// <summary>Lets a host take the packets of its handovers (R17.7, R17.8) out of an instance. It is called during an operation, so it must not begin another.</summary>
+internal interface IPacketTap<TIdentity>
+    where TIdentity : IIdentity<TIdentity>
+{
+    /// <summary>Returns true if the core is not to get this packet. Its records are valid until the next packet arrives.</summary>
+    bool TakesReceived(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime);
+
+    /// <summary>Returns true if the host will send this request for contents later.</summary>
+    bool TakesRequest(TIdentity destination, ArraySegment<SharedItem<TIdentity>> notices);
+}

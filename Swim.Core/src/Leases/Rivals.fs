@@ -1,0 +1,83 @@
+/// R22.5, R22.9, R24.3: finds the processes that may hold the lease where this member cannot ask them.
+///
+/// Nothing durable records that a lease exists. So before a member makes a new electorate, it accounts for each process that it knows of from
+/// any source: the instances that membership has shown to it, and the rows of the witness. A process is harmless if it answers, has ended,
+/// or is outnumbered and therefore cannot have begun a lease itself.
+module internal Swim.Core.Leases.Rivals
+
+open Swim.Core.Leases.Departures
+
+/// Whether these are more than half of the instances, or half with the oldest. Both sides of a partition count the same instances, so at most one
+/// side passes this test.
+let private areMostInstances (step: LeaseContext<'Id>) (isAmong: 'Id -> bool) : bool =
+    let instances = step.Census.Instances |> Array.filter (isGone step >> not)
+
+    let all: LeaseVoters<'Id> =
+        {
+            Members = instances
+            Tiebreaker = Array.tryHead instances
+            WitnessVote = None
+        }
+
+    Electorate.hasQuorum [||] isAmong (fun _ -> true) all
+
+/// The silent members of the job that have never talked to this one. Each may have begun a lease without knowing that this member has the job.
+let private unmet (step: LeaseContext<'Id>) : 'Id[] =
+    step.Census.SilentCandidates
+    |> Array.filter (fun other -> not (isGone step other || List.contains other step.Roster.Met))
+
+/// The members whose silence forbids a first electorate.
+///
+/// An instance without the job cannot be polled, so it counts as reached while it is active. That says little at the begin of a partition, when
+/// membership suspects some instances and has not yet probed the others.
+let silent (step: LeaseContext<'Id>) (hasGranted: 'Id -> bool) : 'Id[] =
+    let instances = step.Census.Instances
+    let isInDoubt = instances |> Array.exists (fun other -> step.Is(Facts.Suspected, other))
+
+    let isReached (other: 'Id) : bool =
+        other = step.Self || hasGranted other || (step.Is(Facts.Active, other) && not isInDoubt)
+
+    if areMostInstances step isReached then
+        unmet step
+    else
+        instances
+        |> Array.filter (fun other -> not (isReached other || isGone step other))
+        |> Array.append (unmet step)
+        |> Array.distinct
+
+/// R24.3: the processes that the witness shows to be running out of reach, and that forbid a new electorate.
+///
+/// A member yields to each older process, so that only the side with the oldest one can begin a lease. It also yields to each process that
+/// may have a lease from before the partition: its own voters, members of the job that it has never met, and the possible successors of all these.
+let shownByWitness (step: LeaseContext<'Id>) : 'Id[] =
+    let knowsVoters = step.State.Electorate.IsSome
+
+    let mayHaveLease (other: 'Id) : bool =
+        if step.Is(Facts.Watched, other) || Array.contains other step.Voters then
+            knowsVoters || Array.contains other (unmet step)
+        else
+            step.Is(Facts.MayBeHeir, other)
+
+    step.Surroundings.OutOfReach
+    |> Array.filter (fun other -> step.Is(Facts.Older, other) || mayHaveLease other)
+
+/// R24.3: whether the witness has been read, or cannot be, and shows no rival.
+let isClearedByWitness (step: LeaseContext<'Id>) : bool =
+    not step.Surroundings.IsWitnessUndecided && (shownByWitness step).Length = 0
+
+/// R22.9: the former voters that run out of reach, if one of them was wrongly taken for ended and they may have a quorum of their list.
+let revived (step: LeaseContext<'Id>) : 'Id[] =
+    let former = step.Roster.FormerVoters
+
+    if former |> Array.exists (fun voter -> step.Is(Facts.Refuted, voter)) then
+        let hasEnded (voter: 'Id) : bool = step.Is(Facts.Ended, voter) || step.Is(Facts.Left, voter)
+        let counted = former |> Array.filter (hasEnded >> not)
+
+        let running =
+            counted
+            |> Array.filter (fun voter ->
+                step.Is(Facts.Refuted, voter) || Array.contains voter step.Surroundings.OutOfReach)
+
+        if 2 * running.Length >= counted.Length then running else [||]
+    else
+        [||]

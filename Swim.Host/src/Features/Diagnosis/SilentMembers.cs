@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+
+namespace Swim.Host;
+
+/// <summary>
+/// R22.5: remembers since when each member is silent that this one has known as active. A lease that begins later must count those members,
+/// because they may be running behind a partition.
+/// </summary>
+internal sealed class SilentMembers(HostedMember member) : Feature
+{
+    // A check that gets no answer takes about half as long.
+    private static readonly TimeSpan CheckPause = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<NodeIdentity, long> _nextChecks = [];
+    private volatile ImmutableDictionary<NodeIdentity, MemberSilence> _all = [];
+
+    /// <summary>Any thread may read it. A change makes a new object.</summary>
+    public IReadOnlyDictionary<NodeIdentity, MemberSilence> All => _all;
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (occurred is { Kind: SwimEventKind.MemberDown, HasAfter: true, After.HasLeft: false })
+        {
+            var silence = new MemberSilence(member.Options.TimeProvider.GetTimestamp(), IsPortClosed: false);
+            _all = _all.SetItem(occurred.Identity, silence);
+        }
+        else if (occurred.HasBefore && _all.ContainsKey(occurred.Before.Identity))
+        {
+            ForgetUnlessSilent(occurred.Before.Identity, snapshot);
+        }
+    }
+
+    /// <summary>
+    /// Asks the machine of a silent member whether its port is closed. R20.11 examines only a process with which a channel was open, and a member
+    /// that has had no job yet may have none.
+    /// </summary>
+    public void CheckPort(NodeIdentity process)
+    {
+        // Where datagrams never get through, the port of a running member may be reported as closed.
+        if (
+            _all.GetValueOrDefault(process) is not { IsPortClosed: false } silence
+            || member.Clock.Now < _nextChecks.GetValueOrDefault(process)
+            || !member.HasEverHeardDatagrams
+        )
+        {
+            return;
+        }
+
+        _nextChecks[process] = member.Clock.After(CheckPause);
+        member.Begin(new CheckPortsClosed([process.EndPoint], member.Options.BindEndPoint.Address), Checked);
+
+        void Checked(bool isClosed, Exception? fault)
+        {
+            if (isClosed && _all.GetValueOrDefault(process) == silence)
+            {
+                _all = _all.SetItem(process, silence with { IsPortClosed = true });
+                member.Notice(new Finding.SilentPortClosed());
+            }
+        }
+    }
+
+    /// <summary>A member that was removed stays, because a removal can be refuted.</summary>
+    private void ForgetUnlessSilent(NodeIdentity process, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (snapshot.StandingOf(process) is not (Standing.Silent or Standing.Removed))
+        {
+            _all = _all.Remove(process);
+            _nextChecks.Remove(process);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Paces the core's requests for the contents of notices (R17.2), and knows which are still unanswered. One packet of a sync can name 64 MiB of
+/// contents, and a member that was asked for all of them at once would drop what does not fit into the queue of its stream.
+/// </summary>
+internal sealed class ContentRequests(HostedMember member, HandoverSender sender) : Feature
+{
+    // A member has room for the windows of 32 joining members, with their syncs.
+    private const int WindowBytes = 384 << 10;
+
+    // Counting each notice as at least this long bounds the number of notices in a request.
+    private const int MinBytes = 2048;
+
+    // Beyond these bounds, a request leaves at once and is not followed.
+    private const int MaxSources = 256;
+    private const int MaxWaiting = 2 * SharedItem.MaxItems;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<NodeIdentity, Source> _sources = [];
+
+    /// <summary>Is called when a member has not sent contents in time. A later sync brings their notices again.</summary>
+    public Action<NodeIdentity>? Abandoned { get; set; }
+
+    /// <summary>How many contents this member still expects from another.</summary>
+    public int CountOf(NodeIdentity peer) =>
+        _sources.TryGetValue(peer, out var source) ? source.Asked.Count + source.Waiting.Count : 0;
+
+    /// <summary>Notes a request of the core, and returns whether it has to wait.</summary>
+    public bool Defers(NodeIdentity peer, ArraySegment<SharedItem<NodeIdentity>> notices)
+    {
+        // Events are not awaited, because a member that has joined after an event names it without having its content.
+        var awaited = notices
+            .Where(notice => notice.Kind is SharedItemKind.State or SharedItemKind.Metadata)
+            .ToList();
+
+        if (
+            !member.Options.Streams
+            || awaited.Count == 0
+            || _sources.Count >= MaxSources
+            || _sources.Values.Sum(one => one.Waiting.Count) >= MaxWaiting
+        )
+        {
+            return false;
+        }
+
+        if (!_sources.TryGetValue(peer, out var source))
+        {
+            source = _sources[peer] = new Source { Until = member.Clock.After(Timeout) };
+            DueAt = Math.Min(DueAt, source.Until);
+        }
+
+        if (awaited.Sum(CostOf) <= source.Room)
+        {
+            source.Asked.AddRange(awaited);
+            return false;
+        }
+
+        awaited.ForEach(source.Waiting.Enqueue);
+        DueAt = 0;
+        return true;
+    }
+
+    public override void Delivered(SharedItem<NodeIdentity> item) => DueAt = _sources.Count > 0 ? 0 : DueAt;
+
+    public override void Tick()
+    {
+        var data = member.Snapshot.Data;
+
+        foreach (var (peer, source) in _sources)
+        {
+            if (source.Asked.RemoveAll(notice => !data.Lacks(notice)) > 0)
+            {
+                source.Until = member.Clock.After(Timeout);
+            }
+
+            if (member.Clock.Now >= source.Until || member.IsDefunct)
+            {
+                _sources.Remove(peer);
+                Abandoned?.Invoke(peer);
+                continue;
+            }
+
+            AskForMore(peer, source, data);
+            DueAt = Math.Min(DueAt, source.Until);
+
+            if (source.Asked.Count == 0)
+            {
+                _sources.Remove(peer);
+            }
+        }
+    }
+
+    private static int CostOf(SharedItem<NodeIdentity> notice) => Math.Max(notice.Length, MinBytes);
+
+    private void AskForMore(NodeIdentity peer, Source source, SharedData<NodeIdentity> data)
+    {
+        List<SharedItem<NodeIdentity>> more = [];
+        var room = source.Room;
+
+        while (source.Waiting.TryPeek(out var next) && CostOf(next) <= room)
+        {
+            source.Waiting.Dequeue();
+
+            if (data.Lacks(next))
+            {
+                more.Add(next);
+                room -= CostOf(next);
+            }
+        }
+
+        if (more.Count > 0)
+        {
+            source.Asked.AddRange(more);
+            sender.RequestContents(peer, [.. more]);
+        }
+    }
+
+    private sealed class Source
+    {
+        public List<SharedItem<NodeIdentity>> Asked { get; } = [];
+
+        public Queue<SharedItem<NodeIdentity>> Waiting { get; } = [];
+
+        public long Until { get; set; }
+
+        public int Room => WindowBytes - Asked.Sum(CostOf);
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections;
+using System.Numerics;
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>Finds in one round trip the ranges in which the items of two members differ, so that a member that leaves sends only those.</summary>
+internal static class ItemComparison
+{
+    /// <param name="data">The items of the member that asks.</param>
+    /// <param name="room">The bytes that a datagram has for the sums.</param>
+    /// <param name="differing">Gets the items that the other member may lack.</param>
+    public static HandoverRequest Request(
+        SharedData<NodeIdentity> data,
+        int room,
+        Action<IEnumerable<SharedItem<NodeIdentity>>> differing
+    )
+    {
+        var ranges = 1 << BitOperations.Log2((uint)Math.Clamp(room / sizeof(uint), 1, DigestModule.Ranges));
+        var writer = new FieldWriter(ranges * sizeof(uint));
+
+        foreach (var sum in data.Sums(ranges))
+        {
+            writer.WriteNumber((uint)sum);
+        }
+
+        return new(HandoverKind.Compare, writer.ToArray()) { Replied = Read };
+
+        void Read(ReadOnlyMemory<byte> reply)
+        {
+            var isEqual = new BitArray(reply.ToArray()) { Length = ranges };
+            differing(data.Items.Where(item => !isEqual[data.RangeOf(item, ranges)]));
+        }
+    }
+
+    /// <summary>Returns a bit for each range, which is set if the sums are equal. An empty answer therefore asks for all items.</summary>
+    public static byte[] Answer(SharedData<NodeIdentity> data, ReadOnlySpan<byte> request)
+    {
+        var ranges = request.Length / sizeof(uint);
+
+        if (ranges > DigestModule.Ranges || !BitOperations.IsPow2(ranges))
+        {
+            return [];
+        }
+
+        var reader = new FieldReader(request);
+        var isEqual = new BitArray(ranges);
+
+        foreach (var (range, sum) in data.Sums(ranges).Index())
+        {
+            isEqual[range] = reader.ReadNumber<uint>() == (uint)sum;
+        }
+
+        var answer = new byte[(ranges + 7) / 8];
+        isEqual.CopyTo(answer, 0);
+        return answer;
+    }
+}

@@ -1,0 +1,90 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Looks for processes that a leaving member does not know, before it concludes that it is the last. It gets no gossip after its leave, so a
+/// deployment may have replaced all members that it knows. And a member that has restarted without a seed waits to be found. So it asks its seeds
+/// and the addresses of recent leaves. A process that answers enters its table.
+/// </summary>
+/// <param name="departed">The members that have left lately.</param>
+/// <param name="search">Knows the members that this round has already found gone.</param>
+internal sealed class LastCall(
+    HostedMember member,
+    Handovers parts,
+    IEnumerable<NodeIdentity> departed,
+    SuccessorSearch search
+)
+{
+    private const int MaxAsked = 64;
+
+    // A seed that is alone answers only once it knows of the leave, and the first Announce tells it that.
+    private const int Announces = 2;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
+
+    private HashSet<NodeIdentity>? _silent;
+    private long? _lookupEndsAt;
+    private long _endsAt;
+    private long _askAt;
+    private int _rounds;
+
+    /// <summary>Whether no address has a process that stays, or the wait for the silent addresses has expired.</summary>
+    public bool IsOver => _silent is not null && (_silent.Count == 0 || parts.Clock.Now >= _endsAt);
+
+    public void Take(HandoverReply reply)
+    {
+        if (reply.Role == HandoverRole.Left)
+        {
+            _silent?.Remove(NodeIdentity.Unknown(reply.Sender.EndPoint));
+        }
+    }
+
+    /// <param name="patience">How long a process that has just started may need for its answer.</param>
+    public void Advance(TimeSpan patience)
+    {
+        if (_lookupEndsAt is null)
+        {
+            _lookupEndsAt = parts.Clock.After(member.Options.Config.ProbeRtt / 5);
+            member.Notice(new Finding.SeedsWanted());
+        }
+
+        if (_silent is null && (parts.Seeds().AreComplete || parts.Clock.Now >= _lookupEndsAt))
+        {
+            var former = departed.Select(one => NodeIdentity.Unknown(one.EndPoint));
+            _silent = [.. parts.Seeds().Addresses.Union(former).Where(MayHaveProcess).Take(MaxAsked)];
+            _endsAt = parts.Clock.After(patience);
+        }
+
+        if (_silent is not null && !IsOver && parts.Clock.Now >= _askAt)
+        {
+            _rounds++;
+            _askAt = parts.Clock.After(_rounds * _rounds * FirstPause);
+            _silent.ToList().ForEach(Ask);
+        }
+    }
+
+    private bool MayHaveProcess(NodeIdentity address) =>
+        member.Networks.Allows(address)
+        && !search.HasFoundGone(
+            member.Snapshot.TryGetMember(address, out var known) ? known.Identity : address
+        );
+
+    private void Ask(NodeIdentity address)
+    {
+        // The check goes first, because a machine reports only a few closed ports in a row.
+        member.Begin(
+            new CheckPortsClosed([address.EndPoint], member.Options.BindEndPoint.Address),
+            (isClosed, _) => _silent!.ExceptWith(isClosed ? [address] : [])
+        );
+
+        for (var count = 0; count < Announces; count++)
+        {
+            parts.Sender.TellSeed(address);
+        }
+
+        // The process that has left may still hold the port.
+        if (member.Snapshot.TryGetMember(address, out var known) && !known.IsActive)
+        {
+            parts.Sender.Send(known.Identity, 0, HandoverRequest.Status);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R17.9: keeps a member that has left informed while its application stops. Such a member gets no gossip, but its last requests still send
+/// messages and removals, and in a deployment their receivers have only just started.
+/// </summary>
+internal sealed class NewsRequests(HostedMember member, Handovers parts) : Feature
+{
+    private const int RequestsInPeriod = 5;
+
+    // Most applications have stopped by then, and never ask.
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50);
+
+    private readonly List<NodeIdentity> _newcomers = [];
+    private long _askAt = MemberClock.Never;
+
+    // A member that has replied since the last request, and had not left.
+    private NodeIdentity? _source;
+
+    private HandoverRequest Request => new(HandoverKind.News) { Records = [member.Instance.OwnRecord] };
+
+    public void Take(HandoverReply reply)
+    {
+        if (reply.Role is HandoverRole.Ready or HandoverRole.Joining)
+        {
+            _source = reply.Sender;
+        }
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (!member.Writes.AcceptsLate || !snapshot.HasLeft || !member.Options.Streams)
+        {
+            return;
+        }
+
+        if (occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed)
+        {
+            _newcomers.Add(occurred.Identity);
+        }
+        else if (occurred.Kind == SwimEventKind.Defunct)
+        {
+            _askAt = member.Clock.After(FirstDelay);
+            var undescribed = snapshot
+                .Members.Select(one => one.Identity)
+                .Where(one => !snapshot.HasMetadataOf(one));
+            _newcomers.AddRange(undescribed.Take(SuccessorSearch.FirstWindow));
+        }
+
+        DueAt = 0;
+    }
+
+    public override void Tick()
+    {
+        if (!member.Writes.AreLate)
+        {
+            _newcomers.Clear();
+            return;
+        }
+
+        // A newcomer knows its own metadata best. It needs that of this member to answer its messages, and the leave to interpret its end.
+        foreach (var newcomer in _newcomers)
+        {
+            var own = member.Snapshot.Data.MetadataOf(member.Identity);
+            parts.Sender.Send(newcomer, 0, Request with { Items = own is { } item ? [item] : [] });
+        }
+
+        _newcomers.Clear();
+
+        if (member.Clock.Now >= _askAt)
+        {
+            _askAt = member.Clock.After(member.Options.Config.ProbePeriod / RequestsInPeriod);
+            AskAnyone();
+        }
+
+        DueAt = _askAt;
+    }
+
+    /// <summary>Most of the known members may have ended since the leave, so a member that has answered is asked again.</summary>
+    private void AskAnyone()
+    {
+        if (_source is { } source && member.IsActive(source))
+        {
+            parts.Sender.Send(source, 0, Request);
+        }
+        else if (member.Snapshot.Members is { Count: > 0 } members)
+        {
+            var drawn = members[(int)(parts.Sender.DrawNumber() % members.Count)];
+            parts.Sender.Send(drawn.Identity, 0, Request);
+        }
+
+        _source = null;
+    }
+}

@@ -1,0 +1,163 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R17.8: looks for members that have not left, to which a leaving member can hand over. It asks a few at once, and more for each that has left or
+/// ended and for each round of silence. So it needs few packets while most members stay, and few round trips while most leave.
+/// </summary>
+/// <param name="question">Makes the request for a member, which also tells it of the leave.</param>
+/// <param name="seeds">Reads the seeds that may know this member, although it does not know them.</param>
+/// <param name="ended">The members whose ports were found closed, by this search or an earlier one.</param>
+internal sealed class SuccessorSearch(
+    HostedMember member,
+    Handovers parts,
+    Func<NodeIdentity, HandoverRequest> question,
+    Func<AskedSeeds> seeds,
+    HashSet<NodeIdentity> ended
+)
+{
+    /// <summary>How many members are asked first. In a small cluster that is all, so they know who has left when they stop themselves.</summary>
+    public const int FirstWindow = 16;
+
+    // Each check of a port takes a socket.
+    private const int MaxWindow = 128;
+
+    // A member that runs answers sooner within a local network.
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan SilentRound = TimeSpan.FromMilliseconds(100);
+
+    private readonly Dictionary<NodeIdentity, Candidate> _asked = [];
+    private readonly long _beganAt = parts.Clock.Now;
+    private long? _foundAt;
+
+    /// <summary>The replies of the members that stay, as far as is known.</summary>
+    public IEnumerable<HandoverReply> Found =>
+        _asked
+            .Values.Where(one => one.Reply is { Role: not HandoverRole.Left } && MayStay(one.Identity))
+            .Select(one => one.Reply!);
+
+    /// <summary>Whether waiting is unlikely to bring a better reply than those that were found.</summary>
+    public bool HasSettled => Found.Any() && (!Silent.Any() || parts.Clock.Now >= _foundAt + Grace.Ticks);
+
+    /// <summary>Whether every member has answered, left or ended.</summary>
+    public bool IsExhausted => !Silent.Any() && !Unasked.Any();
+
+    private IEnumerable<Candidate> Silent =>
+        _asked.Values.Where(one => one.Reply is null && MayStay(one.Identity));
+
+    private IEnumerable<NodeIdentity> Unasked =>
+        member
+            .Snapshot.Members.Select(one => one.Identity)
+            .Concat(seeds().Addresses)
+            .Where(one => !_asked.ContainsKey(one) && MayStay(one));
+
+    /// <summary>Whether this search has asked a member, which has left or ended since.</summary>
+    public bool HasFoundGone(NodeIdentity other) =>
+        _asked.TryGetValue(other, out var candidate)
+        && (candidate.Reply?.Role == HandoverRole.Left || !MayStay(other));
+
+    public bool HasLasted(TimeSpan time) => _asked.Count > 0 && parts.Clock.GetElapsedTime(_beganAt) >= time;
+
+    /// <summary>Asks further members, repeats its question to silent ones, and checks whether those have ended.</summary>
+    public void Advance()
+    {
+        var silent = Silent.Count();
+        var rounds = (int)(parts.Clock.GetElapsedTime(_beganAt) / SilentRound);
+        var window = Math.Min(MaxWindow, (FirstWindow * (1 + rounds)) + _asked.Count - silent);
+        var isSettling = Found.Any() && !HasSettled;
+
+        foreach (var other in Unasked.Take(isSettling ? 0 : window - silent).ToList())
+        {
+            _asked[other] = new Candidate(other, parts.Sender.DrawNumber());
+        }
+
+        foreach (var candidate in Silent.Where(one => one.DueAt <= parts.Clock.Now))
+        {
+            Ask(candidate);
+        }
+    }
+
+    public void Take(HandoverReply reply)
+    {
+        if (_asked.TryGetValue(reply.Sender, out var candidate) && reply.Answers(candidate.Number))
+        {
+            Note(reply);
+        }
+    }
+
+    /// <summary>Notes what a member has said in the reply to any request. A leave is final, although replies can overtake each other.</summary>
+    public void Note(HandoverReply reply)
+    {
+        if (_asked[reply.Sender].Reply?.Role != HandoverRole.Left)
+        {
+            _asked[reply.Sender].Reply = reply;
+            _foundAt ??= reply.Role == HandoverRole.Left ? null : parts.Clock.Now;
+        }
+    }
+
+    /// <summary>
+    /// A member of an earlier release that knows of the leave answers each request with a TurnUndead, unless it has left itself. Any member does
+    /// so for an ordinary packet that was still on its way, so only the refusal of a repeated question counts.
+    /// </summary>
+    public void NoteRefusal(NodeIdentity other)
+    {
+        if (
+            _asked.TryGetValue(other, out var candidate)
+            && ++candidate.Refusals > 1
+            && candidate is { Sends: > 1, Reply: null }
+        )
+        {
+            Note(new(other, HandoverRole.Earlier, 0));
+        }
+    }
+
+    /// <summary>Treats a member as silent again, because it has stopped confirming.</summary>
+    public void Doubt(NodeIdentity other) => _asked[other] = new Candidate(other, parts.Sender.DrawNumber());
+
+    private static bool IsSeed(NodeIdentity other) => other == NodeIdentity.Unknown(other.EndPoint);
+
+    /// <summary>A seed that has answered has a record, and is then asked under its identity.</summary>
+    private bool MayStay(NodeIdentity other) =>
+        !ended.Contains(other)
+        && (
+            member.Snapshot.TryGetMember(other, out var known)
+                ? known.Identity == other && known.IsActive
+                : member.Networks.Allows(other)
+        );
+
+    private void Ask(Candidate candidate)
+    {
+        var other = candidate.Identity;
+
+        // The check goes first, because a machine reports only a few closed ports in a row.
+        if (candidate.Sends == 1)
+        {
+            member.Begin(
+                new CheckPortsClosed([other.EndPoint], member.Options.BindEndPoint.Address),
+                (isClosed, _) => ended.UnionWith(isClosed ? [other] : [])
+            );
+        }
+
+        if (IsSeed(other))
+        {
+            parts.Sender.TellSeed(other);
+        }
+        else
+        {
+            parts.Sender.Send(other, candidate.Number, question(other));
+        }
+
+        candidate.Sends++;
+        candidate.DueAt = parts.Clock.After(candidate.Sends * candidate.Sends * Grace);
+    }
+
+    private sealed record Candidate(NodeIdentity Identity, uint Number)
+    {
+        public HandoverReply? Reply { get; set; }
+
+        public int Sends { get; set; }
+
+        public int Refusals { get; set; }
+
+        public long DueAt { get; set; }
+    }
+}

@@ -1,0 +1,68 @@
+namespace Swim.Host;
+
+/// <summary>The states and events that this member writes: their versions (R17.6), and whether it may still write after its leave (R17.8).</summary>
+internal sealed class OwnWrites(HostedMember member)
+{
+    // Others would refuse a version from a clock beyond this year (R17.2), and with it all later writes of this member.
+    private const int LastPlausibleYear = 2090;
+
+    /// <summary>Whether the member stops, and still hands over what its application writes.</summary>
+    public bool AcceptsLate { get; set; }
+
+    /// <summary>Whether the member has left, and its application has not stopped yet.</summary>
+    public bool AreLate => AcceptsLate && member.Snapshot.HasLeft;
+
+    /// <summary>Sets a key of the application. The value replaces all that were written earlier by the clock, even those that are unknown here.</summary>
+    /// <param name="mark">The mark of a lifetime or a removal (R17.4); null for none.</param>
+    public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? mark = null)
+    {
+        var time = member.Clock.GetUtcNow().Year <= LastPlausibleYear ? member.Clock.Generation : 0;
+        Set(time, key, value, mark ?? member.Identity);
+    }
+
+    /// <summary>Sets a key of a feature. The value builds on the known one, so it gets no advantage over values that are unknown here.</summary>
+    public void UpdateState(string key, ReadOnlyMemory<byte> value) =>
+        Set(time: 0, key, value, member.Identity);
+
+    public void Publish(string name, ReadOnlyMemory<byte> payload)
+    {
+        if (AreLate)
+        {
+            member.Instance.PublishLateEvent(name, payload, member.Runtime);
+            NoteIfLate();
+        }
+        else
+        {
+            member.Instance.PublishEvent(name, payload, member.Runtime);
+        }
+    }
+
+    public bool Broadcast(ReadOnlySpan<byte> data)
+    {
+        var isNew = member.Instance.AddBroadcast(data);
+        NoteIfLate();
+        return isNew;
+    }
+
+    private void Set(ulong time, string key, ReadOnlyMemory<byte> value, NodeIdentity owner)
+    {
+        if (member.Snapshot.HasLeft && !AcceptsLate)
+        {
+            throw new SwimException(
+                SwimError.NotConnected,
+                "This member has left the cluster. Call RejoinAsync before it writes again."
+            );
+        }
+
+        member.Instance.SetStateAt(time, key, owner, value, member.Runtime);
+        NoteIfLate();
+    }
+
+    private void NoteIfLate()
+    {
+        if (AreLate)
+        {
+            member.Notice(new Finding.WroteLate());
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Runtime.CompilerServices;
+
+namespace Swim.Host;
+
+/// <summary>
+/// One reader of some keys of the shared state. It remembers which version of each key it has reported. So when it starts or has fallen behind, it
+/// needs no queue: it compares those versions with the current state.
+/// </summary>
+internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<NodeIdentity>> readSnapshot)
+{
+    /// <summary>So many changes wait for one reader.</summary>
+    public const int Capacity = 32;
+
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
+
+    private readonly Dictionary<string, (ulong Version, ulong Writer)> _reported = new(
+        StringComparer.Ordinal
+    );
+
+    /// <summary>Checks the key or the prefix, and returns what makes a watch for each enumeration.</summary>
+    public static Func<StateWatch> Of(ISwimCluster cluster, string text, bool isPrefix)
+    {
+        if (!isPrefix || text != "")
+        {
+            Bounds.RequireOwnName(text, isPrefix ? "prefix" : "key");
+        }
+
+        return () => new StateWatch(text, isPrefix, () => cluster.Snapshot);
+    }
+
+    /// <param name="changes">Gets each state that is new at the member, after the snapshot has it.</param>
+    public static async IAsyncEnumerable<SwimSharedValue> ReadAsync(
+        Func<StateWatch> create,
+        Feed<SharedItem<NodeIdentity>> changes,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        var watch = create();
+        using var reader = changes.Add(state => watch.Covers(state.Key));
+        SharedData<NodeIdentity>? compared = null;
+        SharedItem<NodeIdentity>? next = null;
+
+        while (true)
+        {
+            IEnumerable<SwimSharedValue> news = [];
+
+            if (next is null)
+            {
+                compared = watch.Data;
+                news = watch.Compare(compared);
+            }
+            else if (compared?.Lacks(next) != false)
+            {
+                // Changes come in order, so no later one can be older than the comparison.
+                compared = null;
+                news = watch.Report(next.Key, next);
+            }
+
+            foreach (var value in news)
+            {
+                stop.ThrowIfCancellationRequested();
+                yield return value;
+            }
+
+            if (!await reader.WaitAsync(stop).ConfigureAwait(false))
+            {
+                yield break;
+            }
+
+            var (state, missed) = reader.Take(skipsAllAfterLoss: true);
+            next = missed == 0 ? state : null;
+        }
+    }
+
+    /// <summary>Serves an application's own implementation of a cluster, which tells of no changes.</summary>
+    public static async IAsyncEnumerable<SwimSharedValue> PollAsync(
+        Func<StateWatch> create,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        var watch = create();
+        using var pace = new PeriodicTimer(PollPeriod);
+
+        do
+        {
+            foreach (var value in watch.Compare(watch.Data))
+            {
+                yield return value;
+            }
+        } while (await pace.WaitForNextTickAsync(stop).ConfigureAwait(false));
+    }
+
+    private SharedData<NodeIdentity> Data => readSnapshot().Data;
+
+    private bool Covers(string key) =>
+        isPrefix
+            ? key.StartsWith(text, StringComparison.Ordinal)
+                && !key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
+            : key == text;
+
+    private IEnumerable<SwimSharedValue> Compare(SharedData<NodeIdentity> data)
+    {
+        var present = isPrefix
+            ? data
+                .Items.Where(item => item.Kind == SharedItemKind.State)
+                .Select(state => state.Key)
+                .Where(Covers)
+            : [text];
+        var keys = present.Union(_reported.Keys).Order(StringComparer.Ordinal).ToList();
+        return keys.SelectMany(key =>
+            Report(key, data.Find(new(SharedItemKind.State, key, default, 0, 0, default)))
+        );
+    }
+
+    /// <summary>Returns nothing if the reader knows this already. The stages of a lifetime change the owner of a value, but not its generation.</summary>
+    private SwimSharedValue[] Report(string key, SharedItem<NodeIdentity>? state)
+    {
+        if (state is null || StateMark.IsRemoval(state))
+        {
+            return _reported.Remove(key) ? [new(key, default, HasValue: false)] : [];
+        }
+
+        var stamp = (state.Version, state.Owner.Generation);
+        var isKnown = _reported.TryGetValue(key, out var known) && known == stamp;
+        _reported[key] = stamp;
+        return isKnown ? [] : [new(key, state.Content, HasValue: true)];
+    }
+}

@@ -1,0 +1,85 @@
+using Swim.Core.Leases;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>
+/// R22.5: finds the instances of this service that a founder counts, for one view. A silent instance counts while it may be running behind a
+/// partition, in the sense of the guarantee: until its end is known, or <c>MaxPartitionTime</c> has passed. The
+/// time does not limit a strict member, nor one whose witness shows the instance to be running.
+/// </summary>
+internal sealed class InstanceCensus(IMemberContext member, MemberView view, LeaseLists lists)
+{
+    private readonly ProcessEnds _ends = ProcessEnds.Of(member);
+    private readonly MemberWitness _witness = MemberWitness.Of(member);
+    private readonly Dictionary<(string Filter, long? MaxPartitionTime), Counted> _counted = [];
+
+    /// <summary>Whether a silent instance has begun or ceased to count. No change of the view tells of that.</summary>
+    public bool IsOutdated =>
+        _counted.Any(one =>
+            !FindSilent(one.Value.Filter, one.Key.MaxPartitionTime).SequenceEqual(one.Value.Silent)
+        );
+
+    private SwimSnapshot<NodeIdentity> Snapshot => view.Snapshot!;
+
+    public Census<NodeIdentity> Of(LeaseSettings lease)
+    {
+        var key = (lease.FilterKey, lease.Times.MaxPartitionTime?.Value);
+
+        if (!_counted.TryGetValue(key, out var counted))
+        {
+            counted = Count(lease.Filter, key.Item2);
+            _counted[key] = counted;
+        }
+
+        var candidates = Array.FindAll(counted.Silent, other => lists.Had(other, lease.Id));
+        return new(counted.Instances, candidates);
+    }
+
+    private Counted Count(MemberFilter filter, long? maxPartitionTime)
+    {
+        var silent = FindSilent(filter, maxPartitionTime);
+        var instances = Snapshot
+            .Members.Select(other => other.Identity)
+            .Append(Snapshot.Identity)
+            .Where(other => Matches(filter, other))
+            .Concat(silent)
+            .Where(Snapshot.IsOfOwnService)
+            .OrderBy(other => other.Generation)
+            .ThenBy(other => other.AddressBits)
+            .ThenBy(other => other.Port)
+            .Take(Electorate.MaxVoters);
+        return new Counted(filter, [.. instances], silent);
+    }
+
+    private NodeIdentity[] FindSilent(MemberFilter filter, long? maxPartitionTime) =>
+        [
+            .. from silence in view.Silences
+            where IsAwaited(silence.Key, silence.Value, maxPartitionTime)
+            where Matches(filter, silence.Key) && !HasEnded(silence.Key, silence.Value)
+            select silence.Key,
+        ];
+
+    private bool IsAwaited(NodeIdentity process, MemberSilence silence, long? maxPartitionTime) =>
+        _ends.IsStrict
+        || !(member.Clock.GetElapsedTime(silence.Since).Ticks >= maxPartitionTime)
+        || _witness.Rows.GetValueOrDefault(process) is { IsRenewed: true };
+
+    private bool HasEnded(NodeIdentity process, MemberSilence silence)
+    {
+        var state = member.StateOf(process);
+
+        // A firewall around this member reports each port as closed.
+        return silence.IsPortClosed && state.Fate == Fate.Unknown
+            ? _ends.BelievesEnd(process)
+            : _ends.HasEnded(process, state);
+    }
+
+    /// <summary>An instance without a name, tags or a job publishes no metadata, and still counts.</summary>
+    private bool Matches(MemberFilter filter, NodeIdentity process) =>
+        filter.Matches(Snapshot.GetMetadata(process));
+
+    /// <summary>The census for one filter.</summary>
+    /// <param name="Silent">All silent members that count, also those of other services, which may have the same job.</param>
+    private sealed record Counted(MemberFilter Filter, NodeIdentity[] Instances, NodeIdentity[] Silent);
+}

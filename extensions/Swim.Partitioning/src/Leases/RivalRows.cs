@@ -1,0 +1,85 @@
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>R24.3: what the latest read of the witness says about the processes that may have a lease out of this member's reach.</summary>
+internal sealed class RivalRows(MemberWitness witness, SwimSnapshot<NodeIdentity> snapshot)
+{
+    // A process runs for up to a period after its last renewal, and the row of a new process appears with the next read.
+    private static readonly TimeSpan OverlapMargin = 2 * ProcessEnds.StillTime;
+
+    // The heirs by one read.
+    private (object? Rows, HashSet<NodeIdentity> Processes) _heirs = (null, []);
+
+    /// <summary>The processes that renew their rows, the oldest first.</summary>
+    public NodeIdentity[] Running =>
+        [
+            .. from row in witness.Rows
+            where row.Value.IsRenewed && MayBeRival(row.Key)
+            orderby row.Key.Generation
+            select row.Key,
+        ];
+
+    /// <summary>Whether a witness that has not failed has yet to show of some row whether it is renewed.</summary>
+    public bool IsUndecided =>
+        witness is { IsPresent: true, Votes.HasFailed: false }
+        && witness.LastRead?.Any(row => IsOpen(row.Value) && MayBeRival(row.Key)) != false;
+
+    /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member or known to it.</summary>
+    public bool MayBeHeir(NodeIdentity process)
+    {
+        var rows = witness.Rows;
+
+        if (rows.GetValueOrDefault(process) is not { IsRenewed: true } || !MayBeRival(process))
+        {
+            return false;
+        }
+
+        if (!ReferenceEquals(_heirs.Rows, rows))
+        {
+            _heirs = (rows, FindHeirs(rows));
+        }
+
+        return _heirs.Processes.Contains(process);
+    }
+
+    /// <summary>
+    /// A lease passes only between processes that run at the same time, and can pass several times. A process that has restarted at the same
+    /// address has not met its predecessor.
+    /// </summary>
+    private HashSet<NodeIdentity> FindHeirs(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
+    {
+        var rivals = rows
+            .Keys.Where(MayBeRival)
+            .OrderByDescending(process => rows[process].KnownFor)
+            .ToList();
+        var line = rivals.FindAll(process =>
+            process.Generation < snapshot.Identity.Generation
+            || snapshot.StandingOf(process) != Standing.Unknown
+        );
+        HashSet<NodeIdentity> heirs = [];
+
+        foreach (var process in rivals)
+        {
+            var longestGap = rows[process].KnownFor + OverlapMargin;
+
+            if (line.Exists(other => rows[other].StillFor < longestGap && !other.HasSameAddress(process)))
+            {
+                heirs.Add(process);
+                line.Add(process);
+            }
+        }
+
+        return heirs;
+    }
+
+    private static bool IsOpen(WatchedRow row) => !row.IsRenewed && row.StillFor < ProcessEnds.StillTime;
+
+    private bool MayBeRival(NodeIdentity process) =>
+        snapshot.StandingOf(process) switch
+        {
+            Standing.Left => false,
+            Standing.Active => !snapshot.HasMetadataOf(process),
+            _ => !snapshot.HasMetadataOf(process) || snapshot.IsOfOwnService(process),
+        };
+}

@@ -1,0 +1,56 @@
+using System.Runtime.ExceptionServices;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+
+namespace Swim.Web.SignalR;
+
+/// <summary>
+/// A hub message in the protocols that its receivers may use. The sender does not know which of them they really use, so a protocol that cannot
+/// write the message is left out, and does not keep the message from the clients of the other protocols.
+/// </summary>
+/// <param name="Forms">A form for each protocol that has not failed. It is empty unless it is needed.</param>
+/// <param name="Failures">The errors of the other protocols; null if there are none.</param>
+internal readonly record struct HubForms(
+    SerializedMessage[] Forms,
+    List<(string Protocol, Exception Error)>? Failures
+)
+{
+    /// <summary>Throws the first protocol's error if no needed protocol can write the message.</summary>
+    public static HubForms Of(HubMessage message, IHubProtocol[] protocols, Func<IHubProtocol, bool> isNeeded)
+    {
+        var forms = new SerializedMessage[protocols.Length];
+        var count = 0;
+        var hasBytes = false;
+        List<(string Protocol, Exception Error)>? failures = null;
+
+        foreach (var protocol in protocols)
+        {
+            try
+            {
+                var bytes = isNeeded(protocol) ? protocol.GetMessageBytes(message) : default;
+                forms[count++] = new SerializedMessage(protocol.Name, bytes);
+                hasBytes |= !bytes.IsEmpty;
+            }
+            catch (Exception error)
+            {
+                failures ??= [];
+                failures.Add((protocol.Name, error));
+            }
+        }
+
+        if (failures is not null && !hasBytes)
+        {
+            ExceptionDispatchInfo.Throw(failures[0].Error);
+        }
+
+        return new HubForms(failures is null ? forms : forms[..count], failures);
+    }
+
+    public void ThrowIfFailedIn(string protocol)
+    {
+        if (Failures?.Find(failure => failure.Protocol == protocol).Error is { } error)
+        {
+            ExceptionDispatchInfo.Throw(error);
+        }
+    }
+}

@@ -1,0 +1,1 @@
+<revocation version="1"><revocationDate>2026-12-30T11:32:28.9443134Z</revocationDate><key id="1b32386e-454e-4cee-aece-9e73b8214cfd" /><reason>It has leaked.</reason></revocation>

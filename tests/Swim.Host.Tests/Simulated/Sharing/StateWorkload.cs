@@ -1,0 +1,223 @@
+namespace Swim.Host.Tests.Simulated.Sharing;
+
+/// <summary>
+/// Members write values, removals, lifetimes, tags and events of all sizes: at once after their start, while they serve, just before their stop and
+/// during it. The checks ask whether what was acknowledged is there, and not only whether the members agree.
+/// </summary>
+internal sealed class StateWorkload(FaultRun run) : Workload(run)
+{
+    // They lie on both sides of what a sync and a datagram carry, and at the limit.
+    private static readonly int[] Sizes =
+    [
+        0,
+        1,
+        50,
+        50,
+        300,
+        1024,
+        1025,
+        1040,
+        1100,
+        1200,
+        2000,
+        9000,
+        SharedItem.MaxLength,
+    ];
+    private static readonly int[] Warnings = [32, 64, 65];
+
+    private readonly WriteHistory _history = new(run);
+    private readonly List<Publication> _events = [];
+    private readonly Dictionary<VirtualProcess, string> _tags = [];
+    private readonly Dictionary<NodeIdentity, double> _leftAt = [];
+    private int _count;
+
+    public override double Pace => 1;
+
+    public override IEnumerable<Floor> Floors =>
+        [new("keys of shared state", _history.Keys.Count, LeastMean: 1)];
+
+    public override void Started(VirtualProcess process)
+    {
+        process.Told += occurred => Follow(process, occurred);
+        process.Log.OnLog += entry =>
+            Require(!Warnings.Contains(entry.Id), $"Needless warning at {process}: {entry.Message}");
+
+        // This is the moment at which WaitWhileJoiningAsync returns.
+        process.Joined += () => Cluster.After(0, () => CheckIfServing(process));
+        Use(process);
+        Use(process);
+    }
+
+    public override void Stopping(VirtualProcess process)
+    {
+        Use(process);
+        Cluster.After(0.02 * Random.NextDouble(), () => Use(process));
+        Cluster.After(Random.Draw([0.5, 8]) - 0.001, () => Use(process));
+    }
+
+    public override void Work()
+    {
+        if (Fleet.Running.Count > 0)
+        {
+            Use(Random.Draw(Fleet.Running));
+        }
+
+        if (Fleet.Serving.FindAll(one => one.IsReady) is [_, ..] readers && _history.Keys is [_, ..] keys)
+        {
+            _history.Check(Random.Draw(readers), Random.Draw(keys));
+        }
+    }
+
+    public override void Finish()
+    {
+        Cluster.Run(45);
+        Assert.NotEmpty(_history.Keys);
+        Fleet.Running.ForEach(_history.CheckAll);
+        _events.ForEach(CheckEvent);
+
+        foreach (var (owner, tag) in _tags.Where(pair => pair.Key.IsRunning))
+        {
+            Assert.True(
+                Fleet.Running.TrueForAll(one =>
+                    one.Member.Snapshot.GetMetadata(owner.Identity).Tags.GetValueOrDefault("tag") == tag
+                ),
+                $"Lost tag of {owner}"
+            );
+        }
+    }
+
+    private void CheckIfServing(VirtualProcess process)
+    {
+        if (process.IsServing)
+        {
+            _history.CheckAll(process);
+        }
+    }
+
+    private void Follow(VirtualProcess process, SwimEvent<NodeIdentity> occurred)
+    {
+        if (occurred.Kind == SwimEventKind.Defunct)
+        {
+            _leftAt[process.Identity] = Now;
+        }
+
+        if (
+            occurred is { Kind: SwimEventKind.MemberDown, After.HasLeft: false }
+            && _leftAt.TryGetValue(occurred.Identity, out var leftAt)
+        )
+        {
+            Require(
+                false,
+                $"Failed stop: {process} takes the leave of {occurred.Identity} for a failure",
+                since: leftAt
+            );
+        }
+    }
+
+    /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
+    private void Require(bool holds, string failure, double? since = null)
+    {
+        if (
+            !holds
+            && !Run.Excuses(
+                Exemptions.UnconfirmedData,
+                Timeline.Has(WriteHistory.Faults, (since ?? Now) - 40, Now)
+            )
+        )
+        {
+            Cluster.After(0, () => Assert.Fail(failure));
+        }
+    }
+
+    private void Use(VirtualProcess process)
+    {
+        if (!process.IsAvailable || !(process.IsServing || process.IsStopping))
+        {
+            return;
+        }
+
+        var bytes = new byte[Random.Draw(Sizes)];
+        Array.Fill(bytes, (byte)++_count);
+        var key = Random.Next(3) == 0 ? $"shared {Random.Next(4)}" : $"key {_count}";
+        var lifetime = Random.Draw([3, 20, 60]);
+        var member = process.Member;
+
+        switch (Random.Next(10))
+        {
+            case < 4:
+                Write(process, key, bytes, double.PositiveInfinity, () => member.Writes.SetState(key, bytes));
+                break;
+            case 4:
+                Write(
+                    process,
+                    key,
+                    bytes,
+                    lifetime,
+                    () => process.Parts.Lifetimes.Set(key, bytes, TimeSpan.FromSeconds(lifetime))
+                );
+                break;
+            case 5:
+                var known = Random.Draw([key, .. _history.Keys]);
+                Write(process, known, null, 0, () => process.Parts.Lifetimes.Remove(known));
+                break;
+            case 6:
+                _tags[process] = $"{_count}".PadRight(Math.Min(bytes.Length, 30_000));
+                process.Machine.Tag(("tag", _tags[process]));
+                break;
+            default:
+                var readers = Fleet
+                    .Serving.Where(one => one.IsReady)
+                    .ToDictionary(one => one, one => one.Identity);
+                process.Machine.Do(() => member.Writes.Publish($"event {_count}", bytes));
+                _events.Add(new($"event {_count}", bytes.Length, process, Now, readers));
+                break;
+        }
+    }
+
+    /// <summary>A write that still waits for the first sync when its member leaves by <c>LeaveAsync</c> is refused, and so not acknowledged.</summary>
+    private void Write(VirtualProcess process, string key, byte[]? value, double lifetime, Action write)
+    {
+        process.Machine.Do(() => process.Parts.FirstSync.After(Record));
+
+        void Record()
+        {
+            if (!process.Member.Snapshot.HasLeft || process.Member.Writes.AreLate)
+            {
+                _history.Record(process, key, value, lifetime, write);
+            }
+        }
+    }
+
+    private void CheckEvent(Publication published)
+    {
+        foreach (var (reader, identity) in published.Readers)
+        {
+            var lengths = reader
+                .Published.Where(one => one.Name == published.Name)
+                .Select(one => one.Payload.Length)
+                .ToList();
+            var hasStayed =
+                _leftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
+            var hadFault = Timeline.Has(
+                WriteHistory.Faults,
+                published.At - 40,
+                published.At + WriteHistory.SpreadSeconds
+            );
+
+            Assert.True(
+                lengths.SequenceEqual([published.Length])
+                    || (lengths is [] && (!hasStayed || Run.Excuses(Exemptions.UnconfirmedData, hadFault))),
+                $"Lost event: {reader} got '{published.Name}' of {published.Length} bytes {lengths.Count} times, which {published.Publisher} published at {published.At:0.000} s"
+            );
+        }
+    }
+
+    /// <param name="Readers">The members that were ready at that time, with their identities.</param>
+    private sealed record Publication(
+        string Name,
+        int Length,
+        VirtualProcess Publisher,
+        double At,
+        Dictionary<VirtualProcess, NodeIdentity> Readers
+    );
+}

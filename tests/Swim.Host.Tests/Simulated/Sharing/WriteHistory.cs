@@ -1,0 +1,128 @@
+namespace Swim.Host.Tests.Simulated.Sharing;
+
+/// <summary>A write that a member has acknowledged.</summary>
+/// <param name="Value">Null for a removal.</param>
+/// <param name="Replaced">The write of its key that the writer had at that moment.</param>
+internal sealed record Write(
+    string Key,
+    byte[]? Value,
+    double ExpiresAt,
+    VirtualProcess Writer,
+    double At,
+    Write? Replaced
+)
+{
+    /// <summary>The item as its writer has stored it. It only serves to recognize the write, and never to order it.</summary>
+    public required SharedItem<NodeIdentity> Item { get; init; }
+
+    public override string ToString() =>
+        $"the {(Value is null ? "removal" : $"write of {Value.Length} bytes")} of '{Key}' by {Writer} at {At:0.000} s";
+}
+
+/// <summary>All acknowledged writes of a run. It judges what a member has by the guarantee of <c>docs/sharing.md</c>.</summary>
+internal sealed class WriteHistory(FaultRun run)
+{
+    /// <summary>The faults for which the guarantee is not given.</summary>
+    public const Harm Faults = Harm.Outage | Harm.BrokenTcp | Harm.ForgedEnd;
+
+    /// <summary>By then a sync has repaired what gossip has missed.</summary>
+    public const double SpreadSeconds = 15;
+
+    // The clocks of the fleet differ by up to this much.
+    private const double SkewSeconds = 1;
+
+    // A stop with its last requests, and the detection of a crash just before it, fit into this time.
+    private const double AftermathSeconds = 40;
+
+    private readonly Dictionary<string, List<Write>> _writes = [];
+
+    public IReadOnlyList<string> Keys => [.. _writes.Keys];
+
+    private double Now => run.Cluster.Seconds;
+
+    /// <summary>Runs a write at a member, and notes it unless it throws.</summary>
+    public void Record(VirtualProcess writer, string key, byte[]? value, double lifetime, Action write)
+    {
+        var replaced = Candidates(writer, key).FirstOrDefault();
+        write();
+        _writes.TryAdd(key, []);
+        _writes[key]
+            .Add(new(key, value, Now + lifetime, writer, Now, replaced) { Item = ItemAt(writer, key)! });
+    }
+
+    public void CheckAll(VirtualProcess reader) => Keys.ToList().ForEach(key => Check(reader, key));
+
+    public void Check(VirtualProcess reader, string key)
+    {
+        var held = Candidates(reader, key).LastOrDefault();
+        var hasValue = reader.Member.Snapshot.TryGetState(key, out var value);
+
+        if (hasValue)
+        {
+            Assert.True(
+                value.Span.SequenceEqual(held!.Value),
+                $"Wrong bytes: {reader} has not those of {held}"
+            );
+            Assert.True(
+                Now < held.ExpiresAt + 5 || IsDelayed(held.At),
+                $"Late expiry: {reader} still has {held}, which expired at {held.ExpiresAt:0.0} s"
+            );
+        }
+        else if (held is not null)
+        {
+            Assert.True(
+                Candidates(reader, key).Any(one => one.Value is null || Now >= one.ExpiresAt - 0.001),
+                $"Early expiry: {reader} has dropped {held}"
+            );
+        }
+
+        foreach (
+            var write in _writes[key]
+                .Where(one => one.At < Now - SpreadSeconds && (held is null || IsLater(one, held)))
+        )
+        {
+            Assert.True(
+                IsExcused(write, held),
+                $"Lost write: {reader} has {held?.ToString() ?? "nothing"} in place of {write}"
+            );
+        }
+    }
+
+    private static SharedItem<NodeIdentity>? ItemAt(VirtualProcess process, string key) =>
+        process.Member.Snapshot.Data.Find(new(SharedItemKind.State, key, default, 0, 0, default));
+
+    private static bool IsLater(Write write, Write other) =>
+        write.At > other.At + SkewSeconds || HasSeen(write, other);
+
+    private static bool HasSeen(Write write, Write other) =>
+        write.Replaced is { } replaced && (ReferenceEquals(replaced, other) || HasSeen(replaced, other));
+
+    /// <summary>The writes for which a member's item can stand. A removal names no writer, so it can stand for several.</summary>
+    private IEnumerable<Write> Candidates(VirtualProcess process, string key) =>
+        ItemAt(process, key) is { } item
+            ? _writes[key]
+                .Where(one =>
+                    one.Item.Version == item.Version
+                    && (one.Item.Owner == item.Owner || StateMark.IsRemoval(item))
+                )
+            : [];
+
+    private bool IsDelayed(double since) =>
+        run.Excuses(Exemptions.UnconfirmedData, run.Timeline.Has(Faults, since - AftermathSeconds, Now));
+
+    /// <summary>A write that no running member has had is excused only by a fault at the end of its last holder.</summary>
+    private bool IsExcused(Write write, Write? held)
+    {
+        var lastHeldAt = run
+            .Fleet.All.Where(one => !one.Member.Snapshot.Data.Lacks(write.Item))
+            .Max(one => one.EndedAt ?? Now);
+        return run.Excuses(
+                Exemptions.WritesByClock,
+                held is not null && !HasSeen(write, held) && run.Timeline.Has(Harm.WrongClock, 0, write.At)
+            )
+            || run.Excuses(
+                Exemptions.UnconfirmedData,
+                run.Timeline.Has(Faults, lastHeldAt - AftermathSeconds, lastHeldAt)
+            );
+    }
+}
