@@ -31,7 +31,7 @@ internal sealed class CacheWorkload : Workload
     public override bool HasRecovered =>
         Now > Run.CalmSince + 5 && !MayDistrust(Now - 2 * _options.MaxStaleTime.TotalSeconds);
 
-    public override IEnumerable<Floor> Floors => [new("hits of a cache", _history.Hits, LeastMean: 1)];
+    public override IEnumerable<Floor> Floors => [new("hits of a cache", _history.Hits, LeastMean: 1000)];
 
     public override void Prepare(VirtualMachine machine) => VirtualCache.Prepare(machine);
 

@@ -43,7 +43,7 @@ internal sealed class RunTotals
         {
             var mean = floors.Average(one => one.Count);
             Assert.True(
-                mean >= floors.First().LeastMean,
+                mean >= floors.Average(one => one.LeastMean),
                 $"The runs had only {mean:0.##} {floors.Key} on average, so they have checked too little."
             );
         }

@@ -28,7 +28,8 @@ public sealed class HandoverBytesTests
     [InlineData("020300000001", "Take Left")]
     [InlineData("030000000001", "Ages None")]
     [InlineData("040000000001", "Collect None")]
-    [InlineData("050000000001", " ")]
+    [InlineData("050000000001", "News None")]
+    [InlineData("060000000001", " ")]
     [InlineData("000400000001", " ")]
     [InlineData("0000000000", " ")]
     public void A_note_is_read_unless_it_is_short_or_has_an_unknown_kind_or_role(string hex, string expected)

@@ -18,8 +18,8 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
 
     public override IEnumerable<Floor> Floors =>
         [
-            new("messages read", Seen(SwimMessageKind.Message), LeastMean: 1),
-            new("gaps", Seen(SwimMessageKind.Gap), IsTight && !Run.Scenario.IsOrdinaryDay ? 0.01 : 0),
+            new("messages read", Seen(SwimMessageKind.Message), LeastMean: 600),
+            new("gaps", Seen(SwimMessageKind.Gap), IsTight && !Run.Scenario.IsOrdinaryDay ? 0.5 : 0),
         ];
 
     private List<Service> Serving =>

@@ -34,7 +34,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     public override double Pace => 1;
 
     public override IEnumerable<Floor> Floors =>
-        [new("keys of shared state", _history.Keys.Count, LeastMean: 1)];
+        [new("keys of shared state", _history.Keys.Count, LeastMean: 15)];
 
     public override void Started(VirtualProcess process)
     {

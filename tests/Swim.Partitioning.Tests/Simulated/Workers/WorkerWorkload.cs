@@ -31,7 +31,7 @@ internal sealed class WorkerWorkload : Workload
     public override bool HasRecovered => _workers.Running.Count() == Keys && _workers.AreAllRunning;
 
     public override IEnumerable<Floor> Floors =>
-        [new("runs of workers", _workers.History.Count, LeastMean: 1)];
+        [new("runs of workers", _workers.History.Count, LeastMean: 5)];
 
     public override void Attach(VirtualProcess process) => _workers.Attach(process);
 

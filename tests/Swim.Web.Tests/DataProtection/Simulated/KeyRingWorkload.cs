@@ -21,7 +21,7 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
     public override bool HasRecovered => Now > Run.CalmSince + 5;
 
     public override IEnumerable<Floor> Floors =>
-        [new("entries of key rings", _history.Entries, LeastMean: 1)];
+        [new("entries of key rings", _history.Entries, LeastMean: 10)];
 
     private IEnumerable<VirtualKeyRing> Serving =>
         Fleet.Running.Where(one => !one.IsStopping).Select(one => _rings[one]);

@@ -52,8 +52,8 @@ internal sealed class PresenceWorkload : Workload
 
     public override IEnumerable<Floor> Floors =>
         [
-            new("promised answers of presence", _history.Kept, LeastMean: 1),
-            new("lost batches", _lostBatches, Run.Scenario.IsOrdinaryDay ? 0 : 0.01),
+            new("promised answers of presence", _history.Kept, LeastMean: 2000),
+            new("lost batches", _lostBatches, Run.Scenario.IsOrdinaryDay ? 0 : 0.3),
         ];
 
     public override void Attach(VirtualProcess process)

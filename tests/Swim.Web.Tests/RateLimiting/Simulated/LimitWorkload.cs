@@ -38,7 +38,13 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     public override bool HasRecovered => Now > Run.CalmSince + RecoverySeconds;
 
     public override IEnumerable<Floor> Floors =>
-        [new("keys at their limit", _counts.Values.Count(one => one.LeastRefused is not null), LeastMean: 1)];
+        [
+            new(
+                "keys at their limit",
+                _counts.Values.Count(one => one.LeastRefused is not null),
+                LeastMean: 12
+            ),
+        ];
 
     /// <summary>A readiness probe keeps requests from an instance that has not joined.</summary>
     private List<VirtualLimits> Serving =>

@@ -18,7 +18,8 @@ internal sealed class HubWorkload : Workload
 
     public override bool HasRecovered => Now > Run.CalmSince + HubHistory.RecoverySeconds + 5;
 
-    public override IEnumerable<Floor> Floors => [new("promised hub messages", _history.Kept, LeastMean: 1)];
+    public override IEnumerable<Floor> Floors =>
+        [new("promised hub messages", _history.Kept, LeastMean: 500)];
 
     public override void Attach(VirtualProcess process)
     {
