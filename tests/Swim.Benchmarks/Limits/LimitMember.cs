@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -20,7 +21,17 @@ internal sealed record LimitRound(
     double Seconds = 0
 );
 
-internal sealed record LimitResult(long Decisions, long Granted, double Seconds, double[] Delays);
+internal sealed record LimitResult(long Decisions, long Granted, double Seconds, double[] Delays)
+{
+    /// <summary>The decisions for which the owner has answered too late. Each can grant a permit beyond the limit.</summary>
+    public long ByLocalQuota { get; init; }
+
+    public static LimitResult Sum(IReadOnlyCollection<LimitResult> all) =>
+        new(all.Sum(one => one.Decisions), all.Sum(one => one.Granted), all.Max(one => one.Seconds), [])
+        {
+            ByLocalQuota = all.Sum(one => one.ByLocalQuota),
+        };
+}
 
 /// <summary>One process of <see cref="LimitsMode"/>. It uses both systems through a partitioned limiter, as the middleware does.</summary>
 internal sealed class LimitMember(IServiceProvider services, IConnectionMultiplexer redis, int members)
@@ -86,6 +97,23 @@ internal sealed class LimitMember(IServiceProvider services, IConnectionMultiple
         return new(decisions, granted, Stopwatch.GetElapsedTime(began).TotalSeconds, []);
     }
 
+    private static long CountDecisionsByLocalQuota()
+    {
+        long count = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "swim.ratelimit.shared")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) => count += value);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return count;
+    }
+
     private async Task<LimitResult> PlayAsync(LimitRound round)
     {
         var cluster = services.GetRequiredService<ISwimCluster>();
@@ -103,15 +131,11 @@ internal sealed class LimitMember(IServiceProvider services, IConnectionMultiple
             return await MeasureDelaysAsync(Acquire);
         }
 
+        var earlier = CountDecisionsByLocalQuota();
         var all = await Task.WhenAll(
             Enumerable.Range(0, round.Workers).Select(_ => WorkAsync(Acquire, round.Seconds))
         );
-        return new(
-            all.Sum(one => one.Decisions),
-            all.Sum(one => one.Granted),
-            all.Max(one => one.Seconds),
-            []
-        );
+        return LimitResult.Sum(all) with { ByLocalQuota = CountDecisionsByLocalQuota() - earlier };
 
         ValueTask<RateLimitLease> Acquire() =>
             limiter.AcquireAsync($"{round.Prefix} {Random.Shared.Next(round.Keys)}");

@@ -72,7 +72,7 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
     {
         var members = Members.Count;
         var delays = Systems.ToDictionary(system => system, _ => new List<double>());
-        var rates = Systems.ToDictionary(system => system, _ => new List<(double PerSecond, long Granted)>());
+        var rates = Systems.ToDictionary(system => system, _ => new List<LimitResult>());
 
         for (var number = -WarmUpRounds; number < rounds; number++)
         {
@@ -96,13 +96,7 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
                 if (number >= 0)
                 {
                     delays[system].AddRange(single);
-                    rates[system]
-                        .Add(
-                            (
-                                many.Sum(one => one.Decisions) / many.Max(one => one.Seconds),
-                                many.Sum(one => one.Granted)
-                            )
-                        );
+                    rates[system].Add(LimitResult.Sum(many));
                 }
             }
         }
@@ -110,6 +104,7 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
         foreach (var system in Systems)
         {
             double[] measured = [.. delays[system]];
+            var mostGranted = rates[system].MaxBy(rate => rate.Granted)!;
             report.Add(
                 new
                 {
@@ -118,8 +113,13 @@ internal sealed class LimitsMode() : ProcessGroup<LimitRound>(Name, "the rate li
                     members,
                     medianMs = Report.Quantile(measured, 0.5),
                     p99Ms = Report.Quantile(measured, 0.99),
-                    perSecond = (int)Report.Quantile([.. rates[system].Select(rate => rate.PerSecond)], 0.5)!,
-                    granted = rates[system].Max(rate => rate.Granted),
+                    perSecond = (int)
+                        Report.Quantile(
+                            [.. rates[system].Select(rate => rate.Decisions / rate.Seconds)],
+                            0.5
+                        )!,
+                    granted = mostGranted.Granted,
+                    byLocalQuota = mostGranted.ByLocalQuota,
                     limit = (long)template.Keys * template.Limit,
                 }
             );
