@@ -78,6 +78,27 @@ public sealed class QueueShareTests
         Assert.Equal(4, TakeAll(count, asker: 2, now: 1));
     }
 
+    [Theory]
+    [InlineData(6, 1)]
+    [InlineData(2, 8)]
+    public void An_instance_that_holds_many_permits_does_not_starve_beside_a_busy_queue(int held, int wanted)
+    {
+        var rule = LimitRule.OfConcurrency(10);
+        var count = PermitCount.Create(VirtualLimits.KeyOf(rule, "key"), rule);
+        var take = new Take(count.Key, rule, wanted, Prefetch: 0, WillRepeat: true);
+        count.Add(new PermitUse(count.Key, rule, held, Age: 0, Holder: 1), now: 0);
+        var busy = TakeAll(count, asker: 2, now: 0);
+        var now = 0;
+
+        // In each round, the busy instance releases one permit and asks first.
+        while (count.Decide(take, asker: 1, ++now).Verdict != Verdict.Granted)
+        {
+            Assert.InRange(now, 0, rule.Limit + wanted);
+            count.Add(new PermitUse(count.Key, rule, --busy, Age: 0, Holder: 2), now);
+            busy += TakeAll(count, asker: 2, now);
+        }
+    }
+
     /// <summary>The first instance has taken all permits. Then each instance was refused its only request.</summary>
     private static PermitCount SpentWindow()
     {

@@ -8,6 +8,10 @@ namespace Swim.Web.RateLimiting;
 /// This is fair queueing. Each place counts the permits that its instance was served. A place is in front of another if it was served less, or
 /// equally much and has waited longer. An instance gets a permit only if enough stay free for those in front to catch up with it. So the
 /// instances can ask in any order, and still get equal shares.
+/// <para>
+/// Under a limit of concurrency, an instance that holds more than the others would never be in front. So a request is overdue once the
+/// others were granted the whole limit during its wait, and is then in front of all requests that are not overdue.
+/// </para>
 /// </remarks>
 internal sealed class WaitingLine
 {
@@ -41,6 +45,7 @@ internal sealed class WaitingLine
         }
 
         var served = ServedOf(asker);
+        var isOverdue = IndexOf(asker) is >= 0 and var own && _places[own].IsOverdue(take.Rule);
         var hasWaitedLonger = true;
         var kept = 0L;
 
@@ -48,8 +53,15 @@ internal sealed class WaitingLine
         {
             hasWaitedLonger &= place.Asker != asker;
             var lag = served - place.Served;
+            var isInFront = (place.IsOverdue(take.Rule), isOverdue) switch
+            {
+                (true, true) => hasWaitedLonger,
+                (true, false) => true,
+                (false, true) => false,
+                (false, false) => lag > 0 || (lag == 0 && hasWaitedLonger),
+            };
 
-            if (lag > 0 || (lag == 0 && hasWaitedLonger))
+            if (isInFront)
             {
                 kept += place.WantsShare && take.WillRepeat ? Math.Max(place.Permits, lag) : place.Permits;
             }
@@ -66,7 +78,7 @@ internal sealed class WaitingLine
 
         if (IndexOf(asker) is >= 0 and var index)
         {
-            _places[index] = place;
+            _places[index] = place with { Passed = _places[index].Passed };
         }
         else
         {
@@ -91,7 +103,9 @@ internal sealed class WaitingLine
 
         for (var index = 0; index < _places.Count; index++)
         {
-            _places[index] = _places[index] with { Served = Math.Max(_places[index].Served, least) };
+            var place = _places[index];
+            var passed = place.Permits > 0 ? place.Passed + permits : 0;
+            _places[index] = place with { Served = Math.Max(place.Served, least), Passed = passed };
         }
     }
 
@@ -117,5 +131,11 @@ internal sealed class WaitingLine
     /// <param name="Permits">The size of its refused request; zero after a grant.</param>
     /// <param name="DueAt">When it is expected to ask again.</param>
     /// <param name="WantsShare">Whether its queue may have further requests.</param>
-    private readonly record struct Place(ulong Asker, long Served, int Permits, long DueAt, bool WantsShare);
+    private readonly record struct Place(ulong Asker, long Served, int Permits, long DueAt, bool WantsShare)
+    {
+        /// <summary>The permits that other instances were granted while its refused request has waited.</summary>
+        public long Passed { get; init; }
+
+        public bool IsOverdue(LimitRule rule) => Passed >= rule.Limit;
+    }
 }
