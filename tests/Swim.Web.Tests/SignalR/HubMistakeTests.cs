@@ -138,6 +138,20 @@ public sealed class HubMistakeTests : HubFarm
     }
 
     [Fact]
+    public async Task A_send_throws_if_only_the_protocol_of_a_bystander_can_write_the_message()
+    {
+        var sender = await StartAsync();
+        var receiver = await ConnectAsync(sender, HubClient.Json);
+        await ConnectAsync(sender, HubClient.MsgPack);
+
+        await Assert.ThrowsAsync<ArgumentException>(() => SendAsync(receiver.Id));
+        await SendAsync("nobody");
+
+        Task SendAsync(string id) =>
+            sender.Clients.Clients([id]).SendAsync("Value", double.NaN, Deadline.Token);
+    }
+
+    [Fact]
     public async Task A_message_that_is_too_long_or_cannot_be_serialized_fails_and_reaches_no_client()
     {
         var sender = await StartAsync();

@@ -46,9 +46,14 @@ internal readonly record struct HubForms(
         return new HubForms(failures is null ? forms : forms[..count], failures);
     }
 
-    public void ThrowIfFailedIn(string protocol)
+    /// <summary>Throws if the message has receivers, and the protocols of all of them have failed.</summary>
+    /// <param name="isOfReceiver">Whether a receiver may use the protocol with this name.</param>
+    public void ThrowIfUnreadable(Func<string, bool> isOfReceiver)
     {
-        if (Failures?.Find(failure => failure.Protocol == protocol).Error is { } error)
+        if (
+            Failures?.Find(failure => isOfReceiver(failure.Protocol)).Error is { } error
+            && !Array.Exists(Forms, form => isOfReceiver(form.ProtocolName))
+        )
         {
             ExceptionDispatchInfo.Throw(error);
         }

@@ -31,7 +31,7 @@ internal sealed class HubSender(
             return false;
         }
 
-        var delivery = address with { Forms = Serialize(hub, message, protocols, _ => true) };
+        var delivery = address with { Forms = Serialize(hub, message, protocols, _ => true).Forms };
 
         if (!HeldBack.TryAdd(WriteWithinLimit(delivery), out var isFull) && !isFull)
         {
@@ -59,19 +59,29 @@ internal sealed class HubSender(
     {
         var isTrusted = peers.AreTablesTrusted;
         var targets = TargetsOf(address, isTrusted);
-        var delivery = address with { Forms = Serialize(hub, message, protocols, IsInUse) };
+        var forms = Serialize(hub, message, protocols, IsInUse);
+
+        if (forms.Failures is not null)
+        {
+            forms.ThrowIfUnreadable(protocol => hub.HasReceiver(address, protocol) || IsAtTarget(protocol));
+        }
+
+        var delivery = address with { Forms = forms.Forms };
         var sent = SendToPeers(delivery, targets);
         var room = hub.Deliver(delivery) is { } local
             ? backlogs.WaitForRoomAsync(local, targets.Count > 0)
             : Task.CompletedTask;
         return room.IsCompleted ? sent : Task.WhenAll(sent, room);
 
-        bool IsInUse(IHubProtocol protocol)
-        {
-            var audience = new Audience(AudienceKind.Protocol, protocol.Name);
-            return hub.Has(audience)
-                || (targets.Count > 0 && (!isTrusted || AnyMayHave(targets, audience.RouteIn(hub.Name))));
-        }
+        bool IsInUse(IHubProtocol protocol) =>
+            hub.Has(new(AudienceKind.Protocol, protocol.Name)) || IsAtTarget(protocol.Name);
+
+        bool IsAtTarget(string protocol) =>
+            targets.Count > 0
+            && (
+                !isTrusted
+                || AnyMayHave(targets, new Audience(AudienceKind.Protocol, protocol).RouteIn(hub.Name))
+            );
     }
 
     public void SendHeldBack() =>
@@ -106,16 +116,16 @@ internal sealed class HubSender(
             );
     }
 
-    private SerializedMessage[] Serialize(
+    private HubForms Serialize(
         LocalHub hub,
         HubMessage message,
         IHubProtocol[] protocols,
         Func<IHubProtocol, bool> isNeeded
     )
     {
-        var (forms, failures) = HubForms.Of(message, protocols, isNeeded);
+        var forms = HubForms.Of(message, protocols, isNeeded);
 
-        if (failures is not null)
+        if (forms.Failures is { } failures)
         {
             telemetry.NotSerialized(hub.Name, failures);
         }

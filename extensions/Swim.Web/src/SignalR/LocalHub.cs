@@ -91,6 +91,12 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
         }
     }
 
+    /// <summary>Whether a receiver of a message at this instance uses this protocol.</summary>
+    public bool HasReceiver(Delivery address, string protocol) =>
+        address
+            .Names.SelectMany(one => MembersOf(new(address.Kind, one)))
+            .Any(connection => connection.Protocol == protocol && !address.Excluded.Contains(connection.Id));
+
     /// <summary>Writes a message to its receivers at this instance, without waiting for any. Returns null if it has none.</summary>
     public SharedMessage? Deliver(Delivery delivery)
     {

@@ -301,7 +301,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
         var forms = HubForms.Of(invocation, _protocols, _ => true);
         var request = new ResultRequest(_hub.Name, connectionId, invocation.InvocationId!, forms.Forms);
         var reply = await _backplane.AskOwnerAsync(request, ResultTimeout, token).ConfigureAwait(false);
-        forms.ThrowIfFailedIn(reply.Protocol);
+        forms.ThrowIfUnreadable(protocol => protocol == reply.Protocol);
 
         return reply.Outcome switch
         {
