@@ -19,6 +19,12 @@ internal sealed class MembershipLog(HostedMember member) : Feature
             Release(AddressOf(occurred.Identity));
         }
 
+        // Members that stop together see each other leave before their own leave, which is no reason for a warning.
+        if (occurred.Kind == SwimEventKind.Idle && member.Writes.AcceptsLate)
+        {
+            return;
+        }
+
         if (
             occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed
             && member.Options.Name is not null

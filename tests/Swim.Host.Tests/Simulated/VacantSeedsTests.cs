@@ -62,6 +62,17 @@ public sealed class VacantSeedsTests
     }
 
     [Fact]
+    public void A_seed_that_has_left_is_waited_for_only_until_its_process_ends()
+    {
+        var seed = _cluster.Start();
+        _cluster.Run(5);
+        seed.Process.Stop(finishSeconds: 8);
+        _cluster.Run(2);
+
+        Assert.InRange(WaitOf(_cluster.Start(null, seed)), 6, 8);
+    }
+
+    [Fact]
     public void One_silent_seed_makes_it_wait()
     {
         var silent = _cluster.Add();

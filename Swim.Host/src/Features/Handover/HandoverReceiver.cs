@@ -27,7 +27,8 @@ internal sealed class HandoverReceiver(HostedMember member, Handovers parts)
 
         if (header.Destination != member.Identity || header.Source.HasSameAddress(member.Identity))
         {
-            return false;
+            // A handover for another process is dropped here, because the core must see only packets that a core has made.
+            return packet.Items is [var first, ..] && HandoverNote.Of(first) is not null;
         }
 
         if (header.Kind == MessageKind.TurnUndead)

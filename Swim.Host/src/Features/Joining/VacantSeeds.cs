@@ -13,6 +13,7 @@ internal sealed class VacantSeeds : Feature
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1.5);
 
     private readonly HostedMember _member;
+    private readonly HashSet<NodeIdentity> _heard = [];
     private long _checksUntil;
 
     // Null while a provider or a name has given no endpoints, so that there may be further seeds.
@@ -27,6 +28,10 @@ internal sealed class VacantSeeds : Feature
 
     private bool IsChecking => _member.Clock.Now < _checksUntil;
 
+    /// <summary>A seed that has sent anything runs, even if it refuses this member. But one that has left only finishes its requests.</summary>
+    private bool IsAnySeedRunning =>
+        _heard.Any(seed => !(_member.Snapshot.TryGetMember(seed, out var known) && known.HasLeft));
+
     public override void Noticed(Finding finding)
     {
         if (finding is Finding.SeedsAsked asked)
@@ -39,12 +44,11 @@ internal sealed class VacantSeeds : Feature
         }
     }
 
-    /// <summary>A seed that sends anything is running, even if it refuses this member.</summary>
     public override void Arrived(NodeIdentity source, SwimError refusal)
     {
         if (IsChecking && _seeds?.Contains(source) == true)
         {
-            _checksUntil = 0;
+            _heard.Add(source);
         }
     }
 
@@ -64,7 +68,11 @@ internal sealed class VacantSeeds : Feature
         }
 
         // The check sends a datagram to each seed, which must not leave the allowed networks (R18.6).
-        if (_seeds is not { Count: <= MaxChecked } seeds || !seeds.All(_member.Networks.Allows))
+        if (
+            _seeds is not { Count: <= MaxChecked } seeds
+            || !seeds.All(_member.Networks.Allows)
+            || IsAnySeedRunning
+        )
         {
             DueAt = _member.Clock.After(CheckPeriod);
             return;
@@ -75,7 +83,7 @@ internal sealed class VacantSeeds : Feature
         void Checked(bool areClosed, Exception? fault)
         {
             // A provider may have named another seed meanwhile.
-            if (areClosed && IsChecking && _seeds?.All(seeds.Contains) == true)
+            if (areClosed && IsChecking && !IsAnySeedRunning && _seeds?.All(seeds.Contains) == true)
             {
                 Log.NoSeedRuns(_member.Logger);
                 _member.Notice(new Finding.NoSeedRuns());

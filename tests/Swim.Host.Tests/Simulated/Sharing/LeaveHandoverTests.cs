@@ -3,6 +3,7 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 /// <summary>R17.8: what a stop hands over, how long that takes, and what it logs when it cannot.</summary>
 public sealed class LeaveHandoverTests
 {
+    private const int KnowsNoMember = 14;
     private const int DataNotHandedOver = 65;
     private const int LeaveUnconfirmed = 66;
     private const int ItemNeedsStream = 68;
@@ -90,6 +91,19 @@ public sealed class LeaveHandoverTests
     }
 
     [Fact]
+    public void R17_8_members_that_stop_one_after_the_other_do_not_warn_that_they_are_alone()
+    {
+        var all = _cluster.Form(2);
+
+        // Its data delays the leave of the second member, so it first hears the leave of the other.
+        all[1].SetState("key", 1);
+        Stop(all);
+
+        Assert.Contains(all[1].Process.Events, one => one.Kind == SwimEventKind.Idle);
+        Assert.Equal(0, all[1].Logged(KnowsNoMember));
+    }
+
+    [Fact]
     public void R17_8_a_member_that_gets_no_answer_names_its_data_within_LeaveTimeout()
     {
         var all = _cluster.Form(2);
@@ -156,6 +170,20 @@ public sealed class LeaveHandoverTests
         all[0].SetState("key", 1);
 
         Assert.All(all, one => Assert.InRange(Stop(one), 0, 0.05));
+    }
+
+    [Fact]
+    public void R17_8_the_core_gets_no_handover_that_is_meant_for_an_earlier_process()
+    {
+        var all = _cluster.Form(2, Defaults with { RecordingPath = "recording" });
+        all[0].Crash();
+        all[0].Start();
+
+        Stop(all[1]);
+
+        var steps = ReplayedNode.Of(new MemoryStream(all[0].Process.Recording.ToArray())).Steps;
+        var packets = steps.Select(step => step.Entry.Event).Where(one => one.IsPacketReceived);
+        Assert.DoesNotContain(packets, one => one.packet.Items.Any(item => item.Key == "swim:handover"));
     }
 
     [Fact]
