@@ -15,7 +15,7 @@ public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
     [InlineData("quorum", "witness")]
     [InlineData("split brain", "partitions")]
     [InlineData("leader election", "jobs")]
-    [InlineData("distributed lock", "jobs")]
+    [InlineData("distributed lock", "locks")]
     [InlineData("consistent hashing", "ownership")]
     [InlineData("heartbeat", "how-it-works")]
     [InlineData("backpressure", "messages")]

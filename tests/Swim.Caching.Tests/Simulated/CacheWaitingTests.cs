@@ -112,14 +112,16 @@ public sealed class CacheWaitingTests : CacheTest
         }
     }
 
-    [Fact]
-    public void With_a_witness_a_removal_waits_for_an_instance_that_only_looks_crashed()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1.5)]
+    public void With_a_witness_a_removal_waits_for_an_instance_that_only_looks_crashed(double after)
     {
         Cluster.Database = new VirtualDatabase(Cluster);
         var caches = Form(3);
         Cluster.Run(5);
         Cluster.CutOff(caches[2].Machine, ScriptedFaults.Firewall);
-        Cluster.Run(1.5);
+        Cluster.Run(after);
         var waiting = caches[0].RemoveAndWait(Price);
 
         Assert.InRange(Cluster.Within(11, () => waiting.IsCompleted), 9.5, 11);

@@ -61,6 +61,26 @@ public sealed class FoundingTests : LeasedCluster
         Assert.InRange(UntilRun(1, 30), 9, 11);
     }
 
+    [Theory]
+    [InlineData(0, true, 9, 20)]
+    [InlineData(1, true, 9, 20)]
+    [InlineData(0, false, 120, 125)]
+    public void R22_5_A_job_that_is_added_just_after_a_crash_waits_only_for_an_instance_without_metadata(
+        int crashed,
+        bool isTagged,
+        int least,
+        int most
+    )
+    {
+        var all = Cluster.Form(2, isTagged ? Mail : Defaults);
+        Cluster.Run(10);
+        all[crashed].Crash();
+        Cluster.Run(2);
+        AddJob(all[1 - crashed]);
+
+        Assert.InRange(UntilRun(1, 150), least, most);
+    }
+
     [Fact]
     public void R22_5_A_lost_machine_counts_until_MaxPartitionTime_has_passed_since_it_fell_silent()
     {
