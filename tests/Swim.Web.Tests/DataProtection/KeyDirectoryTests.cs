@@ -126,7 +126,13 @@ public sealed class KeyDirectoryTests : IDisposable
     [Fact]
     public async Task A_directory_that_fails_is_a_hint_until_the_keys_are_saved()
     {
-        await using var one = await LoginSite.StartAsync(In("one"));
+        // With Swim's default name, the instance would keep a file open there, and Windows could not delete the directory.
+        await using var one = await LoginSite.StartAsync(
+            In("one") with
+            {
+                Protection = builder => builder.SetApplicationName("Tenant"),
+            }
+        );
         _folder.Delete("one");
         await File.WriteAllTextAsync(_folder["one"], "A file is in the way.", Deadline.Token);
 
