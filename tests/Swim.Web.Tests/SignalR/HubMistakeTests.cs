@@ -96,6 +96,7 @@ public sealed class HubMistakeTests : HubFarm
     [Theory]
     [InlineData(HubClient.Json, HubClient.MsgPack)]
     [InlineData(HubClient.MsgPack, HubClient.Json)]
+    [Trait("Tier", "Slow")]
     public async Task A_protocol_that_cannot_write_a_message_does_not_keep_it_from_the_other_clients(
         string able,
         string unable
