@@ -159,6 +159,17 @@ class Writer {
     return this.packets.get(key);
   }
 
+  /// R17.8: the host of a member that has left tells its seeds by an Announce with only that leave. No step of the core
+  /// sends that packet, so it counts as sent by the leave. Call this when all lines have been written.
+  noteLeave(id, n, k) {
+    const isLeaver = ([address, generation]) => address === id[0] && generation === id[1];
+    const isLeave = (record) => isLeaver(record) && record[3] === "down";
+    for (const { packet, sent } of this.packets.values()) {
+      const hasOnlyLeave = packet.ups.length === 1 && isLeave(packet.ups[0]);
+      if (packet.k === "announce" && isLeaver(packet.src) && hasOnlyLeave) sent.push([n, k]);
+    }
+  }
+
   packetText({ packet: { k, src, si, dst, to, ups }, sent }) {
     return (
       `[k |-> ${text(k)}, src |-> ${this.id(src)}, si |-> ${si}, dst |-> ${this.id(dst)}, ` +
@@ -275,6 +286,11 @@ function traceData(files, engine) {
   const linesOf = names.addresses.map((address) => members.get(address) ?? []);
   const nodes = linesOf.map((_, index) => index + 1);
   const texts = linesOf.map((lines, index) => lines.map(({ value }, k) => writer.line(value, index + 1, k + 1)));
+  for (const [index, lines] of linesOf.entries()) {
+    for (const [k, { value }] of lines.entries()) {
+      if (value.op === "Leave") writer.noteLeave(value.after.id, index + 1, k + 1);
+    }
+  }
   const packets = [...writer.packets.values()].map((each) => writer.packetText(each));
   const data = {
     Lines: `<<${texts.map((lines) => `<<${lines.join(",\n")}>>`).join(",\n")}>>`,
