@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Swim.Released.Behaviour;
 
-/// <summary>Release 1036 can deadlock if two threads first use its libraries at the same moment, as the cases of a table do.</summary>
+/// <summary>Release 1036 can deadlock if two threads first use its libraries at the same moment. The cases of a table run in parallel, and would cause that.</summary>
 internal static class EagerLibraries
 {
     /// <summary>Runs the module initializers of all Swim libraries beside this program, one after the other.</summary>

@@ -9,7 +9,7 @@ internal enum HandoverKind : byte
     /// <summary>Asks which ranges of its items differ from the sender's.</summary>
     Compare,
 
-    /// <summary>Asks only that it take the records and items of the packet, as it does for every kind.</summary>
+    /// <summary>Asks the receiver only to take the records and items of the packet. It takes them from requests of the other kinds too.</summary>
     Take,
 
     /// <summary>Compares remaining lifetimes.</summary>
@@ -22,7 +22,7 @@ internal enum HandoverKind : byte
     News,
 }
 
-/// <summary>Where a member is in its life, as it says in each reply.</summary>
+/// <summary>Whether the sender of a reply is joining, is ready or has left.</summary>
 internal enum HandoverRole : byte
 {
     /// <summary>The note is a request.</summary>
