@@ -70,10 +70,27 @@ module internal StrangerChecks =
         | PacketReceived packet -> isByStranger seen packet && isBare answer
         | _ -> false
 
-    /// Whether this packet of a stranger is shorter than one with a record of its address.
+    /// Whether this packet of a stranger is shorter than an answer with the record at its address. The incarnations count, because
+    /// each one above 0 may be signed (R18.5).
     let hasNoRoomForRecord (seen: Observation<'Id>) (packet: Packet<'Id>) : bool =
-        let record = MemberRecord.down packet.Header.Source 0us
-        let header = { packet.Header with Kind = MessageKind.TurnUndead }
+        let source = packet.Header.Source
+
+        let record =
+            match
+                MemberTable.tryFind seen.Rules.Identities source seen.After.Members,
+                Tombstones.tryFind seen.Rules.Identities source seen.After.Tombstones
+            with
+            | ValueSome known, _ -> { known with Accuser = null }
+            | _, ValueSome stone -> MemberRecord.down stone.Identity stone.Incarnation
+            | _ -> MemberRecord.down source 0us
+
+        let header =
+            { packet.Header with
+                Kind = MessageKind.TurnUndead
+                Source = seen.After.Identity
+                SourceIncarnation = seen.After.Incarnation
+                Destination = source
+            }
 
         isByStranger seen packet
         && Packet.size seen.Rules packet <
