@@ -56,6 +56,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public IReadOnlyDictionary<NodeIdentity, MemberSilence> Silences { get; init; } =
         ImmutableDictionary<NodeIdentity, MemberSilence>.Empty;
 
+    /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>
+    public IReadOnlySet<NodeIdentity> RecentLeaves { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
+
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
     /// <summary>Whether the others can send it direct messages: it has a TCP port, and its tags leave room for its offer.</summary>

@@ -6,4 +6,7 @@ namespace Swim.Host;
 internal readonly record struct AskedSeeds(IReadOnlyList<NodeIdentity> Addresses, bool AreComplete)
 {
     public static AskedSeeds None => new([], AreComplete: true);
+
+    /// <summary>Whether a name or a provider has given no address, so that a cluster may run where the member cannot ask.</summary>
+    public bool HaveFailed { get; init; }
 }

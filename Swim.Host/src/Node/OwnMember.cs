@@ -37,6 +37,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 | (diagnosis.Joining.IsUnanswered ? Reach.SeedsUnanswered : Reach.Normal)
                 | (diagnosis.Hints.Has(SwimHintKind.OthersGone) ? Reach.OthersGone : Reach.Normal),
             Silences = parts.Silent.All,
+            RecentLeaves = parts.Handovers.RecentLeaves.Identities,
             Seeds = parts.Joiner?.Known ?? KnownSeeds.None,
             HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
             OfferRefusal = refusal,

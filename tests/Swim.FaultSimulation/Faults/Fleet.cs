@@ -37,6 +37,9 @@ internal sealed class Fleet(FaultRun run)
 
     private VirtualCluster Cluster => run.Cluster;
 
+    /// <summary>Is raised just before a process starts.</summary>
+    public event Action? Starting;
+
     /// <summary>Starts the first instances, each within a second of the one before.</summary>
     public void Form(int size, bool isEncrypted)
     {
@@ -246,6 +249,7 @@ internal sealed class Fleet(FaultRun run)
     {
         machine.LacksWitness = run.Scenario.HasPartialWitness && Cluster.Random.Next(3) == 0;
         run.Notify(workload => workload.Prepare(machine));
+        Starting?.Invoke();
         var process = machine.Start().Process;
         All.Add(process);
         Running.Add(process);

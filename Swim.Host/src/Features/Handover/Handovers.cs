@@ -15,7 +15,7 @@ internal sealed class Handovers
     public Handovers(HostedMember member, TimeProvider clock, ILifetimes lifetimes, Func<AskedSeeds>? seeds)
     {
         var receiver = new HandoverReceiver(member, this);
-        var recentLeaves = new RecentLeaves(member);
+        RecentLeaves = new(member);
         Clock = new(clock);
         Lifetimes = lifetimes;
         Seeds = seeds ?? (() => AskedSeeds.None);
@@ -23,10 +23,10 @@ internal sealed class Handovers
         Contents = new(member, Sender);
         FirstSync = new(member, hasSeeds: seeds is not null);
         Joining = new(member, this);
-        Leaving = new(member, this, recentLeaves);
+        Leaving = new(member, this);
         Changes = new(member, this);
         News = new(member, this);
-        Features = [receiver, recentLeaves, Contents, Joining, FirstSync, Leaving, Changes, News];
+        Features = [receiver, RecentLeaves, Contents, Joining, FirstSync, Leaving, Changes, News];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;
@@ -40,6 +40,7 @@ internal sealed class Handovers
     public FirstSync FirstSync { get; }
     public JoinHandover Joining { get; }
     public LeaveHandover Leaving { get; }
+    public RecentLeaves RecentLeaves { get; }
     public RecentChanges Changes { get; }
     public NewsRequests News { get; }
     public Feature[] Features { get; }

@@ -11,7 +11,7 @@ namespace Swim.Host;
 /// <item>While the application stops, a further round follows each of its writes.</item>
 /// </list>
 /// </summary>
-internal sealed class LeaveHandover(HostedMember member, Handovers parts, RecentLeaves recentLeaves) : Feature
+internal sealed class LeaveHandover(HostedMember member, Handovers parts) : Feature
 {
     // A successor that leaves too needs to know the newest members, which may be the only ones that stay.
     private const int NamedNewcomers = 4;
@@ -37,7 +37,7 @@ internal sealed class LeaveHandover(HostedMember member, Handovers parts, Recent
     private bool HasLeft => member.Snapshot.HasLeft;
 
     private IEnumerable<NodeIdentity> Departed =>
-        recentLeaves.All.Take(SuccessorSearch.FirstWindow).Select(one => one.Identity);
+        parts.RecentLeaves.All.Take(SuccessorSearch.FirstWindow).Select(one => one.Identity);
 
     private TimeSpan Timeout => member.Options.LeaveTimeout;
 
@@ -201,7 +201,7 @@ internal sealed class LeaveHandover(HostedMember member, Handovers parts, Recent
         _records =
         [
             .. alive.OrderByDescending(one => one.Identity.Generation).Take(NamedNewcomers),
-            .. recentLeaves.All,
+            .. parts.RecentLeaves.All,
         ];
         BeginRound();
 
@@ -369,13 +369,18 @@ internal sealed class LeaveHandover(HostedMember member, Handovers parts, Recent
         {
             GiveUp();
         }
-        else if (!_data.Any || _lastCall!.IsOver)
+        else if (_data.Any && !_lastCall!.IsOver)
         {
-            EndRound();
+            _lastCall.Advance(Patience / 2);
+        }
+        else if (_data.Any && !parts.Joining.HasMet && parts.Seeds().HaveFailed)
+        {
+            // A member that could not ask its seeds does not know that it is the last.
+            GiveUp();
         }
         else
         {
-            _lastCall.Advance(Patience / 2);
+            EndRound();
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Swim.Host;
 
 /// <summary>
@@ -12,6 +14,10 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
     private const int KeptPeriods = 30;
 
     private readonly Queue<(MemberRecord<NodeIdentity> Record, long Until)> _recent = [];
+    private volatile ImmutableHashSet<NodeIdentity> _identities = [];
+
+    /// <summary>Any thread may read it. A change makes a new object.</summary>
+    public IReadOnlySet<NodeIdentity> Identities => _identities;
 
     /// <summary>The latest come first.</summary>
     public IEnumerable<MemberRecord<NodeIdentity>> All =>
@@ -21,13 +27,15 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
     public static bool IsLeave(MemberRecord<NodeIdentity> record, SwimConfig config) =>
         config.DownIsFinal ? !record.IsActive : record.HasLeft;
 
+    /// <summary>The leave of a member that was never known here counts too, because a new member can be the only one that stays.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (
             !occurred.HasAfter
-            || occurred.Kind == SwimEventKind.MetadataChanged
             || !IsLeave(occurred.After, member.Options.Config)
             || occurred.Identity.HasSameAddress(snapshot.Identity)
+            || _identities.Contains(occurred.Identity)
+            || occurred.Kind == SwimEventKind.MetadataChanged
         )
         {
             return;
@@ -35,12 +43,13 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
 
         if (_recent.Count == MaxCount)
         {
-            _recent.Dequeue();
+            DropOldest();
         }
 
-        // The leave of a member that was never known here is kept only briefly, or each newcomer would renew it for the next.
-        var periods = occurred.HasBefore ? KeptPeriods : 1;
-        _recent.Enqueue((occurred.After, member.Clock.After(periods * member.Options.Config.ProbePeriod)));
+        _recent.Enqueue(
+            (occurred.After, member.Clock.After(KeptPeriods * member.Options.Config.ProbePeriod))
+        );
+        _identities = _identities.Add(occurred.Identity);
         DueAt = _recent.Peek().Until;
     }
 
@@ -48,7 +57,7 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
     {
         while (_recent.TryPeek(out var oldest) && oldest.Until <= member.Clock.Now)
         {
-            _recent.Dequeue();
+            DropOldest();
         }
 
         if (_recent.TryPeek(out var next))
@@ -60,4 +69,6 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
             _recent.TrimExcess();
         }
     }
+
+    private void DropOldest() => _identities = _identities.Remove(_recent.Dequeue().Record.Identity);
 }

@@ -42,7 +42,10 @@ internal sealed class Joiner : Feature
     public bool NamesSelf => _resolver.NamesSelf;
 
     public AskedSeeds Seeds =>
-        new(_hasDecided ? _resolver.Seeds : [], AreComplete: _hasDecided && !_resolver.IsWaiting);
+        new(_hasDecided ? _resolver.Seeds : [], AreComplete: _hasDecided && !_resolver.IsWaiting)
+        {
+            HaveFailed = _resolver.Unresolved.Length + _resolver.FailedProviders.Length > 0,
+        };
 
     /// <summary>Whether the latest lookup of the seeds has given this address.</summary>
     public bool IsSeed(NodeIdentity address) => _resolver.Seeds.Any(address.HasSameAddress);

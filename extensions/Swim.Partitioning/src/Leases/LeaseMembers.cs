@@ -32,7 +32,7 @@ internal sealed class LeaseMembers
         _votes = _witness.Votes;
         Snapshot = view.Snapshot!;
         Census = new InstanceCensus(member, view, lists);
-        _rivals = new RivalRows(_witness, Snapshot);
+        _rivals = new RivalRows(_witness, view);
         var self = Snapshot.Identity;
 
         // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.

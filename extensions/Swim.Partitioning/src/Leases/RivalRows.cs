@@ -3,7 +3,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>R24.3: what the latest read of the witness says about the processes that may have a lease out of this member's reach.</summary>
-internal sealed class RivalRows(MemberWitness witness, SwimSnapshot<NodeIdentity> snapshot)
+internal sealed class RivalRows(MemberWitness witness, MemberView view)
 {
     // A process runs for up to a period after its last renewal, and the row of a new process appears with the next read.
     private static readonly TimeSpan OverlapMargin = 2 * ProcessEnds.StillTime;
@@ -24,6 +24,8 @@ internal sealed class RivalRows(MemberWitness witness, SwimSnapshot<NodeIdentity
     public bool IsUndecided =>
         witness is { IsPresent: true, Votes.HasFailed: false }
         && witness.LastRead?.Any(row => IsOpen(row.Value) && MayBeRival(row.Key)) != false;
+
+    private SwimSnapshot<NodeIdentity> Snapshot => view.Snapshot!;
 
     /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member or known to it.</summary>
     public bool MayBeHeir(NodeIdentity process)
@@ -54,8 +56,8 @@ internal sealed class RivalRows(MemberWitness witness, SwimSnapshot<NodeIdentity
             .OrderByDescending(process => rows[process].KnownFor)
             .ToList();
         var line = rivals.FindAll(process =>
-            process.Generation < snapshot.Identity.Generation
-            || snapshot.StandingOf(process) != Standing.Unknown
+            process.Generation < Snapshot.Identity.Generation
+            || Snapshot.StandingOf(process) != Standing.Unknown
         );
         HashSet<NodeIdentity> heirs = [];
 
@@ -76,10 +78,11 @@ internal sealed class RivalRows(MemberWitness witness, SwimSnapshot<NodeIdentity
     private static bool IsOpen(WatchedRow row) => !row.IsRenewed && row.StillFor < ProcessEnds.StillTime;
 
     private bool MayBeRival(NodeIdentity process) =>
-        snapshot.StandingOf(process) switch
+        Snapshot.StandingOf(process) switch
         {
             Standing.Left => false,
-            Standing.Active => !snapshot.HasMetadataOf(process),
-            _ => !snapshot.HasMetadataOf(process) || snapshot.IsOfOwnService(process),
+            Standing.Replaced when view.RecentLeaves.Contains(process) => false,
+            Standing.Active => !Snapshot.HasMetadataOf(process),
+            _ => !Snapshot.HasMetadataOf(process) || Snapshot.IsOfOwnService(process),
         };
 }

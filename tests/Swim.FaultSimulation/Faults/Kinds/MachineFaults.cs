@@ -113,18 +113,15 @@ internal static class MachineFaults
             fault.Cluster.Names.Clear();
             fault.Cluster.LookupSeconds = seconds;
         });
-        Watch();
 
-        void Watch()
+        if (fault.Fleet.Running.Exists(one => one.Context.View.IsJoining))
         {
-            if (fault.Fleet.Running.Exists(one => one.Context.View.IsJoining))
-            {
-                fault.Harm = Harm.Silence;
-            }
-            else if (fault.Cluster.Seconds < fault.Until)
-            {
-                fault.Cluster.After(0.05, Watch);
-            }
+            Isolate();
         }
+
+        fault.Fleet.Starting += Isolate;
+        fault.AtEnd(() => fault.Fleet.Starting -= Isolate);
+
+        void Isolate() => fault.Harm = Harm.Silence;
     }
 }

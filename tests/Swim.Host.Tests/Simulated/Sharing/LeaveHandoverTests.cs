@@ -119,6 +119,43 @@ public sealed class LeaveHandoverTests
         );
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void R17_8_a_member_that_cannot_resolve_its_seeds_warns_if_it_has_data(bool writes, int warnings)
+    {
+        var tool = _cluster.Start(Defaults with { Seeds = [SeedAddress.Parse("unknown")] });
+
+        if (writes)
+        {
+            tool.SetState("key", 1);
+        }
+
+        Stop(tool);
+
+        Assert.Equal(warnings, tool.Logged(DataNotHandedOver));
+    }
+
+    [Fact]
+    public void R17_8_a_successor_passes_on_the_leave_of_a_member_that_it_never_knew()
+    {
+        var all = _cluster.Form(2);
+        var first = all[0].Identity;
+        Stop(all[0]);
+        var last = all[1];
+
+        for (var count = 0; count < 2; count++)
+        {
+            _cluster.Run(8);
+            var successor = _cluster.Start(Defaults, last);
+            _cluster.Run(2);
+            Stop(last);
+            last = successor;
+        }
+
+        Assert.Equal(Standing.Left, last.Member.Snapshot.StandingOf(first));
+    }
+
     [Fact]
     public void R17_8_a_member_without_data_waits_only_one_probe_for_silent_members()
     {

@@ -206,6 +206,22 @@ public sealed class FoundingTests : LeasedCluster
     }
 
     [Fact]
+    public void R24_3_A_process_that_has_left_is_no_rival_after_a_restart_at_its_address()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var all = Cluster.Form(2);
+        Cluster.Run(20);
+        MemberWitness.Of(all[1].Process.Context).Watch();
+        Cluster.Run(3);
+        all[0].Process.Stop();
+        Cluster.Run(0.1);
+        all[0].Start();
+        AddJob(all);
+
+        Assert.InRange(UntilRun(1, 30), 0, 11);
+    }
+
+    [Fact]
     public void R24_3_The_first_lease_begins_on_time_while_the_database_is_down()
     {
         Cluster.Database = new VirtualDatabase(Cluster) { IsDown = true };
