@@ -191,12 +191,7 @@ internal sealed class CacheWorkload : Workload
             Run.Scenario.HasWitness
             && !Timeline.Has(Harm.DatabaseOutage | Harm.DatabaseLoss, removedAt - PartitionSeconds, Now);
         var isLong = Timeline.LongestStretch(Harm.Silence, removedAt, Now, gap: 3) > PartitionSeconds;
-        var hasSlowJoin = Timeline.Has(Harm.BrokenTcp, writer.Process.StartedAt, removedAt);
-        var readerStart = reader.Process.StartedAt;
-        var isReaderJoining =
-            Now < readerStart + 8 && Timeline.Has(Harm.BrokenTcp, readerStart, readerStart + 3);
         return Run.Excuses(Exemptions.CacheLongPartition, isLong && !isWitnessed && !Run.Scenario.IsStrict)
-            || Run.Excuses(Exemptions.CacheSlowJoin, isReaderJoining)
             || Run.Excuses(
                 Exemptions.CacheClockJump,
                 silences.Count > 0 && Timeline.Has(Harm.WrongClock, silences[0].From, Now)
@@ -212,11 +207,6 @@ internal sealed class CacheWorkload : Workload
             )
             || (!haveMet && Fleet.MayMissNewcomer(writer.Process, reader.Process, removedAt))
             || Run.Excuses(
-                Exemptions.CacheNeverJoined,
-                !_readyAt.ContainsKey(writer)
-                    && (hasSlowJoin || Timeline.Has(Harm.Outage, removedAt, removedAt + 3))
-            )
-            || Run.Excuses(
                 Exemptions.CacheWitnessUnreached,
                 silences.Count > 0
                     && Timeline.Has(Harm.DatabaseOutage | Harm.Starvation, removedAt - 10, Now)
@@ -230,13 +220,8 @@ internal sealed class CacheWorkload : Workload
     /// <summary>Whether the manual allows that an instance has dropped an entry which it loaded at this time.</summary>
     private bool MayDrop(double loadedAt)
     {
-        var starts = Fleet.All.Select(one => one.StartedAt).Where(time => time > loadedAt - 15).ToList();
         var stopped = Fleet.All.FindAll(one => one.StoppingSince > loadedAt - 45);
         return Run.Excuses(
-                Exemptions.StartsTogether,
-                starts.Append(loadedAt).Any(time => time > loadedAt - 3 && Fleet.HaveStartedTogether(time, 3))
-            )
-            || Run.Excuses(
                 Exemptions.CacheClockJump,
                 Timeline.Has(Harm.WrongClock, loadedAt - _options.MaxStaleTime.TotalSeconds, Now)
             )
@@ -245,10 +230,6 @@ internal sealed class CacheWorkload : Workload
                 Timeline.During(Harm.BrokenTcp, loadedAt - 12, Now).Any(one => one.From > loadedAt - 12)
             )
             || Run.Excuses(Exemptions.CacheOutage, MayDistrust(loadedAt))
-            || Run.Excuses(
-                Exemptions.CacheSlowJoin,
-                starts.Exists(time => Timeline.Has(Harm.BrokenTcp, time, time + 3))
-            )
             || stopped.Exists(one =>
                 Fleet.All.Exists(other => other != one && Fleet.MayHaveEndedUntold(one, other))
             );

@@ -7,13 +7,6 @@ namespace Swim.FaultSimulation;
 internal static class Exemptions
 {
     // Several features
-    public static readonly Exemption StartsTogether = new(
-        "docs/addresses.md",
-        "Instances that start within a second of each other can find each other first"
-    )
-    {
-        IsOrdinary = true,
-    };
     public static readonly Exemption StopBesideStart = new(
         "docs/addresses.md",
         "An instance that is stopping learns of a new instance up to two seconds after that one's start"
@@ -74,10 +67,6 @@ internal static class Exemptions
         "docs/job-options.md",
         "A partition begins in a cluster's first ten seconds."
     );
-    public static readonly Exemption CrashOfLoneHolder = new(
-        "docs/job-options.md",
-        "The holder of two instances crashes while they cannot reach each other."
-    );
     public static readonly Exemption ReusedAddress = new(
         "docs/jobs.md",
         "An instance is cut off, and another machine gets its address while it still runs."
@@ -106,10 +95,6 @@ internal static class Exemptions
         "docs/job-options.md",
         "If further instances crash or stop before a holder has replaced the silent voter"
     );
-    public static readonly Exemption StarvedWorker = new(
-        "docs/workers.md",
-        "A worker that moves to an instance whose thread pool is starved waits there for a thread."
-    );
     public static readonly Exemption WitnessDownAtTie = new(
         "docs/witness.md",
         "If the holder of a job loses half of the instances and the database"
@@ -128,10 +113,6 @@ internal static class Exemptions
         "docs/caching.md",
         "An instance joins during a partition, or is still joining when one begins."
     );
-    public static readonly Exemption CacheNeverJoined = new(
-        "docs/caching.md",
-        "If it stops before it has joined, its removals are lost."
-    );
     public static readonly Exemption CacheWitnessUnreached = new(
         "docs/witness.md",
         "if that instance changes data, and takes over four seconds to renew its row."
@@ -147,10 +128,6 @@ internal static class Exemptions
     public static readonly Exemption CacheClockJump = new(
         "docs/caching.md",
         "The instance's clock jumps forward."
-    );
-    public static readonly Exemption CacheSlowJoin = new(
-        "docs/addresses.md",
-        "A join takes a few seconds longer, and may make the other instances clear their caches once."
     );
 
     // SignalR
@@ -176,17 +153,6 @@ internal static class Exemptions
         "docs/presence.md",
         "Each side drops the other's users within about 16 seconds."
     );
-    public static readonly Exemption PresencePause = new(
-        "docs/presence.md",
-        "does not count the pause against the users of the other instances"
-    );
-    public static readonly Exemption PresenceNewcomer = new(
-        "docs/presence.md",
-        "An instance that starts meanwhile also has the user online, at the latest two seconds after its start."
-    )
-    {
-        IsOrdinary = true,
-    };
     public static readonly Exemption PresenceDataAtOnce = new(
         "docs/presence.md",
         "If two instances set it at the same moment, their clocks decide."
@@ -222,13 +188,6 @@ internal static class Exemptions
         "docs/logins.md",
         "The timeout of a request runs on the thread pool, so a request waits longer while the pool is starved."
     );
-    public static readonly Exemption RotationApart = new(
-        "docs/security.md",
-        "Check `swim members` before you rotate."
-    )
-    {
-        IsOrdinary = true,
-    };
     public static readonly Exemption MessagesForgotten = new(
         "docs/messages.md",
         "lost while the two members were apart for longer than `RemoveDownAfter`"

@@ -123,16 +123,6 @@ internal sealed class Fleet(FaultRun run)
     public List<VirtualProcess> RunningAt(double time) =>
         All.FindAll(one => one.StartedAt <= time && !(one.EndedAt < time) && !(one.StoppingSince < time));
 
-    /// <summary>Whether the cluster has formed, or two instances have started within a second of each other, within the last seconds before this time.</summary>
-    public bool HaveStartedTogether(double time, double seconds) =>
-        time < FormedAt + seconds
-        || All.Zip(All.Skip(1))
-            .Any(pair =>
-                pair.Second.StartedAt - pair.First.StartedAt < 1
-                && pair.First.StartedAt <= time
-                && time < pair.Second.StartedAt + seconds
-            );
-
     /// <summary>R17.9: whether a process that is stopping may not know a new one at this time.</summary>
     public bool MayMissNewcomer(VirtualProcess stopping, VirtualProcess newcomer, double time) =>
         stopping.StoppingSince is { } since

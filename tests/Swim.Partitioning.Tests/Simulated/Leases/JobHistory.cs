@@ -84,11 +84,9 @@ internal sealed class JobHistory(FaultRun run, LeaseOverlaps? overlaps = null)
         var hasEnded = earlier.Process.EndedAt <= later.BeganAt;
 
         // A holder that is a quorum by itself tells no other instance while it reaches none.
-        return run.Excuses(Exemptions.CrashAfterWork, hasEnded && earlier.IsUntold)
-            || run.Excuses(
-                Exemptions.CrashOfLoneHolder,
-                hasEnded && outages.Exists(one => earlier.Process.EndedAt <= one.RecoveredAt + 2)
-            )
+        var isUntold =
+            earlier.IsUntold || outages.Exists(one => earlier.Process.EndedAt <= one.RecoveredAt + 2);
+        return run.Excuses(Exemptions.CrashAfterWork, hasEnded && isUntold)
             || run.Excuses(
                 Exemptions.NoticedFirewall,
                 !run.Scenario.IsStrict

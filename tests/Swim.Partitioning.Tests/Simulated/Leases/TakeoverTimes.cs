@@ -207,10 +207,13 @@ internal sealed class TakeoverTimes(FaultRun run)
             return false;
         }
 
+        // R24.2: half of the voters are no quorum if the other half has won the witness vote before it was lost.
+        var hasLostVote = isTie && silent.Contains(last!) && silentSince < lostAt - 3;
+
         // The lost ones alone left a majority. The others have ended before a holder could replace those.
         return 2 * silent.Count < voters.Count
             ? run.Excuses(Exemptions.StopBeforeReplacement, applies: true)
-            : !(isTie && run.Scenario.HasWitness);
+            : hasLostVote || !(isTie && run.Scenario.HasWitness);
     }
 }
 

@@ -153,7 +153,6 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
         var missing = KeyRingHistory.FindMissing(ring, entries);
         Assert.True(
             missing is null
-                || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(since, 3))
                 || Run.Excuses(
                     Exemptions.KeyRingOutage,
                     Timeline.Has(Harm.Outage, since - RecoverySeconds, Now)

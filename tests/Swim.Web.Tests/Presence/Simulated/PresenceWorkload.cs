@@ -21,18 +21,13 @@ internal sealed class PresenceWorkload : Workload
     private readonly List<Client> _clients = [];
     private readonly Dictionary<string, double> _dataSetAt = [];
     private readonly int _crowdSize;
-    private double _lastConnectedAt;
     private double _batchLostAt = double.NegativeInfinity;
     private int _lostBatches;
 
     public PresenceWorkload(FaultRun run)
         : base(run)
     {
-        _history = new PresenceHistory(() => Now)
-        {
-            MayLag = MayLag,
-            MayKeepUsers = instance => WasPaused(instance) || HasJustHealed,
-        };
+        _history = new PresenceHistory(() => Now) { MayLag = MayLag, MayKeepUsers = () => HasJustHealed };
 
         // The users who never move are on both sides of a frame and of a tick.
         _crowdSize = Random.Draw([0, 0, 100, 200, 200, 1100]);
@@ -147,7 +142,6 @@ internal sealed class PresenceWorkload : Workload
     private bool MayLag(object instance)
     {
         var process = ((VirtualPresence)instance).Process;
-        var startedAt = process.StartedAt;
         var brokenTcp = Timeline.During(Harm.BrokenTcp, Now - FallbackSeconds, Now);
         return Now < _batchLostAt + RepairSeconds + PresenceHistory.LeaveDelay
             || Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
@@ -155,22 +149,10 @@ internal sealed class PresenceWorkload : Workload
                 Exemptions.SlowFallback,
                 brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
             )
-            || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
-            || Run.Excuses(Exemptions.StartsTogether, Fleet.HaveStartedTogether(Now, 6))
             || Fleet.All.Exists(one =>
                 one.StoppingSince > Now - PresenceHistory.LeaveDelay && Fleet.MayHaveEndedUntold(one, process)
             );
     }
-
-    /// <summary>A newcomer gets the leavers of the others, including those that a pause has kept.</summary>
-    private bool WasPaused(object instance) =>
-        Run.Excuses(
-            Exemptions.PresencePause,
-            Fleet.All.Exists(one =>
-                one.PausedUntil > TicksOf(Math.Max(0, Now - RecoverySeconds))
-                && (_instances[one] == instance || ((VirtualPresence)instance).Process.StartedAt > Now - 8)
-            )
-        );
 
     private void Connect(string user, string? room)
     {
@@ -191,7 +173,6 @@ internal sealed class PresenceWorkload : Workload
         }
 
         Timeline.TellDetail($"{user} connects to {instance} {room}");
-        _lastConnectedAt = Now;
         _clients.Add(new(instance, user, room, handle, stays));
     }
 

@@ -197,17 +197,22 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         var sides = outages
             .Where(one => one.Harm.HasFlag(Harm.Silence) && one.Seconds > 4)
             .Sum(one => one.Victims.Count == 0 ? running.Count - 1 : 1);
-        return Run.Excuses(Exemptions.LimitShares, excess <= shares)
-            || Run.Excuses(Exemptions.LimitLostOwner, excess <= shares + (lostOwners * limit))
-            || Run.Excuses(Exemptions.LimitSplit, excess <= shares + ((lostOwners + sides) * limit))
-            || Run.Excuses(
-                Exemptions.LimitChangesAtOnce,
-                excess <= shares + ((lostOwners + sides + changesAtOnce) * limit)
-            )
+        var allowed = 0;
+        return Allow(Exemptions.LimitShares, shares)
+            || Allow(Exemptions.LimitLostOwner, lostOwners * limit)
+            || Allow(Exemptions.LimitSplit, sides * limit)
+            || Allow(Exemptions.LimitChangesAtOnce, changesAtOnce * limit)
             || (
-                excess <= limit + running.Count + ((lostOwners + sides + changesAtOnce) * limit)
+                excess <= allowed - shares + limit + running.Count
                 && running.Exists(one => running.Exists(other => MayMissOwner(one, other)))
             );
+
+        // Each exception adds its own permits, so that a later one does not hide whether an earlier one is needed.
+        bool Allow(Exemption exemption, int permits)
+        {
+            allowed += Run.Excuses(exemption, permits > 0) ? permits : 0;
+            return excess <= allowed;
+        }
 
         // An instance that stops falls back on its local quota while it does not know a new owner.
         bool MayMissOwner(VirtualProcess stopping, VirtualProcess owner) =>

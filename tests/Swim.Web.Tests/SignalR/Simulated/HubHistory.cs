@@ -175,8 +175,7 @@ internal sealed class HubHistory(FaultRun run)
         }
 
         if (
-            run.Excuses(Exemptions.StartsTogether, run.Fleet.HaveStartedTogether(message.At, 3))
-            || run.Excuses(
+            run.Excuses(
                 Exemptions.ForgedEnd,
                 run.Timeline.Has(Harm.ForgedEnd, message.At - RecoverySeconds, message.At + DeliverySeconds)
             )

@@ -164,8 +164,7 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
             bool MayFail() =>
                 hub != client.Hub
                 && (
-                    run.Excuses(Exemptions.StartsTogether, run.Fleet.HaveStartedTogether(began, 3))
-                    || run.Excuses(
+                    run.Excuses(
                         Exemptions.RejectedCalls,
                         !hasSucceeded && run.Timeline.Has(Harm.BrokenTcp, began - 1, Now)
                     )
