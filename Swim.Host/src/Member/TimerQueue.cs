@@ -15,8 +15,6 @@ internal sealed class TimerQueue
     /// <summary>The timestamp at which the soonest is due; the largest value if there is none.</summary>
     public long Earliest => _queue.TryPeek(out _, out var due) ? due.Timestamp : long.MaxValue;
 
-    public int Count => _queue.Count;
-
     public void Add(SwimTimer<NodeIdentity> timer, long dueTimestamp) =>
         _queue.Enqueue(timer, (dueTimestamp, timer, _sequence++));
 
