@@ -18,6 +18,35 @@ public sealed class ProviderFileTests : IDisposable
         Assert.Equal([_key], provider.GetKeys());
     }
 
+    /// <summary>The line may be a key with a typing error, and the message goes to the log.</summary>
+    [Fact]
+    public void A_line_that_is_no_key_is_named_by_its_number_and_not_by_its_text()
+    {
+        var damaged = _key.Reveal()[..^3];
+        File.WriteAllLines(_folder["keys"], ["# the keys", _key.Reveal(), damaged]);
+        using var provider = new FileKeyProvider(_folder["keys"]);
+
+        var refusal = Assert.Throws<FormatException>(provider.GetKeys);
+
+        Assert.StartsWith($"Line 3 of {_folder["keys"]} is no key.", refusal.Message);
+        Assert.DoesNotContain(damaged, $"{refusal}");
+    }
+
+    [Fact]
+    public async Task A_file_may_have_a_thousand_seeds_and_no_more()
+    {
+        File.WriteAllLines(_folder["seeds"], Enumerable.Range(1, 1000).Select(port => $"a:{port}"));
+        using var provider = new FileSeedProvider(_folder["seeds"]);
+        Assert.Equal(1000, (await provider.GetSeedsAsync(Deadline.Token)).Count);
+
+        File.AppendAllLines(_folder["seeds"], ["b:1"]);
+
+        var refusal = await Assert.ThrowsAsync<FormatException>(() =>
+            provider.GetSeedsAsync(Deadline.Token).AsTask()
+        );
+        Assert.EndsWith("has 1001.", refusal.Message);
+    }
+
     [Fact]
     public void The_oldest_retired_keys_are_forgotten_first()
     {

@@ -1,0 +1,29 @@
+using System.Text.Json.Nodes;
+
+namespace Swim.Host.Tests.Hosting;
+
+/// <summary>A page that another member asks for must fit into one reply.</summary>
+public sealed class PageSizeTests
+{
+    [Fact]
+    public void A_page_that_is_too_long_loses_the_last_rows_of_its_longest_table_and_counts_them()
+    {
+        var page = new JsonObject
+        {
+            ["tables"] = new JsonArray(Table(1000, omitted: 5), Table(3, omitted: 0)),
+        };
+
+        var bytes = PageDocument.ToBytes(page, maxBytes: 1500);
+
+        Assert.InRange(bytes.Length, 1, 1500);
+        var expected = new JsonArray(Table(250, omitted: 755), Table(3, omitted: 0));
+        Assert.Equal(expected.ToJsonString(), JsonNode.Parse(bytes)!["tables"]!.ToJsonString());
+    }
+
+    private static JsonObject Table(int rows, int omitted) =>
+        new()
+        {
+            ["rows"] = PageDocument.ArrayOf(Enumerable.Range(0, rows).Select(row => JsonValue.Create(row))),
+            ["omitted"] = omitted,
+        };
+}
