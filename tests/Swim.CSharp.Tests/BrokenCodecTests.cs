@@ -50,6 +50,16 @@ public sealed class BrokenCodecTests
         AssertGoesOn();
     }
 
+    [Fact]
+    public void What_it_throws_at_a_packet_of_foca_is_refused_too()
+    {
+        var protocol = new WireProtocol<NamedIdentity>("foca", _codec, isFoca: true);
+        var instance = new SwimInstance<NamedIdentity>(Self, SwimConfig.Simple(), protocol, 1);
+        _codec.Fault = CodecFault.HeaderDecodingThrows;
+
+        Assert.Equal(SwimError.Decode, instance.HandleData([1, 2, 3], _runtime));
+    }
+
     /// <summary>Else one packet that cannot be written would end all probing.</summary>
     [Theory]
     [MemberData(nameof(Encoding))]

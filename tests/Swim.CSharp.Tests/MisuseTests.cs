@@ -72,6 +72,26 @@ public sealed class MisuseTests
     }
 
     [Fact]
+    public void An_accuser_needs_an_identity_and_a_suspect()
+    {
+        MemberRecord<NodeIdentity>[] wrong =
+        [
+            new(Peer, 0, MemberStatus.Alive, new(At(3))),
+            new(Peer, 0, MemberStatus.Suspect, new(default)),
+        ];
+
+        Assert.All(
+            wrong,
+            record =>
+                Assert.Throws<ArgumentException>(
+                    "member",
+                    () => _driver.Instance.ApplyMany([record], true, _driver.Runtime)
+                )
+        );
+        Assert.Empty(_driver.Instance.MembershipState);
+    }
+
+    [Fact]
     public void R10_1_all_faults_of_a_configuration_are_named_with_their_bounds_and_change_nothing()
     {
         var bad = Config with

@@ -55,6 +55,47 @@ public sealed class SharingTests
         }
     }
 
+    /// <summary>A removal that gave up its room too early would let an older value return.</summary>
+    [Fact]
+    public void R17_4_a_removal_keeps_an_older_value_out_until_it_is_spent_and_then_dropped()
+    {
+        var older = Set(1);
+        var removal = Set();
+
+        _instance.DropState(removal, _runtime);
+        Assert.False(Returns());
+        _instance.SpendState(removal, _runtime);
+        Assert.False(Returns());
+        _instance.DropState(removal, _runtime);
+        Assert.True(Returns());
+
+        bool Returns()
+        {
+            _instance.Restate(older, _runtime);
+            return _instance.Snapshot.TryGetState("key", out var value) && !value.IsEmpty;
+        }
+    }
+
+    [Fact]
+    public void R17_4_only_the_present_removal_of_a_key_can_be_spent_and_dropped()
+    {
+        var value = Set(1);
+        Forget(value);
+        Assert.Equal(value, Assert.Single(_instance.Snapshot.States));
+
+        var earlier = Set();
+        Set();
+        Forget(earlier);
+        _instance.Restate(value, _runtime);
+        Assert.DoesNotContain(value, _instance.Snapshot.States);
+
+        void Forget(SharedItem<NodeIdentity> state)
+        {
+            _instance.SpendState(state, _runtime);
+            _instance.DropState(state, _runtime);
+        }
+    }
+
     [Fact]
     public void An_event_is_delivered_once_to_each_member_and_its_answer_to_the_publisher_alone()
     {
@@ -208,6 +249,12 @@ public sealed class SharingTests
     }
 
     /// <summary>Brings each member what the other sent, until both are silent.</summary>
+    private SharedItem<NodeIdentity> Set(params byte[] value)
+    {
+        _instance.SetState("key", value, _runtime);
+        return Assert.Single(_instance.Snapshot.States);
+    }
+
     private void Carry()
     {
         while (_runtime.CarryTo(_peer, _peerRuntime) + _peerRuntime.CarryTo(_instance, _runtime) > 0) { }

@@ -34,6 +34,17 @@ public sealed class ThrowingUserCodeTests
     }
 
     [Fact]
+    public void A_runtime_that_cannot_schedule_gets_its_packet_and_each_timer_all_the_same()
+    {
+        var runtime = new ScriptedRuntime { OnSchedule = () => throw new IOException("no timer") };
+
+        Assert.Throws<IOException>(() => _driver.Instance.HandleTimer(ProbeTimer(), runtime));
+
+        Assert.Equal((1, 2), (runtime.Datagrams().Count, runtime.Scheduled.Count));
+        _driver.AssertGoesOn();
+    }
+
+    [Fact]
     public void A_filter_that_throws_keeps_broadcasts_from_every_member_and_ends_no_answer_or_probe()
     {
         _driver.Receive(MessageKind.Ping, Peer, [1, 1]);

@@ -7,6 +7,7 @@ internal sealed class ScriptedRuntime : ISwimRuntime<NodeIdentity>
 
     public Func<bool> HasStream { get; set; } = () => true;
     public Action? OnSend { get; init; }
+    public Action? OnSchedule { get; init; }
     public Action? OnDeliver { get; init; }
     public Action<SwimEventKind>? OnNotify { get; init; }
 
@@ -68,7 +69,11 @@ internal sealed class ScriptedRuntime : ISwimRuntime<NodeIdentity>
         OnDeliver?.Invoke();
     }
 
-    public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) => Scheduled.Add(timer);
+    public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after)
+    {
+        Scheduled.Add(timer);
+        OnSchedule?.Invoke();
+    }
 
     public void Notify(in SwimEvent<NodeIdentity> occurred) => OnNotify?.Invoke(occurred.Kind);
 
