@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Swim.Foca;
 
 namespace Swim.Host.Tests.Hosting;
 
@@ -55,6 +56,32 @@ public sealed partial class ServiceCallTests : NodeTests
 
         Assert.Equal([other.Identity], Assert.Single(results).Members);
     }
+
+    [Fact]
+    public async Task A_service_that_speaks_the_protocol_of_foca_says_why_it_removes_no_member()
+    {
+        var protocol = FocaProtocol.ForNodes(FocaFormat.Postcard);
+        await using var host = await TestHost
+            .Create(swim =>
+                swim.Configure(options =>
+                    options.ConfigureNode = node => node with { WireProtocol = protocol }
+                )
+            )
+            .StartedAsync();
+
+        var refusal = await Assert.ThrowsAsync<NotSupportedException>(() =>
+            host.Services.GetRequiredService<ISwimControl>().RemoveMemberAsync("web-2", Deadline.Token)
+        );
+
+        Assert.Contains("foca cannot be removed", refusal.Message);
+    }
+
+    /// <summary>A test that has forgotten to start its hosts would otherwise continue as if they had met.</summary>
+    [Fact]
+    public Task A_test_cluster_without_a_running_host_does_not_count_as_formed() =>
+        Assert.ThrowsAsync<InvalidOperationException>(() =>
+            new SwimTestCluster().WaitUntilFormedAsync(Deadline.Token)
+        );
 
     [Fact]
     public async Task A_query_with_text_gets_the_text_of_its_handler()

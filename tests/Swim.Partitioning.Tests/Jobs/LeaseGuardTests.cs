@@ -39,7 +39,7 @@ public sealed class LeaseGuardTests : LeasedCluster
                 name,
                 "?"u8.ToArray(),
                 LeaseLink.CallTimeout,
-                default
+                Deadline.Token
             );
 
         Cluster.Within(0.1, () => call.IsCompleted);

@@ -105,16 +105,16 @@ public sealed class BodyAccessTests
                     }
                 );
                 app.MapPost(
-                        "/rest/{id}",
+                        "/rest",
                         async Task<string> (HttpRequest request) =>
                             $"{request.HttpContext.Items["head"]} {await shard.EchoAsync(request)}"
                     )
-                    .ForwardToOwner("id");
+                    .ForwardToOwner(context => (string?)context.Items["head"]);
             },
         };
         var (entry, _) = await shards.StartPairAsync();
         using var content = new StringContent("teapot");
 
-        Assert.Equal("200 tea b:pot", await shards.PostAsync(entry, "/rest/7", content).TextAsync());
+        Assert.Equal("200 tea b:pot", await shards.PostAsync(entry, "/rest", content).TextAsync());
     }
 }
