@@ -71,6 +71,19 @@ let private timeTests =
             fire 1 core |> ignore
             Expect.isTrue (isDown core) "the one that confirmed it still counts"
 
+        testCase "R14.2 a suspicion that begins again keeps no more confirmations than count now"
+        <| fun () ->
+            let core, _ = suspecting ()
+            confirm 4 core |> ignore
+            confirm 5 core |> ignore
+
+            let slower = { config with SuspicionConfirmations = 1; SuspicionMultiplier = 8 }
+            core.Rules <- Expect.wantOk (Rules.withConfig slower core.Rules) "it may change"
+            fire 3 core |> ignore
+            Expect.isFalse (isDown core) "its time begins again"
+            fire 1 core |> ignore
+            Expect.isTrue (isDown core) "one confirmation still counts"
+
         testCase "R14.2 without confirmations one suspicion lasts for the time that is set"
         <| fun () ->
             let core = Given.knowing [ Given.alive 2; Given.alive 3 ]

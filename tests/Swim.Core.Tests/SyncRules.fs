@@ -243,6 +243,21 @@ let private syncTests =
 
             Expect.isEmpty (core.Step(StreamFailed two)) "once"
 
+        testCase "R16.3 a sync whose sums have no room ends, so that another can begin"
+        <| fun () ->
+            let core = Given.heardBy Given.me syncing [ Given.alive 2 ]
+            core.Step(PacketReceived(Given.packet two 0us Given.me Message.feed [] [])) |> ignore
+            let _, number = Given.probe core
+            let payload = ReadOnlyMemory [| 1uy |]
+
+            // The Ack waits for the handler of its broadcast, so the next step still answers a stranger.
+            core.Step(PacketReceived(Given.packet two 0us Given.me (Message.ack number) [] [ payload ]))
+            |> ignore
+
+            Expect.equal core.State.Sync.Phase SyncPhase.Syncing "the join has begun a sync"
+            core.Fire(SyncDue core.State.Sync.Sequence) |> ignore
+            Expect.equal core.State.Sync.Phase SyncPhase.Resting "it has ended"
+
         testCase "R16.3 records that no member asked for are applied, and not answered"
         <| fun () ->
             let core = Given.knowingWith syncing [ Given.alive 2; Given.alive 3 ]

@@ -237,7 +237,7 @@ module internal SendChecks =
         || forAllPackets seen (fun packet ->
             match packet.Header.Kind with
             | MessageKind.Ping
-            | MessageKind.IndirectPing -> isTold packet || StrangerChecks.isOnlyNamed seen packet
+            | MessageKind.IndirectPing -> isTold packet || StrangerChecks.mayBeOnlyNamed seen packet
             | _ -> true)
 
     /// R6.1: a member that leaves disseminates it, if any other member is active.

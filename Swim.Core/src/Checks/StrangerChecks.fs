@@ -24,21 +24,26 @@ module internal StrangerChecks =
                 || not (members.Rows[position].Remarks.HasAnswered)
             | _ -> true)
 
-    /// Whether exactly this member ever answered a probe of ours. The step may have replaced it.
-    let private hasAnswered (seen: Observation<'Id>) (identity: 'Id) =
-        let isIn (members: MemberTable<'Id>) =
-            let position = MemberTable.find seen.Rules.Identities identity members
+    /// Whether this state shows that exactly this member has answered a probe of ours.
+    let private hasAnsweredIn (seen: Observation<'Id>) (state: State<'Id>) (identity: 'Id) : bool =
+        let members = state.Members
+        let position = MemberTable.find seen.Rules.Identities identity members
 
+        let isRemarked =
             position >= 0
             && Observation.same seen members[position].Identity identity
             && members.Rows[position].Remarks.HasAnswered
 
         let answersNow =
-            match seen.Before.Probe.Target with
-            | ValueSome target -> seen.Before.Probe.Answered && Observation.same seen target.Identity identity
+            match state.Probe.Target with
+            | ValueSome target -> state.Probe.Answered && Observation.same seen target.Identity identity
             | ValueNone -> false
 
-        answersNow || isIn seen.Before.Members || isIn seen.After.Members
+        answersNow || isRemarked
+
+    /// Whether exactly this member ever answered a probe of ours. The step may have replaced it.
+    let private hasAnswered (seen: Observation<'Id>) (identity: 'Id) =
+        hasAnsweredIn seen seen.Before identity || hasAnsweredIn seen seen.After identity
 
     /// Whether the sender of this packet answered a probe, if only by this packet.
     let private isProven (seen: Observation<'Id>) (header: PacketHeader<'Id>) =
@@ -70,7 +75,19 @@ module internal StrangerChecks =
         | PacketReceived packet -> isByStranger seen packet && isBare answer
         | _ -> false
 
-    /// Whether this packet of a stranger is shorter than an answer with the record at its address. The incarnations count, because
+    /// The bytes of the datagrams that the step sends to the address of this member, under whichever identity.
+    let private sentToAddressOf (seen: Observation<'Id>) (identity: 'Id) : int =
+        seen.Effects
+        |> Seq.sumBy (fun effect ->
+            match effect with
+            | Send packet when
+                packet.Channel = PacketChannel.Datagram
+                && seen.Rules.Identities.SameAddress(packet.Header.Destination, identity)
+                ->
+                Packet.size seen.Rules packet
+            | _ -> 0)
+
+    /// Whether this packet of a stranger leaves no room for an answer with the record at its address. The incarnations count, because
     /// each one above 0 may be signed (R18.5).
     let hasNoRoomForRecord (seen: Observation<'Id>) (packet: Packet<'Id>) : bool =
         let source = packet.Header.Source
@@ -93,13 +110,20 @@ module internal StrangerChecks =
             }
 
         isByStranger seen packet
-        && Packet.size seen.Rules packet <
+        && Packet.size seen.Rules packet - sentToAddressOf seen source <
             seen.Rules.Sizes.HeaderSize &header
             + Rules.UpdatesOverhead
             + seen.Rules.Sizes.MemberSize &record
 
+    /// Whether the step may have sent this packet to a stranger that another member names. A new token ends the probe, and so
+    /// makes a stranger again of a member that had answered only that probe.
+    let mayBeOnlyNamed (seen: Observation<'Id>) (packet: Packet<'Id>) : bool =
+        seen.Rules.Config.Syncs
+        && Message.isForNamed packet.Header.Kind
+        && not (hasAnsweredIn seen seen.After packet.Header.Destination)
+
     /// Whether this member is a stranger that gets no more than a header, as another one names it.
-    let isOnlyNamed (seen: Observation<'Id>) (packet: Packet<'Id>) : bool =
+    let private isOnlyNamed (seen: Observation<'Id>) (packet: Packet<'Id>) : bool =
         seen.Rules.Config.Syncs
         && Message.isForNamed packet.Header.Kind
         && not (hasAnswered seen packet.Header.Destination)

@@ -59,7 +59,8 @@ module internal Syncing =
         Array.init count (fun range ->
             members[range] + items[range] + (if range = own then step.OwnDigest else 0UL))
 
-    /// R16.3: sends our sums, and waits for an answer.
+    /// R16.3: sends our sums, and waits for an answer. If a stranger's question leaves no room for them (R18.4), the sync ends,
+    /// because no timer would end it later.
     let private start (step: StepContext<'Id>) (peer: 'Id) channel : unit =
         let room = roomFor step peer Message.syncDigest channel - SyncPart.SizeOf(0, 0)
         let count = Digest.rangesThatFit room
@@ -70,6 +71,8 @@ module internal Syncing =
             let part = SyncPart.OfSums(ownSums step count)
             Sending.sendSync step Message.syncDigest peer channel part (ResizeArray()) (ResizeArray())
             step.Schedule(SyncDue sequence, step.Rules.Config.ProbePeriod)
+        elif step.State.Sync.Phase <> SyncPhase.Resting then
+            rest step
 
     /// No stream leads to the member that we sync with. A stranger gets no datagram as long as a sync needs, so we wait
     /// until it, or another member whose digest differs, may have answered a probe (R18.4).
