@@ -65,7 +65,7 @@ internal static class Exemptions
     );
     public static readonly Exemption EarlyPartition = new(
         "docs/job-options.md",
-        "A partition begins in a cluster's first ten seconds."
+        "A partition begins in the first ten seconds of a cluster or of a job."
     );
     public static readonly Exemption ReusedAddress = new(
         "docs/jobs.md",
@@ -94,6 +94,10 @@ internal static class Exemptions
     public static readonly Exemption StopBeforeReplacement = new(
         "docs/job-options.md",
         "If further instances crash or stop before a holder has replaced the silent voter"
+    );
+    public static readonly Exemption StarvedWorker = new(
+        "docs/workers.md",
+        "A worker that moves to an instance whose thread pool is starved waits there for a thread."
     );
     public static readonly Exemption WitnessDownAtTie = new(
         "docs/witness.md",
@@ -153,6 +157,13 @@ internal static class Exemptions
         "docs/presence.md",
         "Each side drops the other's users within about 16 seconds."
     );
+    public static readonly Exemption PresenceNewcomer = new(
+        "docs/presence.md",
+        "An instance that starts meanwhile also has the user online, at the latest two seconds after its start."
+    )
+    {
+        IsOrdinary = true,
+    };
     public static readonly Exemption PresenceDataAtOnce = new(
         "docs/presence.md",
         "If two instances set it at the same moment, their clocks decide."

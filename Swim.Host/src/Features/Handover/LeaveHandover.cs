@@ -365,18 +365,16 @@ internal sealed class LeaveHandover(HostedMember member, Handovers parts) : Feat
     /// <summary>Ends a round that has found no successor. That is no fault if this is the last member, or if earlier releases have all that it has.</summary>
     private void Conclude(SuccessorSearch search)
     {
-        if (search.Found.Any() ? _data.Any : !search.IsExhausted)
+        // A member that could not ask its seeds does not know that it is the last.
+        var isUnsure = _data.Any && _lastCall!.IsOver && !parts.Joining.HasMet && parts.Seeds().HaveFailed;
+
+        if (isUnsure || (search.Found.Any() ? _data.Any : !search.IsExhausted))
         {
             GiveUp();
         }
         else if (_data.Any && !_lastCall!.IsOver)
         {
             _lastCall.Advance(Patience / 2);
-        }
-        else if (_data.Any && !parts.Joining.HasMet && parts.Seeds().HaveFailed)
-        {
-            // A member that could not ask its seeds does not know that it is the last.
-            GiveUp();
         }
         else
         {

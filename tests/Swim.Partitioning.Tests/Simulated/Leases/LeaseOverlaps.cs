@@ -77,7 +77,7 @@ internal sealed class LeaseOverlaps(FaultRun run)
             to >= PartitionSeconds
             && Timeline
                 .During(Harm.Silence, since, to)
-                .Any(one => one.From < run.Fleet.FormedAt + SettleSeconds);
+                .Any(one => one.From < Math.Max(run.Fleet.FormedAt, AddedAt) + SettleSeconds);
         return run.Excuses(Exemptions.LongPartition, isLong && !isWitnessed)
             || run.Excuses(Exemptions.EarlyPartition, hasFormedApart && !isWitnessed)
             || run.Excuses(

@@ -42,7 +42,7 @@ internal sealed class WorkerWorkload : Workload
             var worker = _workers.Running.FirstOrDefault(one =>
                 one.Occasion.Key == key && one.Process.IsAvailable
             );
-            watch.Observe(worker?.Process);
+            watch.Observe(worker?.Process ?? FindStarved(key));
         }
     }
 
@@ -76,4 +76,12 @@ internal sealed class WorkerWorkload : Workload
             );
         }
     }
+
+    /// <summary>An instance whose pool is starved keeps the keys whose workers wait for a thread.</summary>
+    private VirtualProcess? FindStarved(string key) =>
+        !_workers.Running.Any(one => one.Occasion.Key == key)
+        && Fleet.Running.Find(one => one.Scheduler.IsPoolStarved) is { } starved
+        && Run.Excuses(Exemptions.StarvedWorker, applies: true)
+            ? starved
+            : null;
 }

@@ -21,6 +21,7 @@ internal sealed class PresenceWorkload : Workload
     private readonly List<Client> _clients = [];
     private readonly Dictionary<string, double> _dataSetAt = [];
     private readonly int _crowdSize;
+    private double _lastConnectedAt;
     private double _batchLostAt = double.NegativeInfinity;
     private int _lostBatches;
 
@@ -142,6 +143,7 @@ internal sealed class PresenceWorkload : Workload
     private bool MayLag(object instance)
     {
         var process = ((VirtualPresence)instance).Process;
+        var startedAt = process.StartedAt;
         var brokenTcp = Timeline.During(Harm.BrokenTcp, Now - FallbackSeconds, Now);
         return Now < _batchLostAt + RepairSeconds + PresenceHistory.LeaveDelay
             || Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
@@ -149,6 +151,7 @@ internal sealed class PresenceWorkload : Workload
                 Exemptions.SlowFallback,
                 brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
             )
+            || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
             || Fleet.All.Exists(one =>
                 one.StoppingSince > Now - PresenceHistory.LeaveDelay && Fleet.MayHaveEndedUntold(one, process)
             );
@@ -173,6 +176,7 @@ internal sealed class PresenceWorkload : Workload
         }
 
         Timeline.TellDetail($"{user} connects to {instance} {room}");
+        _lastConnectedAt = Now;
         _clients.Add(new(instance, user, room, handle, stays));
     }
 
