@@ -72,9 +72,9 @@ let private wanted: (string * (Step -> bool)) list =
             step.Op = "Probe"
             && text "round" step.Before = "24"
             && not (items "argument.silent" step.Json).IsEmpty)
-        "R14.9 a Down that a witness keeps out of the backlog",
+        "R14.9 a Down that a contact keeps out of the backlog",
         (fun step ->
-            text "witness" step.Before = "True" && has "notes" "down" step && not (changes "up" step))
+            text "contact" step.Before = "True" && has "notes" "down" step && not (changes "up" step))
         "R13.3 a member that refutes its Down",
         (fun step -> receives "turnundead" step && has "changes" "selfrefuted" step)
         "R13.3 a Down that a refutation replaces", isRevived

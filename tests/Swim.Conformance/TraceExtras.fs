@@ -25,7 +25,7 @@ type ExtraState =
         Suspicions: TracedSuspicion list
         /// The round of the roll call, or 0 (R14.7).
         Round: int
-        HasWitness: bool
+        HasContact: bool
         /// The addresses that are in poor health, which may include ours (R14.3).
         Poor: int list
         /// The members that have answered a probe (R18.4).
@@ -93,7 +93,7 @@ module TraceExtras =
                             }
                 ]
             Round = state.RollCall.Round
-            HasWitness = state.RollCall.Witness.IsSome
+            HasContact = state.RollCall.Contact.IsSome
             Poor =
                 [
                     if state.Health.Score >= LocalHealth.PoorScore then

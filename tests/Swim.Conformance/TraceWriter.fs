@@ -105,7 +105,7 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
                 [ each.Suspect.Generation; each.Votes; each.Wanted; each.Pending ])
 
         json.WriteNumber("round", extra.Round)
-        json.WriteBoolean("witness", extra.HasWitness)
+        json.WriteBoolean("contact", extra.HasContact)
         writeArray "poor" extra.Poor (fun address -> json.WriteStringValue(string address))
         writeArray "proven" extra.Proven writeId
 

@@ -160,7 +160,7 @@ let private breakers: (string * (Observation<TestId> -> Observation<TestId>)) li
         after (fun state -> state.Probe <- { state.Probe with Helpers = [ two ]; Nacks = [ two; two ] })
         "AccusersAreIndependent", careful >> after (confirmedBy [ two; Given.peer 5; two ])
         "RollCallsAreBounded",
-        after (fun state -> state.RollCall <- { RollCall.none with WitnessPeriods = 1 })
+        after (fun state -> state.RollCall <- { RollCall.none with ContactPeriods = 1 })
         "QuestionsHaveATimer",
         after (fun state -> state.DownQuestions <- { state.DownQuestions with IsPending = true })
     ]

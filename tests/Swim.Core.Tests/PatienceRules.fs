@@ -56,9 +56,9 @@ let tests =
                     Expect.equal core.State.SilentPeriods round $"{message.Kind}"
 
                     Expect.equal
-                        core.State.RollCall.Witness
+                        core.State.RollCall.Contact
                         (ValueSome(Given.peer 2))
-                        "its sender is the witness"
+                        "its sender is the contact"
 
             testCase "R14.10 a member that hears and is not heard is alone after the longest wait"
             <| fun () ->

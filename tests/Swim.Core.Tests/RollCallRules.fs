@@ -1,4 +1,4 @@
-/// R14.7 to R14.9: the roll call, the witness, and the reunion.
+/// R14.7 to R14.9: the roll call, the contact, and the reunion.
 module Swim.Core.Tests.RollCallRules
 
 open Expecto
@@ -32,7 +32,7 @@ let calling addresses =
     core
 
 /// An Alive member that is not being probed ends the roll call.
-let private hearWitness (core: CheckedMember) : TestId =
+let private hearContact (core: CheckedMember) : TestId =
     let probed = core.State.Probe.Target.Value.Identity
 
     let heard =
@@ -124,7 +124,7 @@ let private callTests =
         <| fun () ->
             let core = calling [ 2..6 ]
             failProbes 3 core |> ignore
-            hearWitness core |> ignore
+            hearContact core |> ignore
             Expect.hasLength (Seen.sent MessageKind.Ping (failProbe core)) 1 "the next probe alone"
             Expect.equal (Seen.activeAddresses core) [ 2..6 ] "none is Down"
 
@@ -165,7 +165,7 @@ let private callTests =
             Expect.equal core.State.Members.OurViewAloneCount 5 "the others may well hear that one"
     ]
 
-let private witnessTests =
+let private contactTests =
     [
         testCase "R14.8 the silence of helpers costs nothing if one of them is heard"
         <| fun () ->
@@ -173,7 +173,7 @@ let private witnessTests =
             Given.probe core |> ignore
             failWithNacks (List.take 1) core
             Expect.equal (score core) 0 "they may be gone"
-            Expect.isTrue core.State.RollCall.Witness.IsSome "most were silent"
+            Expect.isTrue core.State.RollCall.Contact.IsSome "most were silent"
 
         testCase "R14.8 the silence of a helper that is heard later costs one, once"
         <| fun () ->
@@ -208,41 +208,41 @@ let private witnessTests =
             failProbe core |> ignore
             Expect.equal (score core, core.State.SilentPeriods) (0, 0) "no helper was silent"
 
-        testCase "R14.8 one silent helper of three makes no witness"
+        testCase "R14.8 one silent helper of three makes no contact"
         <| fun () ->
             let core = withPeers [ 2..30 ]
             Given.probe core |> ignore
             failWithNacks (List.take 2) core
-            Expect.isTrue core.State.RollCall.Witness.IsNone "most were heard"
+            Expect.isTrue core.State.RollCall.Contact.IsNone "most were heard"
 
-        testCase "R14.8 the witness is asked to help, and gets the gossip"
+        testCase "R14.8 the contact is asked to help, and gets the gossip"
         <| fun () ->
             let core = calling [ 2..200 ]
-            let witness = hearWitness core
+            let contact = hearContact core
             Given.indirectStage core |> ignore
-            Expect.contains core.State.Probe.Helpers witness "a helper"
+            Expect.contains core.State.Probe.Helpers contact "a helper"
             core.Step(Given.apply [ Given.alive 201 ]) |> ignore
             let receivers = Seen.receivers Message.gossip (core.FireAll _.IsPeriodicGossip)
-            Expect.contains receivers witness.Address "a receiver"
+            Expect.contains receivers contact.Address "a receiver"
             Expect.hasLength receivers 3 "in the place of another"
 
         testCase
-            "R14.8 a member whose probes fail although it is answered gets poor health, until the witness answers"
+            "R14.8 a member whose probes fail although it is answered gets poor health, until the contact answers"
         <| fun () ->
             let core = calling [ 2..200 ]
-            let witness = hearWitness core
+            let contact = hearContact core
             failProbe core |> ignore
-            Expect.equal (score core) LocalHealth.PoorScore "the witness was there a moment ago"
-            failWithNacks (fun _ -> [ witness ]) core
+            Expect.equal (score core) LocalHealth.PoorScore "the contact was there a moment ago"
+            failWithNacks (fun _ -> [ contact ]) core
             Expect.equal (score core) 2 "it hears us"
 
-        testCase "R14.8 a silent witness costs one, and is replaced by a helper that is heard"
+        testCase "R14.8 a silent contact costs one, and is replaced by a helper that is heard"
         <| fun () ->
             let core = calling [ 2..200 ]
-            let witness = hearWitness core
-            failWithNacks (List.except [ witness ]) core
+            let contact = hearContact core
+            failWithNacks (List.except [ contact ]) core
             Expect.equal (score core) 1 "health"
-            Expect.notEqual core.State.RollCall.Witness.Value witness "another"
+            Expect.notEqual core.State.RollCall.Contact.Value contact "another"
     ]
 
 /// What a member answers to a sync that says that the members 3 and 4 are Alive.
@@ -260,16 +260,16 @@ let private softened = [ MemberRecord.accused (Given.peer 3) 0us Given.me; Given
 
 let private reunionTests =
     [
-        testCase "R14.9 a member with a witness disseminates no Down but that of a member that left"
+        testCase "R14.9 a member with a contact disseminates no Down but that of a member that left"
         <| fun () ->
             let core = calling [ 2..6 ]
-            hearWitness core |> ignore
+            hearContact core |> ignore
             let downs () = Seen.backlog core |> List.map fst |> List.filter (_.IsActive >> not)
             core.Step(Given.apply [ Given.down 7; Given.left 8 ]) |> ignore
-            Expect.equal (downs ()) [ Given.left 8 ] "with a witness"
+            Expect.equal (downs ()) [ Given.left 8 ] "with a contact"
             Given.indirectStage core |> ignore
 
-            for _ in 1 .. RollCall.WitnessPeriods do
+            for _ in 1 .. RollCall.ContactPeriods do
                 Given.answeredPeriod core |> ignore
 
             core.Step(Given.apply [ Given.down 9 ]) |> ignore
@@ -288,10 +288,10 @@ let private reunionTests =
 
             Expect.equal (corrections core) [ Given.down 3; Given.left 4 ] "after it"
 
-        testCase "R14.9 a member with a witness tells a Down as a suspicion in a sync"
+        testCase "R14.9 a member with a contact tells a Down as a suspicion in a sync"
         <| fun () ->
             let core = calling [ 5..9 ]
-            hearWitness core |> ignore
+            hearContact core |> ignore
             core.Step(Given.apply [ Given.down 3; Given.left 4 ]) |> ignore
             Expect.equal (corrections core) softened "before any member is back"
 
@@ -333,4 +333,4 @@ let private reunionTests =
             Expect.equal (List.collect Seen.updates (Seen.packets effects)) [ Given.suspect 2 ] "the record"
     ]
 
-let tests = testList "Roll call" (callTests @ witnessTests @ reunionTests)
+let tests = testList "Roll call" (callTests @ contactTests @ reunionTests)

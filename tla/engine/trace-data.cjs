@@ -234,7 +234,7 @@ class DefaultWriter extends Writer {
       alone: this.ids(after.alone),
       suspicions: this.ids(after.suspicions),
       round: after.round,
-      witness: text(after.witness),
+      contact: text(after.contact),
       poor: this.ats(after.poor),
       proven: this.ids(after.proven),
     });

@@ -140,7 +140,7 @@ const defaultPacket = object({
 
 const defaultState = object({
   ...STATE, alone: distinct(identity), suspicions: distinct(tuple(address, generation, count, count, count)),
-  round: count, witness: boolean, poor: addresses, proven: distinct(identity),
+  round: count, contact: boolean, poor: addresses, proven: distinct(identity),
 }); // prettier-ignore
 
 const DEFAULT_ARGUMENTS = {

@@ -1,7 +1,7 @@
 ----------------------------- MODULE SwimReunion -----------------------------
 (***************************************************************************)
 (* The end of a partition (R14.9): we are on one side, the peers on the    *)
-(* other.  The rest of our side is not modelled: it is our witness, and    *)
+(* other.  The rest of our side is not modelled: it is our contact, and    *)
 (* may confirm any suspicion.  Neither is what the peers conclude of us.   *)
 (*                                                                         *)
 (* Once the partition is over no packet is lost, and a round trip is       *)
@@ -9,7 +9,7 @@
 (* time, and only a Down that crosses makes them Down for each other.      *)
 (* That none crosses needs an empty Gone, and the assumptions of Given:    *)
 (*                                                                         *)
-(*   "witness"  we have a witness until our last suspicion has expired;    *)
+(*   "contact"  we have a contact until our last suspicion has expired;    *)
 (*   "long"     the partition lasts until all peers are Down here.         *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
@@ -40,7 +40,7 @@ Having(s, statuses) == {p \in Peer : s.status[p] \in statuses}
 Down(s) == Having(s, {"down", "ours"})
 
 (* R14.9, 1.  Reunion.withholds *)
-Withholds(s) == On("withhold") /\ s.hasWitness
+Withholds(s) == On("withhold") /\ s.hasContact
 
 (* R7.5: `queue` has the Downs that wait for gossip.  Merging.declareDown *)
 DeclareDown(s, member, new) ==
@@ -54,7 +54,7 @@ Start(s, members) ==
               !.isReunion = s.isReunion \/ members \cap Down(s) # {}]
 
 (* R14.9, 2: what a sync tells of a Down.  Reunion.soften *)
-Soften(s) == IF On("soften") /\ (s.isReunion \/ s.hasWitness) THEN "suspect" ELSE "down"
+Soften(s) == IF On("soften") /\ (s.isReunion \/ s.hasContact) THEN "suspect" ELSE "down"
 
 Tell(s, members) == [s EXCEPT !.telling = s.telling \cup members]
 
@@ -85,7 +85,7 @@ Fire(after) ==
 
 Init ==
     /\ me = [status |-> [p \in Peer |-> "alive"], queue |-> {}, telling |-> {},
-             hasWitness |-> TRUE, isReunion |-> FALSE]
+             hasContact |-> TRUE, isReunion |-> FALSE]
     /\ refuted = {} /\ replying = {} /\ wronged = {} /\ parted = {}
 
 Suspect(p) == ~IsHealed /\ me.status[p] = "alive" /\ Fire([me EXCEPT !.status[p] = "suspect"])
@@ -96,10 +96,10 @@ Expire(p) ==
     \/ me.status[p] = "suspect" /\ Fire(RemindSuspect([me EXCEPT !.status[p] = "extended"], p))
     \/ me.status[p] = "extended" /\ Fire(Tell(DeclareDown(me, p, "ours"), {p}))
 
-EndWitness ==
-    /\ me.hasWitness
-    /\ "witness" \in Given => Having(me, {"alive", "suspect", "extended"}) = {}
-    /\ Fire([me EXCEPT !.hasWitness = FALSE])
+EndContact ==
+    /\ me.hasContact
+    /\ "contact" \in Given => Having(me, {"alive", "suspect", "extended"}) = {}
+    /\ Fire([me EXCEPT !.hasContact = FALSE])
 
 EndReunion ==
     /\ me.isReunion
@@ -144,7 +144,7 @@ Sync(p) ==
     /\ UNCHANGED <<refuted, replying, parted>>
 
 Next ==
-    \/ Heal \/ EndWitness \/ EndReunion
+    \/ Heal \/ EndContact \/ EndReunion
     \/ \E p \in Peer : Suspect(p) \/ Expire(p) \/ Distrust(p) \/ Refute(p) \/ Return(p) \/ Gossip(p) \/ Sync(p)
 
 Spec == Init /\ [][Next]_vars

@@ -1,6 +1,6 @@
 ---------------------------- MODULE SwimRollCall ----------------------------
 (***************************************************************************)
-(* The roll call and the witness (R14.7, R14.8, R14.10, R14.11): one       *)
+(* The roll call and the contact (R14.7, R14.8, R14.10, R14.11): one       *)
 (* prober whose peers crash, or that is cut off, or that hears and is not  *)
 (* heard.                                                                  *)
 (*                                                                         *)
@@ -14,7 +14,7 @@ EXTENDS Integers, FiniteSets
 CONSTANTS
     Peer,            \* the other members, from 1 on
     Network,         \* "good"; "cut": no packet arrives; "mute": none of ours does;
-                     \* "slow": only the witness, or one helper, answers within the period;
+                     \* "slow": only the contact, or one helper, answers within the period;
                      \* "late": no answer comes before its probe is over;
                      \* "blackout": cut, and good from any moment on
     Survivors,       \* how many peers run at the beginning: one of these
@@ -22,7 +22,7 @@ CONSTANTS
     IndirectProbes,  \* how many helpers are asked
     CallsPerRound,   \* how many members a round calls
     DownsPerRound,   \* how many it declares Down
-    WitnessPeriods,  \* the probe periods that a witness stays
+    ContactPeriods,  \* the probe periods that a contact stays
     Shortest,        \* the probe periods of the shortest suspicion
     Patience,        \* the most rounds that doubt can ask for
     Few,             \* so many silent peers need no longer silence than one
@@ -76,15 +76,15 @@ Ended(s) == [s EXCEPT !.round = 0, !.isOneWay = FALSE]
 (* R4.3: an Idle member has no roll call.  ConnectionRules.adjust *)
 Adjust(s) ==
     IF Active(s) # {} THEN s
-    ELSE [Ended(s) EXCEPT !.isAnswered = FALSE, !.witness = NoOne, !.periods = 0, !.excused = {}]
+    ELSE [Ended(s) EXCEPT !.isAnswered = FALSE, !.contact = NoOne, !.periods = 0, !.excused = {}]
 
-(* RollCall.withWitness *)
-WithWitness(s, heard) == [s EXCEPT !.witness = heard, !.periods = WitnessPeriods]
+(* RollCall.withContact *)
+WithContact(s, heard) == [s EXCEPT !.contact = heard, !.periods = ContactPeriods]
 
 (* CallingRoll.endPeriod *)
 EndPeriod(s) ==
     [s EXCEPT !.isAnswered = FALSE,
-              !.witness = IF s.periods > 1 THEN s.witness ELSE NoOne,
+              !.contact = IF s.periods > 1 THEN s.contact ELSE NoOne,
               !.periods = Most(0, s.periods - 1)]
 
 (* CallingRoll.isOfUse *)
@@ -98,14 +98,14 @@ HearExcused(s, sender) ==
 (* R14.7: an answer of an active member ends the roll call.  CallingRoll.hear *)
 Hear(s, sender) ==
     IF s.round = 0 \/ sender = NoOne THEN HearExcused(s, sender)
-    ELSE HearExcused(WithWitness([Ended(s) EXCEPT !.isAnswered = TRUE], sender), sender)
+    ELSE HearExcused(WithContact([Ended(s) EXCEPT !.isAnswered = TRUE], sender), sender)
 
 (* R14.10: another packet does not, but the first begins it again.         *)
 (* CallingRoll.hear                                                        *)
 Overhear(s, sender) ==
     IF s.round = 0 \/ ~On("R14.10") THEN Hear(s, sender)
     ELSE LET again == IF s.isOneWay THEN s ELSE [s EXCEPT !.round = 1, !.isOneWay = TRUE]
-         IN HearExcused(WithWitness(again, sender), sender)
+         IN HearExcused(WithContact(again, sender), sender)
 
 (* R14.1, R14.8: a probe was answered.  CallingRoll.forgetExcused *)
 Succeed(s) == Change([s EXCEPT !.excused = {}], -1)
@@ -136,10 +136,10 @@ EndRound(s) ==
        ELSE IF IsComplete(s) THEN Adjust(Update(next, last, "ours"))
        ELSE next
 
-(* R14.6, R14.8: the possible choices of helpers.  Choosing.withWitness *)
+(* R14.6, R14.8: the possible choices of helpers.  Choosing.withContact *)
 Helpers(s, target) ==
     LET able == Having(s, {"alive"}) \ {target}
-        needed == IF On("R14.8") THEN able \cap {s.witness} ELSE {}
+        needed == IF On("R14.8") THEN able \cap {s.contact} ELSE {}
     IN {h \in SUBSET able : Cardinality(h) = Least(IndirectProbes, Cardinality(able)) /\ needed \subseteq h}
 
 (* R14.1.  Probing.blame *)
@@ -149,13 +149,13 @@ Blame(helpers, nacks) == IF helpers = {} THEN 1 ELSE Cardinality(helpers \ nacks
 (* `heard`.  CallingRoll.weighSilence                                      *)
 WeighSilence(s, helpers, nacks, heard) ==
     LET blame == Blame(helpers, nacks)
-        isSilent == s.witness \in helpers \ nacks
-        cost == IF s.witness \in nacks THEN -1 ELSE IF isSilent THEN 1 ELSE 0
-        excusing == [s EXCEPT !.excused = s.excused \cup (helpers \ (nacks \cup {s.witness}))]
+        isSilent == s.contact \in helpers \ nacks
+        cost == IF s.contact \in nacks THEN -1 ELSE IF isSilent THEN 1 ELSE 0
+        excusing == [s EXCEPT !.excused = s.excused \cup (helpers \ (nacks \cup {s.contact}))]
     IN IF nacks = {} /\ ~s.isAnswered THEN [excusing EXCEPT !.round = 1]
        ELSE IF ~On("R14.8") THEN Change(s, blame)
        ELSE IF nacks = {} THEN Change(s, IF isSilent THEN blame ELSE 1)
-       ELSE IF isSilent \/ blame > Cardinality(nacks) THEN WithWitness(Change(excusing, cost), heard)
+       ELSE IF isSilent \/ blame > Cardinality(nacks) THEN WithContact(Change(excusing, cost), heard)
        ELSE Change(excusing, cost)
 
 (* R7.2.  Merging.suspect *)
@@ -181,13 +181,13 @@ OneOf(members) == IF members = {} THEN {NoOne} ELSE members
 (* Those of the helpers whose Nacks come in time. *)
 Nacking(helpers) ==
     IF Network # "slow" THEN {helpers \cap Answering}
-    ELSE IF me.witness \in helpers THEN {{me.witness}}
+    ELSE IF me.contact \in helpers THEN {{me.contact}}
     ELSE {{p} : p \in helpers}
 
 Init ==
     /\ me = [status |-> [p \in Peer |-> "alive"], told |-> {}, score |-> 0,
              round |-> 0, isOneWay |-> FALSE, isAnswered |-> FALSE,
-             witness |-> NoOne, periods |-> 0, excused |-> {}]
+             contact |-> NoOne, periods |-> 0, excused |-> {}]
     /\ running \in {r \in SUBSET Peer : Cardinality(r) \in Survivors}
     /\ probe = NoProbe /\ crashes = Crashes /\ healed = FALSE /\ spared = {} /\ unheard = 0
 
@@ -257,9 +257,9 @@ Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
 (* Only an Active member calls the roll, and its numbers agree (R14.7). *)
 RollCallsAreBounded ==
-    /\ me.round \in 0 .. Deadline /\ me.periods \in 0 .. WitnessPeriods
-    /\ (me.witness # NoOne) = (me.periods > 0)
-    /\ me.isAnswered => (me.witness # NoOne /\ me.round = 0)
+    /\ me.round \in 0 .. Deadline /\ me.periods \in 0 .. ContactPeriods
+    /\ (me.contact # NoOne) = (me.periods > 0)
+    /\ me.isAnswered => (me.contact # NoOne /\ me.round = 0)
     /\ me.isOneWay => me.round > 0
     /\ me.round > 0 => Active(me) # {}
 

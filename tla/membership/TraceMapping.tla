@@ -9,7 +9,7 @@
 (* the connection state: only operators of Swim do.                        *)
 (*                                                                         *)
 (* The trace is believed about random choices, about whose health is poor, *)
-(* about who has answered a probe, and about when a witness is chosen from *)
+(* about who has answered a probe, and about when a contact is chosen from *)
 (* the helpers or retires.  Everything else is computed and then compared. *)
 (* The sizes hold for up to nine members, because then one round of a roll *)
 (* call reaches all of them, and the timeouts do not grow with the cluster.*)
@@ -38,7 +38,7 @@ FreshExtra(settings) ==
      round |-> 0,           \* the round of the roll call, or 0
      isOneWay |-> FALSE,    \* whether the latest had packets that were no answers (R14.10)
      wasHeard |-> FALSE,    \* whether an answer ended a roll call during this probe
-     witness |-> FALSE,     \* whether there is a witness (R14.8)
+     contact |-> FALSE,     \* whether there is a contact (R14.8)
      reunion |-> 0,         \* the probe periods that are left of a reunion (R14.9)
      impaired |-> FALSE,    \* whether the host runs late (R14.4)
      poor |-> {},           \* the addresses in poor health, including ours (R14.3)
@@ -97,12 +97,12 @@ Recorded(before, after, address, accuser) ==
 
 NoId == <<0, 0>>
 
-(* R4.5: a new token ends the probe, the roll call, the witness and the    *)
+(* R4.5: a new token ends the probe, the roll call, the contact and the    *)
 (* reunion.  ConnectionRules.endTimers                                     *)
 WithNewToken(extra) ==
     [extra EXCEPT !.suspicions = [x \in Node |-> [extra.suspicions[x] EXCEPT !.isStale = TRUE]],
                   !.target = NoTarget, !.helped = {}, !.round = 0, !.wasHeard = FALSE,
-                  !.witness = FALSE, !.reunion = 0]
+                  !.contact = FALSE, !.reunion = 0]
 
 (* What follows from a change of our identity, connection or incarnation.  *)
 Settled(before, after) ==
@@ -117,11 +117,11 @@ Settled(before, after) ==
 Adjusted(step) == Settled(step, Adjust(step))
 
 (* Keeps the new record out of the backlog if it is not disseminated.      *)
-(* R14.9: with a witness no Down is, unless its member left.               *)
+(* R14.9: with a contact no Down is, unless its member left.               *)
 (* Merging.enqueue                                                         *)
 Withheld(before, after, address, spreads) ==
     LET new == after.state.mem[address]
-        isDoubted == before.extra.witness /\ new.st = "down" /\ new # Departed(new.g)
+        isDoubted == before.extra.contact /\ new.st = "down" /\ new # Departed(new.g)
     IN IF new # before.state.mem[address] /\ before.state.id = after.state.id /\ (~spreads \/ isDoubted)
        THEN [after EXCEPT !.state.up[address] = before.state.up[address]]
        ELSE after
@@ -208,11 +208,11 @@ SuspicionTimer(step, timer) ==
 MayCallRoll(step) == Cardinality(ActiveOf(step.state) \cup step.extra.alone) > 1
 
 (* R14.7, R14.8: without any Nack a roll call begins.  With one, the helper*)
-(* may become the witness.  CallingRoll.weighSilence                       *)
+(* may become the contact.  CallingRoll.weighSilence                       *)
 WeighSilence(step, line, failed) ==
     LET isSilence == failed.helpers # {} \/ Knows(step.state, failed.id)
     IN IF ~MayCallRoll(step) THEN step
-       ELSE IF failed.nacks # {} THEN [step EXCEPT !.extra.witness = @ \/ line.after.witness]
+       ELSE IF failed.nacks # {} THEN [step EXCEPT !.extra.contact = @ \/ line.after.contact]
        ELSE IF isSilence /\ ~step.extra.wasHeard THEN [step EXCEPT !.extra.round = 1, !.extra.isOneWay = FALSE]
        ELSE step
 
@@ -267,7 +267,7 @@ StartProbe(step, line) ==
 
 (* R14.8, R14.9: a probe period is over.  CallingRoll.endPeriod            *)
 Aged(step, line) ==
-    [step EXCEPT !.extra.wasHeard = FALSE, !.extra.witness = @ /\ line.after.witness,
+    [step EXCEPT !.extra.wasHeard = FALSE, !.extra.contact = @ /\ line.after.contact,
                  !.extra.reunion = IF @ > 0 THEN @ - 1 ELSE 0]
 
 (* Probing.probeRandomMember                                               *)
@@ -348,15 +348,15 @@ React(step, line, traced) ==
          [] traced.k = "indirectack" -> [step EXCEPT !.extra.helped = @ \ {<<traced.to, traced.n>>}]
          [] OTHER                    -> step
 
-(* R14.8, R14.10: a packet of an active member makes it the witness.  An   *)
+(* R14.8, R14.10: a packet of an active member makes it the contact.  An   *)
 (* answer ends the roll call, and the first other packet begins it again.  *)
 (* CallingRoll.hear                                                        *)
 Believed(step, kind) ==
     IF step.extra.round = 0 THEN [step EXCEPT !.isBelieved = TRUE]
     ELSE IF kind \in {"ack", "nack", "indirectack", "forwardedack"}
-    THEN [step EXCEPT !.isBelieved = TRUE, !.extra.round = 0, !.extra.wasHeard = TRUE, !.extra.witness = TRUE]
+    THEN [step EXCEPT !.isBelieved = TRUE, !.extra.round = 0, !.extra.wasHeard = TRUE, !.extra.contact = TRUE]
     ELSE [step EXCEPT !.isBelieved = TRUE, !.extra.round = IF step.extra.isOneWay THEN @ ELSE 1,
-                      !.extra.isOneWay = TRUE, !.extra.witness = TRUE]
+                      !.extra.isOneWay = TRUE, !.extra.contact = TRUE]
 
 Believe(step, line, traced, packet) ==
     IF packet.k = "turnundead" THEN Settled(step, HandleTurnUndead(step, packet))
@@ -417,7 +417,7 @@ ExtraDifferences(step, line) ==
                      extra.suspicions[x].pending>> : x \in suspects},
                   line.after.suspicions)
        \o Same("after.round", extra.round, line.after.round)
-       \o Same("after.witness", extra.witness, line.after.witness)
+       \o Same("after.contact", extra.contact, line.after.contact)
        \o Same("changes", step.changes, line.changes)
 
 (* What the member remembers for its next line.                            *)

@@ -116,7 +116,7 @@ MayReply(step, asked, sent) ==
         address == sent[1]
         known == me.mem[address]
         down == IF known.st = "none" THEN Rec(me.tomb[address].g, me.tomb[address].i, "down") ELSE known
-        isSoft == (step.extra.witness \/ step.extra.reunion > 0) /\ down # Departed(down.g)
+        isSoft == (step.extra.contact \/ step.extra.reunion > 0) /\ down # Departed(down.g)
     IN IF address \in step.extra.alone /\ ~Mentions(asked, address)
        THEN sent = <<address, known.g, known.i, "suspect", NoId>>
        ELSE IF address \in step.extra.alone \/ IsActive(known) THEN MayList(step, sent)

@@ -91,8 +91,8 @@ module internal HealthChecks =
             seen.Rules.Config.MaxLocalHealth >= LocalHealth.PoorScore
             && seen.Rules.Config.AccountableAccusers
             && seen.Before.Health.Score >= LocalHealth.PoorScore
-            // The Nack of a witness may end poor health before our own probe counts (R14.8).
-            && (seen.Before.Health.Score > LocalHealth.PoorScore || seen.Before.RollCall.Witness.IsNone)
+            // The Nack of a contact may end poor health before our own probe counts (R14.8).
+            && (seen.Before.Health.Score > LocalHealth.PoorScore || seen.Before.RollCall.Contact.IsNone)
 
         let confirmations (suspicion: Suspicion<'Id>) =
             if isNull suspicion then 0 else suspicion.Confirmations

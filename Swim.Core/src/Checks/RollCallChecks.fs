@@ -2,7 +2,7 @@ namespace Swim.Core
 
 open Swim
 
-/// Checks of the roll call (R14.7, R14.10, R14.11), the witness (R14.8) and the reunion (R14.9).
+/// Checks of the roll call (R14.7, R14.10, R14.11), the contact (R14.8) and the reunion (R14.9).
 [<RequireQualifiedAccess>]
 module internal RollCallChecks =
 
@@ -15,9 +15,9 @@ module internal RollCallChecks =
 
         count
 
-    let private hasWitness (seen: Observation<'Id>) (members: 'Id list) : bool =
-        seen.Before.RollCall.Witness
-        |> ValueOption.exists (fun witness -> List.exists (Observation.same seen witness) members)
+    let private hasContact (seen: Observation<'Id>) (members: 'Id list) : bool =
+        seen.Before.RollCall.Contact
+        |> ValueOption.exists (fun contact -> List.exists (Observation.same seen contact) members)
 
     /// Whether this step concludes a probe that failed.
     let private isFailure (seen: Observation<'Id>) : bool =
@@ -56,9 +56,9 @@ module internal RollCallChecks =
     /// R14.8: how much worse our health gets by the probe that failed.
     let costOfSilence (seen: Observation<'Id>) : int =
         let probe = seen.Before.Probe
-        let wasAsked = hasWitness seen probe.Helpers
+        let wasAsked = hasContact seen probe.Helpers
 
-        if hasWitness seen probe.Nacks then -1
+        if hasContact seen probe.Nacks then -1
         elif not probe.Nacks.IsEmpty then (if wasAsked then 1 else 0)
         elif not seen.Before.RollCall.IsAnswered || isMoot seen then 0
         elif wasAsked then probe.Helpers.Length
@@ -139,17 +139,17 @@ module internal RollCallChecks =
             && seen.After.Updates.Count <= seen.Before.Updates.Count
             && Observation.forAllPackets seen (fun packet -> packet.Header.Kind <> MessageKind.TurnUndead))
 
-    /// R14.8: a witness that may help is among the helpers that are asked.
-    let theWitnessIsAsked (seen: Observation<'Id>) : bool =
-        match seen.Event, seen.Before.RollCall.Witness with
-        | TimerFired(SendIndirectProbe(probed, _)), ValueSome witness when seen.Before.PendingReply.IsNone ->
-            let position = MemberTable.findActive seen.Rules.Identities witness seen.Before.Members
+    /// R14.8: a contact that may help is among the helpers that are asked.
+    let theContactIsAsked (seen: Observation<'Id>) : bool =
+        match seen.Event, seen.Before.RollCall.Contact with
+        | TimerFired(SendIndirectProbe(probed, _)), ValueSome contact when seen.Before.PendingReply.IsNone ->
+            let position = MemberTable.findActive seen.Rules.Identities contact seen.Before.Members
 
             position < 0
             || seen.Before.Members[position].Status <> MemberStatus.Alive
-            || Observation.same seen witness probed
+            || Observation.same seen contact probed
             || Observation.forAllPackets seen (fun packet -> packet.Header.Kind <> MessageKind.PingReq)
-            || hasWitness seen seen.After.Probe.Helpers
+            || hasContact seen seen.After.Probe.Helpers
         | _ -> true
 
     /// R14.8: a packet of an excused helper ends its excuse, and costs health. A Nack may also conclude a probe.
@@ -167,13 +167,13 @@ module internal RollCallChecks =
                >= min (seen.Before.Health.Score + 1) seen.Rules.Config.MaxLocalHealth
         | _ -> true
 
-    /// R14.9: while we have a witness, and syncs, no Down begins to wait for gossip but that of a member that left.
+    /// R14.9: while we have a contact, and syncs, no Down begins to wait for gossip but that of a member that left.
     let downsStayOnTheirSide (seen: Observation<'Id>) : bool =
         let waited (record: MemberRecord<'Id>) =
             not (Observation.forAllUpdates seen.Before (fun entry -> entry.Item <> record))
 
         not seen.Rules.Config.Syncs
-        || seen.Before.RollCall.Witness.IsNone
+        || seen.Before.RollCall.Contact.IsNone
         || seen.After.Token <> seen.Before.Token
         || obj.ReferenceEquals(seen.Before.Members, seen.After.Members)
         || Observation.forAllUpdates seen.After (fun entry ->

@@ -12,7 +12,7 @@ type internal RollCallEdition =
     /// None of these rules.
     | Absent = 2uy
 
-/// What a member remembers while many others are silent: the roll call (R14.7), the witness (R14.8), the reunion (R14.9).
+/// What a member remembers while many others are silent: the roll call (R14.7), the contact (R14.8), the reunion (R14.9).
 [<NoEquality; NoComparison>]
 type internal RollCall<'Id> =
     {
@@ -23,9 +23,9 @@ type internal RollCall<'Id> =
         /// Whether an answer ended a roll call during the probe in progress.
         IsAnswered: bool
         /// The member that was heard while others were silent.
-        Witness: 'Id voption
-        /// The probe periods for which it stays the witness.
-        WitnessPeriods: int
+        Contact: 'Id voption
+        /// The probe periods for which it stays the contact.
+        ContactPeriods: int
         /// The probe periods that are left of a reunion, in which members come back that were Down (R14.9).
         ReunionPeriods: int
         /// The helpers whose silence was not held against us, as they may be gone; the latest first (R14.8).
@@ -36,7 +36,7 @@ type internal RollCall<'Id> =
     member call.IsUnheard: bool = call.Round > 1
 
     /// Whether our Downs may be those of one side of a partition (R14.9).
-    member call.DoubtsDowns: bool = call.Witness.IsSome || call.ReunionPeriods > 0
+    member call.DoubtsDowns: bool = call.Contact.IsSome || call.ReunionPeriods > 0
 
 /// The sizes of a roll call (R14.7).
 [<RequireQualifiedAccess>]
@@ -62,9 +62,9 @@ module internal RollCall =
     [<Literal>]
     let DownsPerRound = 32
 
-    /// The probe periods that a witness stays: longer than suspicions last that others confirm (R14.8).
+    /// The probe periods that a contact stays: longer than suspicions last that others confirm (R14.8).
     [<Literal>]
-    let WitnessPeriods = 32
+    let ContactPeriods = 32
 
     /// The probe periods that a reunion lasts after a member came back (R14.9).
     [<Literal>]
@@ -74,14 +74,14 @@ module internal RollCall =
     [<Literal>]
     let MaxExcused = 8
 
-    /// No roll call, no witness and no reunion.
+    /// No roll call, no contact and no reunion.
     let none<'Id> : RollCall<'Id> =
         {
             Round = 0
             IsOneWay = false
             IsAnswered = false
-            Witness = ValueNone
-            WitnessPeriods = 0
+            Contact = ValueNone
+            ContactPeriods = 0
             ReunionPeriods = 0
             Excused = []
         }
@@ -99,15 +99,15 @@ module internal RollCall =
         | _ -> false
 
     /// This member was heard while others were silent.
-    let withWitness (witness: 'Id) (call: RollCall<'Id>) : RollCall<'Id> =
-        { call with Witness = ValueSome witness; WitnessPeriods = WitnessPeriods }
+    let withContact (contact: 'Id) (call: RollCall<'Id>) : RollCall<'Id> =
+        { call with Contact = ValueSome contact; ContactPeriods = ContactPeriods }
 
     /// One probe period later.
     let aged (call: RollCall<'Id>) : RollCall<'Id> =
         { call with
             IsAnswered = false
-            Witness = (if call.WitnessPeriods > 1 then call.Witness else ValueNone)
-            WitnessPeriods = max 0 (call.WitnessPeriods - 1)
+            Contact = (if call.ContactPeriods > 1 then call.Contact else ValueNone)
+            ContactPeriods = max 0 (call.ContactPeriods - 1)
             ReunionPeriods = max 0 (call.ReunionPeriods - 1)
         }
 
@@ -115,10 +115,10 @@ module internal RollCall =
     let isBounded (call: RollCall<'Id>) : bool =
         call.Round >= 0
         && (call.Round > 0 || not call.IsOneWay)
-        && call.WitnessPeriods >= 0
-        && call.WitnessPeriods <= WitnessPeriods
-        && call.Witness.IsSome = (call.WitnessPeriods > 0)
-        && (not call.IsAnswered || (call.Witness.IsSome && call.Round = 0))
+        && call.ContactPeriods >= 0
+        && call.ContactPeriods <= ContactPeriods
+        && call.Contact.IsSome = (call.ContactPeriods > 0)
+        && (not call.IsAnswered || (call.Contact.IsSome && call.Round = 0))
         && call.ReunionPeriods >= 0
         && call.ReunionPeriods <= ReunionPeriods
         && call.Excused.Length <= MaxExcused
@@ -133,8 +133,8 @@ module internal RollCall =
     /// R14.10: the member whose packets still arrived in the later half of a one-way roll call. One that was only heard at the
     /// beginning may have crashed since.
     let stillHeard (call: RollCall<'Id>) : 'Id voption =
-        if call.IsOneWay && WitnessPeriods - call.WitnessPeriods < call.Round / 2 then
-            call.Witness
+        if call.IsOneWay && ContactPeriods - call.ContactPeriods < call.Round / 2 then
+            call.Contact
         else
             ValueNone
 

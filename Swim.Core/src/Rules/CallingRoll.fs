@@ -15,13 +15,13 @@ module internal CallingRoll =
     let private isAmong (step: StepContext<'Id>) (members: 'Id list) (identity: 'Id) : bool =
         members |> List.exists (fun other -> step.Identities.SameIdentity(identity, other))
 
-    let private hasWitness (step: StepContext<'Id>) (members: 'Id list) : bool =
-        step.State.RollCall.Witness |> ValueOption.exists (isAmong step members)
+    let private hasContact (step: StepContext<'Id>) (members: 'Id list) : bool =
+        step.State.RollCall.Contact |> ValueOption.exists (isAmong step members)
 
-    /// R14.8: the silent helpers of a failed probe may be gone, but for the witness, which was there a moment ago.
+    /// R14.8: the silent helpers of a failed probe may be gone, but for the contact, which was there a moment ago.
     let private excuse (step: StepContext<'Id>) (probe: Probe<'Id>) : unit =
         let call = step.State.RollCall
-        let others = ValueOption.toList call.Witness @ probe.Nacks @ call.Excused
+        let others = ValueOption.toList call.Contact @ probe.Nacks @ call.Excused
         let silent = probe.Helpers |> List.filter (isAmong step others >> not)
 
         step.Change().RollCall <-
@@ -31,7 +31,7 @@ module internal CallingRoll =
 
     /// R14.7, R14.8: what a failed probe says of us, for which R14.1 would cost `blame`.
     let weighSilence (step: StepContext<'Id>) (probe: Probe<'Id>) (blame: int) : unit =
-        let wasAsked = hasWitness step probe.Helpers
+        let wasAsked = hasContact step probe.Helpers
 
         match probe.Nacks with
         // The target went Down before helpers were due, so none was asked, and none was silent.
@@ -45,14 +45,14 @@ module internal CallingRoll =
             excuse step probe
             step.Change().RollCall <- { step.State.RollCall with Round = 1 }
         | heard :: _ ->
-            let isWitnessSilent = wasAsked && not (hasWitness step probe.Nacks)
+            let isContactSilent = wasAsked && not (hasContact step probe.Nacks)
             excuse step probe
 
             if wasAsked then
-                Health.change step (if isWitnessSilent then 1 else -1)
+                Health.change step (if isContactSilent then 1 else -1)
 
-            if isWitnessSilent || blame > List.length probe.Nacks then
-                step.Change().RollCall <- RollCall.withWitness heard step.State.RollCall
+            if isContactSilent || blame > List.length probe.Nacks then
+                step.Change().RollCall <- RollCall.withContact heard step.State.RollCall
 
     /// R14.8: a helper that was excused is not gone. So packets are late or lost, and its silence counts after all.
     let hearExcused (step: StepContext<'Id>) (sender: 'Id) : unit =
@@ -72,13 +72,13 @@ module internal CallingRoll =
     let endPeriod (step: StepContext<'Id>) : unit =
         let call = step.State.RollCall
 
-        if call.WitnessPeriods + call.ReunionPeriods > 0 then
+        if call.ContactPeriods + call.ReunionPeriods > 0 then
             step.Change().RollCall <- RollCall.aged call
 
-    /// R14.8, R14.10: a packet of an active member makes its sender the witness, but only an answer ends the roll call. The
+    /// R14.8, R14.10: a packet of an active member makes its sender the contact, but only an answer ends the roll call. The
     /// first other packet begins it again, because the network may just have come back, or the sender may be new.
     let hear (step: StepContext<'Id>) (sender: 'Id) (kind: MessageKind) : unit =
-        let call = RollCall.withWitness sender step.State.RollCall
+        let call = RollCall.withContact sender step.State.RollCall
 
         step.Change().RollCall <-
             if RollCall.isAnswer kind || step.State.RollCallEdition = RollCallEdition.First then

@@ -33,9 +33,9 @@ module internal Choosing =
 
         destinations
 
-    /// R14.8: the same, with the witness among them if it is Alive. Where most members are gone, a choice at random would
+    /// R14.8: the same, with the contact among them if it is Alive. Where most members are gone, a choice at random would
     /// mostly miss those that are left.
-    let withWitness
+    let withContact
         (step: StepContext<'Id>)
         (count: int)
         (except: 'Id voption)
@@ -43,20 +43,20 @@ module internal Choosing =
         : ResizeArray<'Id> =
         let chosen = active step count except onlyAlive
 
-        match step.State.RollCall.Witness with
-        | ValueSome witness ->
-            let isWitness (other: 'Id) = step.Identities.SameIdentity(witness, other)
-            let position = MemberTable.findActive step.Identities witness step.State.Members
+        match step.State.RollCall.Contact with
+        | ValueSome contact ->
+            let isContact (other: 'Id) = step.Identities.SameIdentity(contact, other)
+            let position = MemberTable.findActive step.Identities contact step.State.Members
 
             if
                 position >= 0
                 && step.State.Members[position].Status = MemberStatus.Alive
-                && not (ValueOption.exists isWitness except || chosen.Exists isWitness)
+                && not (ValueOption.exists isContact except || chosen.Exists isContact)
             then
                 if chosen.Count = count then
                     chosen.RemoveAt(count - 1)
 
-                chosen.Add witness
+                chosen.Add contact
         | ValueNone -> ()
 
         chosen

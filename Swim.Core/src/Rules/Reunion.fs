@@ -34,7 +34,7 @@ module internal Reunion =
         record.Status = MemberStatus.Down
         && not record.HasLeft
         && step.Rules.Config.Syncs
-        && step.State.RollCall.Witness.IsSome
+        && step.State.RollCall.Contact.IsSome
 
     /// Asks a suspect itself. The gossip of the suspicion, or of its refutation, may have been spent before it arrived.
     let remindSuspect (step: StepContext<'Id>) (row: inref<Row<'Id>>) : unit =

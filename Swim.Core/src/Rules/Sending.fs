@@ -343,14 +343,14 @@ module internal Sending =
         let config = &step.Rules.Config
 
         let helpers =
-            Choosing.withWitness step config.IndirectProbes (ValueSome probed) (config.MaxLocalHealth > 0)
+            Choosing.withContact step config.IndirectProbes (ValueSome probed) (config.MaxLocalHealth > 0)
 
         sendToAll step helpers message
         helpers
 
     /// R8.4: sends what is queued to `count` active members, as long as any of it fits.
     let gossipTo (step: StepContext<'Id>) count : unit =
-        for destination in Choosing.withWitness step count ValueNone false do
+        for destination in Choosing.withContact step count ValueNone false do
             let header = headerTo step destination Message.gossip
             load step &header false false
 

@@ -58,8 +58,8 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
         }
 
         writer.Flag(call.IsAnswered);
-        WriteIdentityIfAny(writer, call.Witness);
-        writer.Varint((ulong)call.WitnessPeriods);
+        WriteIdentityIfAny(writer, call.Contact);
+        writer.Varint((ulong)call.ContactPeriods);
         writer.Varint((ulong)call.ReunionPeriods);
         WriteIdentities(writer, call.Excused);
     }
