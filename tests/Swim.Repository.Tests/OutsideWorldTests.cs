@@ -149,7 +149,15 @@ public sealed class OutsideWorldTests
                     room.Split('/')
                         is [
                             "Swim.Host",
-                            not ("Scheduling" or "Sockets" or "Extending" or "Node" or "Pages" or "Hosting"),
+                            not (
+                                "Scheduling"
+                                or "Threading"
+                                or "Sockets"
+                                or "Extending"
+                                or "Node"
+                                or "Pages"
+                                or "Hosting"
+                            ),
                         ]
                 )
         );

@@ -27,6 +27,26 @@ public sealed class RoomTests
 
     private static readonly string[] BelowFeatures = ["Member", "Options", "Telemetry", "Wire"];
 
+    private static readonly string[] BelowNode =
+    [
+        .. BelowFeatures,
+        "Diagnosis",
+        "Extending",
+        "Handover",
+        "Identity",
+        "Joining",
+        "Keys",
+        "Messaging",
+        "Recording",
+        "Remembering",
+        "Removing",
+        "Scheduling",
+        "Sharing",
+        "Signing",
+        "Sockets",
+        "Threading",
+    ];
+
     // Layers, from the bottom. A feature uses the member and no other feature; Sockets carries out their errands.
     private static readonly Dictionary<string, string[]> Host = new()
     {
@@ -46,6 +66,7 @@ public sealed class RoomTests
         ["Sharing"] = BelowFeatures,
         ["Signing"] = ["Member", "Options", "Wire"],
         ["Scheduling"] = ["Member"],
+        ["Threading"] = ["Options.PrintableText", "Scheduling", "Telemetry"],
         ["Sockets"] =
         [
             .. BelowFeatures,
@@ -56,28 +77,24 @@ public sealed class RoomTests
             "Remembering",
             "Scheduling",
             "Sharing",
+            "Threading",
         ],
-        ["Extending"] = ["Member", "Messaging", "Options", "Scheduling", "Sharing", "Telemetry", "Wire"],
-        ["Witness"] = [.. BelowFeatures, "Extending"],
-        ["Node"] =
+        ["Extending"] =
         [
-            .. BelowFeatures,
-            "Diagnosis",
-            "Extending",
-            "Handover",
-            "Identity",
-            "Joining",
-            "Keys",
+            "Member",
             "Messaging",
-            "Recording",
-            "Remembering",
-            "Removing",
+            "Options",
             "Scheduling",
             "Sharing",
-            "Signing",
-            "Sockets",
+            "Telemetry",
+            "Threading.LockOrder",
+            "Threading.LockRank",
+            "Threading.PriorityLock",
+            "Wire",
         ],
-        ["Pages"] = ["Messaging", "Node", "Options", "Telemetry", "Wire"],
+        ["Witness"] = [.. BelowFeatures, "Extending"],
+        ["Node"] = BelowNode,
+        ["Pages"] = ["Messaging", "Node", "Options", "Telemetry", "Threading.Pool", "Wire"],
         ["Hosting"] =
         [
             "Diagnosis",
@@ -92,6 +109,7 @@ public sealed class RoomTests
             "Sharing",
             "Sockets",
             "Telemetry",
+            "Threading",
             "Wire",
             "Witness",
         ],

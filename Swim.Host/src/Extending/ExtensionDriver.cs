@@ -1,20 +1,5 @@
 namespace Swim.Host;
 
-/// <summary>What a member asks of the drivers of its extensions. Any thread may call it.</summary>
-internal interface IExtensionDriver
-{
-    /// <summary>Has the extension told of a change. It never waits for the lock.</summary>
-    void Tell(IEnumerable<NodeIdentity> changed);
-
-    /// <summary>Has the extension told of an event, if that concerns it. It never waits for the lock.</summary>
-    void Tell(ClusterEvent published);
-
-    /// <summary>Asks the extension to finish, and waits for it until its time is up or the token is cancelled. It does not throw.</summary>
-    Task FinishAsync(Ending ending, TimeSpan leaveTimeout, CancellationToken cancellationToken);
-
-    void Stop();
-}
-
 /// <summary>
 /// Drives an <see cref="Extension"/>, in production and in the virtual cluster alike. Callers, the timer and one worker share one
 /// lock. The worker runs on a thread of the member while callbacks, changes or messages wait, and gives up the lock after each of them.
@@ -26,6 +11,10 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     private const int MaxCallbacksInRow = 16;
 
     private const long MinSleep = TimeSpan.TicksPerSecond;
+
+    private static readonly LockRank Rank = typeof(T).IsAssignableTo(typeof(IInnerExtension))
+        ? LockRank.InnerExtension
+        : LockRank.Extension;
 
     private readonly PriorityLock _lock = new();
     private readonly ExtensionInbox _inbox = new();
@@ -53,7 +42,10 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _tell = TellChange;
         _timer = new DriverTimer(setup.Clock, setup.Queue, Ring);
         Now = _timer.Now;
-        using var scope = Enter();
+
+        // No other thread can hold a new lock, so one extension may attach another.
+        _lock.Enter();
+        using var scope = BeginScope();
         _topic = setup.Topic is { } topic ? setup.Subscribe(topic, Wake) : null;
 
         try
@@ -97,12 +89,22 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     /// <summary>Takes the lock and reads the clock. Disposing the result sets the timer and releases the lock. The lock is reentrant.</summary>
     public LockScope Enter()
     {
+        LockOrder.Check(this, Rank);
         _lock.Enter();
+        return BeginScope();
+    }
+
+    private LockScope EnterWithPriority()
+    {
+        LockOrder.Check(this, Rank);
+        _lock.EnterWithPriority();
         return BeginScope();
     }
 
     private LockScope BeginScope()
     {
+        LockOrder.Entered(this, Rank);
+
         if (++_depth == 1)
         {
             var now = _timer.Now;
@@ -241,8 +243,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     /// <summary>Returns false if nothing was waiting.</summary>
     private bool RunNextCallback()
     {
-        _lock.EnterAsWorker();
-        using var scope = BeginScope();
+        using var scope = EnterWithPriority();
 
         // The constructor has failed.
         if (_extension is null)
@@ -299,7 +300,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     private void Ring()
     {
-        using var scope = Enter();
+        using var scope = EnterWithPriority();
         _timer.Rang();
 
         if (!_isStopped && Now.Ticks >= _extension.DueAt)
@@ -356,6 +357,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         finally
         {
             _lock.Exit();
+            LockOrder.Exited(this);
         }
     }
 

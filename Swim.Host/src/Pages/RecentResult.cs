@@ -19,7 +19,7 @@ internal sealed class RecentResult<T>(Func<Task<T>> work)
                 || (_result.IsCompleted && TimeProvider.System.GetElapsedTime(_endedAt) >= KeptFor)
             )
             {
-                _result = Task.Run(RunAsync, CancellationToken.None);
+                _result = Pool.Run(RunAsync);
             }
 
             return _result.WaitAsync(cancellationToken);

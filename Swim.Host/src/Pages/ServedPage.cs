@@ -135,7 +135,7 @@ internal sealed class ServedPage : IMessageHandler
         }
         finally
         {
-            await abandoned.CancelAsync().ConfigureAwait(false);
+            await Pool.CancelAsync(abandoned).ConfigureAwait(false);
         }
     }
 

@@ -235,7 +235,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private Task StartThread(string name, string part, Action work)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        new Thread(Run) { Name = name, IsBackground = true }.Start();
+        ThreadStarter.Shared.Launch(name, Run);
         return ended.Task;
 
         void Run()

@@ -12,10 +12,6 @@ internal static class Shortage
     // ERROR_TOO_MANY_OPEN_FILES, ERROR_HANDLE_DISK_FULL and ERROR_DISK_FULL.
     private static readonly int[] WindowsErrors = [4, 39, 112];
 
-    /// <summary>.NET reports a thread that the system refuses as a lack of memory, whatever is missing.</summary>
-    public static bool IsOfThreads(Exception exception) =>
-        exception is OutOfMemoryException or ThreadStartException;
-
     /// <summary>Whether the process has no handle left, or the disk is full.</summary>
     public static bool IsOfHandlesOrDisk(Exception exception) =>
         exception switch

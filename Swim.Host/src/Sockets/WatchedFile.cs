@@ -22,6 +22,9 @@ internal sealed class WatchedFile : IDisposable
     {
         (_path, _changed) = (path, changed);
         _stamp = ReadStamp();
+
+        // The timer and the watcher's thread must not keep the execution context of the caller.
+        using var flow = ExecutionContext.SuppressFlow();
         _poll = new Timer(_ => Look(), null, PollPeriod, PollPeriod);
 
         try

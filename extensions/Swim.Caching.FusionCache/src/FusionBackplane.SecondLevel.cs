@@ -23,7 +23,7 @@ internal sealed partial class FusionBackplane
     {
         if (_cache is { HasDistributedCache: true } cache)
         {
-            _ = Task.Run(() => RepairAsync(cache, key));
+            Backplane.RunInBackground(() => RepairAsync(cache, key));
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed partial class FusionBackplane
             && _cache is { HasDistributedCache: true } cache
         )
         {
-            _ = Task.Run(async () =>
+            Backplane.RunInBackground(async () =>
             {
                 var names = _options.InternalStrings;
                 var fetching = Task.WhenAll(

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Net.Http.Headers;
+using Swim.Host;
 
 namespace Swim.Yarp;
 
@@ -100,11 +101,11 @@ internal sealed class CorsPreflight : HttpResponseFeature
     /// <summary>An exception of the application's middleware must not take the place of the answer, which then only lacks the headers.</summary>
     private async Task RunAsync(HttpContext context, RequestDelegate pipeline)
     {
-        await Task.Run(() => pipeline(context)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Pool.Run(() => pipeline(context)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         while (_starting.TryPop(out var callback) || _completed.TryPop(out callback))
         {
-            await Task.Run(callback).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Pool.Run(callback).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

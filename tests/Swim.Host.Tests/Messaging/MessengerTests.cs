@@ -359,7 +359,12 @@ public sealed class MessengerTests : NodeTests
 
         // The member's loop takes requests in order, so it has activated the messenger when this one is done.
         Assert.True(sender.UpdateTagsAsync(new Dictionary<string, string>()).Wait(Deadline.Generous));
-        var subscription = receiver.Messenger.Subscribe("topic");
+
+        // A thread must not hold the locks of two messengers.
+        ISwimSubscription subscription = null!;
+        var subscriber = new Thread(() => subscription = receiver.Messenger.Subscribe("topic"));
+        subscriber.Start();
+        Assert.True(subscriber.Join(Deadline.Generous));
         Assert.True(
             SpinWait.SpinUntil(
                 () => sender.GetMetadata(receiver.Identity).Capabilities.Count > 0,

@@ -27,6 +27,26 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    public async Task The_statements_do_not_run_in_the_context_of_the_code_that_starts_the_host()
+    {
+        var transaction = new AsyncLocal<string> { Value = "of the starter" };
+        var seen = new TaskCompletionSource<string?>();
+        var source = new Switchable(() =>
+        {
+            // The provider also makes a connection during the start, to learn the kind of the database.
+            var connection = new SqliteConnection(ConnectionString);
+            connection.StateChange += (_, _) => seen.TrySetResult(transaction.Value);
+            return connection;
+        });
+
+        await StartAsync(add: swim =>
+            swim.AddDatabaseSeeds(Quicken).Services.AddSingleton<DbDataSource>(source)
+        );
+
+        Assert.Null(await seen.Task.Within("a connection is opened"));
+    }
+
+    [Fact]
     public async Task A_missing_data_source_or_connection_string_stops_the_start_and_says_what_to_write()
     {
         var noSource = await Assert.ThrowsAsync<InvalidOperationException>(() =>

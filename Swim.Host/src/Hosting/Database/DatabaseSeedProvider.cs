@@ -40,8 +40,13 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
         var nodeOptions = node.Options;
         _stopTimeout = nodeOptions.LeaveTimeout;
 
-        // Some drivers block in their asynchronous methods.
-        _running = Task.Run(() => RunAsync(node, nodeOptions));
+        // The statements must not join a transaction or a trace of the code that starts the host.
+        using (ExecutionContext.SuppressFlow())
+        {
+            // Some drivers block in their asynchronous methods.
+            _running = Pool.Run(() => RunAsync(node, nodeOptions));
+        }
+
         node.Context.Watch("database seeds", _running);
     }
 

@@ -45,7 +45,7 @@ internal sealed partial class SwimService
             .WaitAsync(Settings.LeaveTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _handled.ForEach(one => one.Subscription.Abandon());
-        await _handlersCancelled.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Pool.CancelAsync(_handlersCancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Context
             .FlushLogAsync()
             .WaitAsync(Settings.LeaveTimeout)

@@ -215,7 +215,7 @@ internal sealed partial class NodeMessenger
         }
         finally
         {
-            await abandoned.CancelAsync().ConfigureAwait(false);
+            await Pool.CancelAsync(abandoned).ConfigureAwait(false);
         }
     }
 }

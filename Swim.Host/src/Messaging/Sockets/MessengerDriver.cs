@@ -67,7 +67,9 @@ internal sealed class MessengerDriver : IMessengerEffects
     /// <summary>Takes the lock, and sets the messenger's clock. Disposing the result sets the timer, and releases the lock.</summary>
     public LockScope Enter()
     {
+        LockOrder.Check(this, LockRank.Messenger);
         _lock.Enter();
+        LockOrder.Entered(this, LockRank.Messenger);
         _messenger.SetTime(_timer.Now);
         return new LockScope(this);
     }
@@ -129,6 +131,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         finally
         {
             _lock.Exit();
+            LockOrder.Exited(this);
         }
     }
 

@@ -34,15 +34,7 @@ internal sealed class WitnessConnector(DbDataSource source)
             return first;
         }
 
-        // A synchronous request cannot be cancelled, so it waits on a thread of its own.
-        var request = _request is { IsFaulted: false } waiting
-            ? waiting
-            : Task.Factory.StartNew(
-                OpenInPool,
-                CancellationToken.None,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            );
+        var request = _request is { IsFaulted: false } waiting ? waiting : BeginRequest();
         IsOutsidePool = Task.WaitAny([request], patience) < 0;
         _request = IsOutsidePool ? request : null;
 
@@ -76,6 +68,14 @@ internal sealed class WitnessConnector(DbDataSource source)
             TaskScheduler.Default
         );
         _request = null;
+    }
+
+    /// <summary>A synchronous request cannot be cancelled, so it waits on a thread of its own.</summary>
+    private Task<DbConnection> BeginRequest()
+    {
+        var request = new Task<DbConnection>(OpenInPool);
+        ThreadStarter.Shared.Launch("Swim connector", () => request.RunSynchronously(TaskScheduler.Default));
+        return request;
     }
 
     /// <summary>A synchronous call needs no thread pool. But a provider of access tokens may refuse it, as Npgsql recommends.</summary>

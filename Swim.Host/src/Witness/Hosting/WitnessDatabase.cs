@@ -21,9 +21,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     {
         _connector = new WitnessConnector(source);
         Name = name;
-
-        // The thread must not inherit a transaction or a trace of the code that starts the host.
-        new Thread(Work) { IsBackground = true, Name = "Swim witness" }.UnsafeStart();
+        ThreadStarter.Shared.Launch("Swim witness", Work);
     }
 
     public string Name { get; }

@@ -55,6 +55,9 @@ internal sealed class Backplane
     /// <summary>R21.5: whether reads must ignore the memory, because a removal might return without having waited for this instance.</summary>
     public bool IsMemoryOff => Options.WaitForAllInstances && !_trust.IsAwaitedAt(Clock.GetUtcNow().UtcTicks);
 
+    /// <summary>Runs work of a cache's adapter on the thread pool. The adapters cannot use <see cref="Pool"/>, which is internal to the host.</summary>
+    public static void RunInBackground(Func<Task> work) => _ = Pool.Run(work);
+
     /// <summary>Gives it its cache, before the host starts.</summary>
     public TCache Attach<TCache>(TCache cache)
         where TCache : ILocalCache

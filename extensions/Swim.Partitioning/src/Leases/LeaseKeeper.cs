@@ -14,7 +14,7 @@ internal readonly record struct StepResult(Reply<NodeIdentity>? Reply, bool IsAc
 /// Takes the steps of all leases of a member, and carries out their effects. It keeps a lease beyond its jobs while it is a voter, because a
 /// member that began anew under the same identity would forget its promise.
 /// </summary>
-internal sealed class LeaseKeeper : Extension, ILeaseSteps
+internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 {
     public const string TopicName = "swim:leases";
 

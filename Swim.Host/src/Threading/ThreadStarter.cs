@@ -23,7 +23,7 @@ internal sealed class ThreadStarter
         Threads = new SharedThreads(Start, _timers.IsAnySet);
     }
 
-    /// <summary>The starter of this process. Its threads do not keep the trace or the scopes of their caller. Tests replace it.</summary>
+    /// <summary>The starter of this process. Its threads do not keep the execution context of their caller, such as its trace or transaction. Tests replace it.</summary>
     public static ThreadStarter Shared { get; set; } = new(thread => thread.UnsafeStart());
 
     public SharedThreads Threads { get; }
@@ -39,6 +39,10 @@ internal sealed class ThreadStarter
             }
         }
     }
+
+    /// <summary>.NET reports a thread that the system refuses as a lack of memory, whatever is missing.</summary>
+    public static bool IsRefusal(Exception exception) =>
+        exception is OutOfMemoryException or ThreadStartException;
 
     /// <summary>Starts the thread of the timers, and the one that .NET would otherwise start with the first timer of its own.</summary>
     /// <exception cref="OutOfMemoryException">The system refuses a thread.</exception>
@@ -90,13 +94,15 @@ internal sealed class ThreadStarter
             Launch(name, work);
             return true;
         }
-        catch (Exception exception) when (Shortage.IsOfThreads(exception))
+        catch (Exception exception) when (IsRefusal(exception))
         {
             return false;
         }
     }
 
-    private void Launch(string name, Action work) =>
+    /// <summary>Starts a thread without which its caller cannot start, such as the loop of a new member.</summary>
+    /// <exception cref="OutOfMemoryException">The system refuses the thread.</exception>
+    public void Launch(string name, Action work) =>
         _launch(new Thread(work.Invoke) { Name = name, IsBackground = true });
 
     private void RetryLater() => _retry.Change(RetryPause, Timeout.InfiniteTimeSpan);

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Swim.Host.Tests.Loop;
+namespace Swim.Host.Tests.Threading;
 
 /// <summary>R20.15: work whose thread the system refuses is done when the shortage has passed.</summary>
 [Collection(nameof(Alone))]

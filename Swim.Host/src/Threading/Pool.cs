@@ -66,7 +66,7 @@ internal static class Pool
             queue(argument);
             return true;
         }
-        catch (Exception exception) when (Shortage.IsOfThreads(exception))
+        catch (Exception exception) when (ThreadStarter.IsRefusal(exception))
         {
             if (!Interlocked.Exchange(ref _wasRefused, true))
             {

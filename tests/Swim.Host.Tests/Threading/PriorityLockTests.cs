@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated;
+namespace Swim.Host.Tests.Threading;
 
 public sealed class PriorityLockTests
 {
@@ -31,7 +31,7 @@ public sealed class PriorityLockTests
 
             void Work()
             {
-                turns.EnterAsWorker();
+                turns.EnterWithPriority();
                 hasWorked = true;
                 turns.Exit();
             }
