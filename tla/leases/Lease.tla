@@ -17,7 +17,7 @@ CONSTANTS
     Walled,     \* the voters behind a firewall that also rejects datagrams, and lets no request through
     Rejected,   \* the voters that look ended to all others in spite of R20.11, and do not notice it
     Renewing,   \* the voters whose rows the others see change at a database witness
-    Evidence,   \* the parts of R20.11, R22.9 and R24.6 that are on: "port", "witness", "revival" and "row"
+    Evidence,   \* the parts of R20.11, R22.9 and R24.6 that are on: "port", "contact", "revival" and "row"
     Strict,     \* whether the voters have StrictGuarantees
     Leaving,    \* the voters that are known to have left, although their run may not have ended
     ClocksAgree \* whether the time of day puts each claim's number above all earlier ones
@@ -49,14 +49,14 @@ Holders == {m \in Voters : tenure[m].phase = "holding"}
 IsBetween(victims, one, other) == one # other /\ (one \in victims \/ other \in victims)
 Reaches(one, other) == ~IsBetween(Walled, one, other)
 
-HasWitness(observer, subject) ==
+HasContact(observer, subject) ==
     LET thirds == Running \ {observer, subject}
     IN  thirds = {} \/ \E third \in thirds : Reaches(observer, third)
 
 SeemsEnded(observer, subject) ==
     /\ IsBetween(Reset \cup Walled, observer, subject)
     /\ "port" \in Evidence => IsBetween(Walled, observer, subject)
-    /\ "witness" \in Evidence => HasWitness(observer, subject)
+    /\ "contact" \in Evidence => HasContact(observer, subject)
 
 Forged(observer) == {v \in Voters : SeemsEnded(observer, v)} \cup (IF observer \in hearers THEN {} ELSE Rejected \ {observer})
 

@@ -86,13 +86,16 @@ module internal HealthChecks =
 
     /// R14.3: while our own health is poor, no member confirms a suspicion.
     let theCutOffConfirmNothing (seen: Observation<'Id>) =
+        // The Nack of a contact may end poor health before our own probe counts. During a roll call, that Nack itself makes its
+        // sender the contact (R14.8).
+        let mayHaveContact = seen.Before.RollCall.Contact.IsSome || seen.Before.RollCall.Round > 0
+
         let isPoor =
             // A bound that was lowered meanwhile (R10.2) ends poor health at its next change.
             seen.Rules.Config.MaxLocalHealth >= LocalHealth.PoorScore
             && seen.Rules.Config.AccountableAccusers
             && seen.Before.Health.Score >= LocalHealth.PoorScore
-            // The Nack of a contact may end poor health before our own probe counts (R14.8).
-            && (seen.Before.Health.Score > LocalHealth.PoorScore || seen.Before.RollCall.Contact.IsNone)
+            && (seen.Before.Health.Score > LocalHealth.PoorScore || not mayHaveContact)
 
         let confirmations (suspicion: Suspicion<'Id>) =
             if isNull suspicion then 0 else suspicion.Confirmations

@@ -301,12 +301,23 @@ module internal ReceiveChecks =
                     not (same seen update.Identity identity) || not (risesAbove seen update.Incarnation down))
             )
 
+        // A newer identity ends the tombstone, and a full table can displace that identity in the same step (R18.4).
+        let isDisplaced (identity: 'Id) : bool =
+            seen.Effects
+            |> Seq.exists (fun effect ->
+                match effect with
+                | Notify event ->
+                    event.Cause = ChangeCause.Displacement
+                    && seen.Rules.Identities.SameAddress(event.Identity, identity)
+                | _ -> false)
+
         let staysAway (identity: 'Id) returns (rises: uint16 -> bool) =
             match Tombstones.tryFind seen.Rules.Identities identity seen.Before.Tombstones with
             | ValueSome stone when
                 same seen stone.Identity identity && not returns && not (rises stone.Incarnation)
                 ->
                 not (MemberTable.isActive seen.Rules.Identities identity seen.After.Members)
+                || isDisplaced identity
             | _ -> true
 
         seen.Before.Tombstones.Count = 0

@@ -34,7 +34,8 @@ module internal PeriodicTasks =
     /// Announces to a few Down members, also while Idle (R12.3). If no record is left, the timer is not scheduled
     /// again until there is one.
     let announceDown (step: StepContext<'Id>) (token: uint64) : unit =
-        if step.IsCurrent token && step.State.Connection <> ConnectionState.Defunct then
+        // The flag is off while Defunct. It also keeps a timer that was never set from beginning a series.
+        if step.IsCurrent token && step.State.AnnouncesToDown then
             let setting = step.Rules.Config.PeriodicAnnounceToDown
 
             if setting.HasValue && step.State.Members.Count > 0 then
