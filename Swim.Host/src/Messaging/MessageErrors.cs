@@ -84,7 +84,7 @@ internal static class MessageErrors
 
     private static string AdviceFor(PeerChannel channel) =>
         channel.IsConnected || channel.IsLocal ? ""
-        : channel.WasTurnedAway
+        : channel.Signs.WasTurnedAway
             ? " It answers, and then closes the connection. Has it reached its MaxConnections?"
         : " It is not connected. If it is up, do firewalls let TCP through to its port?";
 }

@@ -9,7 +9,7 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
             null => Fate.Unknown,
             { HasPeerEnded: true } => Fate.Ended,
             { IsConnected: true } => Fate.Heard,
-            var channel => channel.Verdict,
+            var channel => channel.Signs.Verdict,
         };
 
     /// <summary>The socket failed, or the other end closed it.</summary>
@@ -17,15 +17,15 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
     {
         if (connection is { Stage: ConnectionStage.Open, Channel: { } open })
         {
-            var isByPeer = end is SocketEnd.Closed or SocketEnd.Reset;
-            open.Closure = isByPeer ? new Closure(open.Peer.Identity, end == SocketEnd.Reset) : null;
+            open.Signs.ConnectionEnded(end);
         }
         else if (
             connection is { Stage: not ConnectionStage.Closed, Channel: { } channel }
             && channel.Trial != connection
         )
         {
-            channel.WasTurnedAway = connection is { IsOwn: true, Stage: ConnectionStage.Resuming };
+            var wasTurnedAway = connection is { IsOwn: true, Stage: ConnectionStage.Resuming };
+            channel.Signs.HandshakeEnded(wasTurnedAway);
             HandshakeFailed(channel, end);
         }
 
@@ -36,18 +36,14 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
     /// <summary>Takes the verdict that <see cref="IMessengerEffects.Examine"/> has asked for, or a later one.</summary>
     public void Examined(Closure closure, Fate verdict)
     {
-        if (state.Peers.Find(closure.Process)?.Channel is not { } channel || channel.Closure != closure)
+        var channel = state.Peers.Find(closure.Process)?.Channel;
+
+        if (channel is null || !channel.Signs.TryTakeVerdict(closure, verdict))
         {
             return;
         }
 
-        // A request that was under way when the process was heard has begun a new inquiry, which does not know of that.
-        if (channel.Verdict != Fate.Heard)
-        {
-            channel.Verdict = verdict;
-        }
-
-        if (channel.WasRefused || channel.HasPeerEnded)
+        if (channel.Signs.WasRefused || channel.HasPeerEnded)
         {
             messenger.Calls.FailCalls(channel, "refuses connections");
         }
@@ -58,37 +54,30 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
     /// <summary>A member that has left is not dialled, so its port is checked after any sign of TCP. It may still be finishing its requests.</summary>
     public void ExamineIfLeft(PeerChannel channel)
     {
-        if (channel is not { Peer.Standing: Standing.Left, HasPeerEnded: false, Verdict: Fate.Unknown })
+        if (channel.Peer.Standing == Standing.Left && channel.Signs.TakeClosureAfterLeaving() is { } closure)
         {
-            return;
-        }
-
-        if (channel.WasRefused)
-        {
-            channel.Closure ??= new Closure(channel.Peer.Identity, wasReset: false);
-        }
-
-        if (channel.Closure is { } closure && closure != channel.CheckedAfterLeaving)
-        {
-            channel.CheckedAfterLeaving = closure;
             state.Effects.Examine(closure);
         }
     }
 
     /// <summary>One dial shows whether the process has ended. A connection that was closed for being idle must not be opened again.</summary>
     public bool IsClosureUnexplained(PeerChannel channel) =>
-        channel is { Closure: not null, FailedDials: 0 }
+        channel is { Signs.Closure: not null, FailedDials: 0 }
         && state.Now - channel.UsedAt < ConnectionTable.IdleTimeout / 2;
 
     public void HandshakeFailed(PeerChannel channel, SocketEnd end)
     {
         // Where only datagrams have passed, TCP is refused whether the process runs or not.
         var wasRefused = end == SocketEnd.Refused && !channel.HasUsedDatagrams;
-        channel.WasRefused |= wasRefused;
+
+        if (wasRefused)
+        {
+            channel.Signs.Refused();
+        }
 
         // A sidecar accepts the connection and then closes it, so any failure is a reason to look. The calls wait for the verdict, because
         // their errors say whether the process has ended.
-        if (channel is { Closure: { } closure, Verdict: Fate.Unknown } && !state.IsStopping)
+        if (channel.Signs is { Closure: { } closure, Verdict: Fate.Unknown } && !state.IsStopping)
         {
             state.Effects.Examine(closure);
         }
@@ -98,6 +87,9 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
         }
 
         // A member that has left is told of no further changes, so it would wait for this process until its time is up.
-        channel.HasPeerStopped |= wasRefused && state.IsStopping;
+        if (wasRefused && state.IsStopping)
+        {
+            channel.Signs.Stopped();
+        }
     }
 }

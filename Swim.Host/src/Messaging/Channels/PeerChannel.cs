@@ -47,9 +47,6 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
 
     public long WarnOfDatagramsAt { get; set; }
 
-    /// <summary>Whether the last handshake was ended by the other end after its greeting, as one at its MaxConnections does.</summary>
-    public bool WasTurnedAway { get; set; }
-
     /// <summary>Whether the warning about datagrams was given, and no TCP connection has opened since.</summary>
     public bool IsTcpBlocked { get; set; }
 
@@ -63,23 +60,13 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public long AbsentSince { get; set; }
     public bool HasSaidFarewell { get; set; }
 
-    /// <summary>Whether the other process is known to have stopped, whatever membership says.</summary>
-    public bool HasPeerStopped { get; set; }
+    public EndSigns Signs { get; } = new(peer.Identity);
 
-    /// <summary>How the other machine has closed the last open connection; null if it has not, or a timeout here has.</summary>
-    public Closure? Closure { get; set; }
-
-    /// <summary>What <see cref="EndWatch"/> has found out since the closure.</summary>
-    public Fate Verdict { get; set; }
-
-    /// <summary>Whether the other machine has refused a connection since the last open one.</summary>
-    public bool WasRefused { get; set; }
-
-    /// <summary>The closure whose port was checked after the other process had left.</summary>
-    public Closure? CheckedAfterLeaving { get; set; }
+    /// <inheritdoc cref="EndSigns.HasStopped"/>
+    public bool HasPeerStopped => Signs.HasStopped;
 
     /// <summary>R20.11: whether the other process is known to have ended.</summary>
-    public bool HasPeerEnded => HasPeerStopped || peer.Standing == Standing.Replaced || Verdict == Fate.Ended;
+    public bool HasPeerEnded => Signs.HasEnded || peer.Standing == Standing.Replaced;
 
     public Outbox Outbox { get; } = new();
 

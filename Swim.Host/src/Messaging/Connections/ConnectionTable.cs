@@ -113,7 +113,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
                     channel,
                     wasSlow
                             ? "it accepts connections, but does not finish their handshakes in time. Is one of the two machines short of processor time?"
-                        : channel.WasTurnedAway
+                        : channel.Signs.WasTurnedAway
                             ? "it answers the greeting and then closes the connection. Has it reached its MaxConnections?"
                         : "no connection to it lasts. Do firewalls let TCP through to its port?"
                 );

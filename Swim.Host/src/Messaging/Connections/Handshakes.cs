@@ -243,10 +243,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
             state.Now - connection.CreatedAt < ConnectionTable.HeartbeatPeriod
                 ? 0
                 : channel.Peer.SlowHandshakes;
-        channel.Closure = null;
-        channel.Verdict = Fate.Unknown;
-        channel.WasRefused = false;
-        channel.WasTurnedAway = false;
+        channel.Signs.ConnectionOpened();
         channel.UsedAt = state.Now;
         channel.IsStatusDue = true;
         channel.IsPingDue = channel.Started.Count > 0;

@@ -75,7 +75,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
                 return !reader.HasFailed;
             case RecordKind.Farewell:
                 messenger.Subscriptions.MarkEnd(channel, isFarewell: true);
-                channel.HasPeerStopped = true;
+                channel.Signs.Stopped();
                 messenger.Calls.FailCalls(channel, "has stopped", isUnhandled: true);
                 messenger.Publications.EndFeeds(channel);
                 messenger.Channels.Review(channel);

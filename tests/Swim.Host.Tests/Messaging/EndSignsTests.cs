@@ -1,0 +1,152 @@
+namespace Swim.Host.Tests.Messaging;
+
+/// <summary>R20.11: the transitions and invariants of the signs of an end, without a messenger.</summary>
+public sealed class EndSignsTests
+{
+    private static readonly NodeIdentity Other = new(new(IPAddress.Loopback, 7946), 1);
+
+    private readonly EndSigns _signs = new(Other);
+
+    [Theory]
+    [InlineData("Closed", false)]
+    [InlineData("Reset", true)]
+    [InlineData("Refused", null)]
+    [InlineData("Failed", null)]
+    public void A_closure_is_noted_only_if_the_other_machine_has_ended_the_connection(
+        string end,
+        bool? wasReset
+    )
+    {
+        _signs.ConnectionEnded(Enum.Parse<SocketEnd>(end));
+
+        Assert.Equal(wasReset, _signs.Closure?.WasReset);
+    }
+
+    [Fact]
+    public void A_closure_and_a_refusal_are_no_end()
+    {
+        var closure = OpenAndReset();
+        _signs.Refused();
+
+        Assert.Equal(Other, closure.Process);
+        Assert.True(_signs.WasRefused);
+        Assert.False(_signs.HasEnded);
+    }
+
+    [Theory]
+    [InlineData("Unknown", false)]
+    [InlineData("Heard", false)]
+    [InlineData("Rejected", false)]
+    [InlineData("Ended", true)]
+    public void A_verdict_is_an_end_only_if_it_says_so(string verdict, bool hasEnded)
+    {
+        Assert.True(_signs.TryTakeVerdict(OpenAndReset(), Enum.Parse<Fate>(verdict)));
+
+        Assert.Equal(verdict, $"{_signs.Verdict}");
+        Assert.Equal(hasEnded, _signs.HasEnded);
+    }
+
+    [Fact]
+    public void A_verdict_on_an_earlier_closure_is_ignored()
+    {
+        var earlier = OpenAndReset();
+        _signs.ConnectionOpened();
+        Assert.False(_signs.TryTakeVerdict(earlier, Fate.Ended));
+
+        _signs.ConnectionEnded(SocketEnd.Reset);
+        Assert.False(_signs.TryTakeVerdict(earlier, Fate.Ended));
+        Assert.Equal(Fate.Unknown, _signs.Verdict);
+    }
+
+    [Fact]
+    public void A_process_that_was_heard_stays_so_until_the_next_connection()
+    {
+        var closure = OpenAndReset();
+        _signs.TryTakeVerdict(closure, Fate.Ended);
+        _signs.TryTakeVerdict(closure, Fate.Heard);
+        Assert.False(_signs.HasEnded);
+
+        Assert.True(_signs.TryTakeVerdict(closure, Fate.Ended));
+        Assert.Equal(Fate.Heard, _signs.Verdict);
+
+        _signs.TryTakeVerdict(OpenAndReset(), Fate.Ended);
+        Assert.True(_signs.HasEnded);
+    }
+
+    [Fact]
+    public void An_open_connection_clears_the_signs()
+    {
+        _signs.TryTakeVerdict(OpenAndReset(), Fate.Ended);
+        _signs.Refused();
+        _signs.HandshakeEnded(wasTurnedAway: true);
+        _signs.ConnectionOpened();
+
+        Assert.Null(_signs.Closure);
+        Assert.Equal(Fate.Unknown, _signs.Verdict);
+        Assert.False(_signs.WasRefused);
+        Assert.False(_signs.WasTurnedAway);
+    }
+
+    [Fact]
+    public void A_stop_is_final()
+    {
+        _signs.Stopped();
+        _signs.TryTakeVerdict(OpenAndReset(), Fate.Heard);
+
+        Assert.True(_signs.HasStopped);
+        Assert.True(_signs.HasEnded);
+    }
+
+    [Fact]
+    public void The_last_handshake_alone_decides_whether_this_end_was_turned_away()
+    {
+        _signs.HandshakeEnded(wasTurnedAway: true);
+        Assert.True(_signs.WasTurnedAway);
+
+        _signs.HandshakeEnded(wasTurnedAway: false);
+        Assert.False(_signs.WasTurnedAway);
+    }
+
+    [Fact]
+    public void Each_closure_of_a_process_that_has_left_is_examined_once()
+    {
+        Assert.Null(_signs.TakeClosureAfterLeaving());
+
+        for (var count = 0; count < 2; count++)
+        {
+            var closure = OpenAndReset();
+            _signs.Refused();
+            Assert.Same(closure, _signs.TakeClosureAfterLeaving());
+            Assert.Null(_signs.TakeClosureAfterLeaving());
+        }
+    }
+
+    [Fact]
+    public void A_refusal_by_a_process_that_has_left_counts_as_an_orderly_closure()
+    {
+        _signs.Refused();
+        var closure = _signs.TakeClosureAfterLeaving();
+
+        Assert.NotNull(closure);
+        Assert.False(closure.WasReset);
+        Assert.True(_signs.TryTakeVerdict(closure, Fate.Ended));
+    }
+
+    [Fact]
+    public void A_process_that_has_left_is_not_examined_after_a_verdict_or_a_stop()
+    {
+        _signs.TryTakeVerdict(OpenAndReset(), Fate.Rejected);
+        Assert.Null(_signs.TakeClosureAfterLeaving());
+
+        OpenAndReset();
+        _signs.Stopped();
+        Assert.Null(_signs.TakeClosureAfterLeaving());
+    }
+
+    private Closure OpenAndReset()
+    {
+        _signs.ConnectionOpened();
+        _signs.ConnectionEnded(SocketEnd.Reset);
+        return _signs.Closure!;
+    }
+}
