@@ -134,7 +134,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             if (channel.Presence != Presence.Present)
             {
                 channel.Presence = Presence.Present;
-                channel.DialAt = 0;
+                channel.Dials.PeerReturned();
                 messenger.Publications.MatchTopics(channel.Peer);
                 messenger.Subscriptions.TellOfReturn(channel.Peer);
             }

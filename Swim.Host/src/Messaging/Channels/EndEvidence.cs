@@ -21,7 +21,7 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
         }
         else if (
             connection is { Stage: not ConnectionStage.Closed, Channel: { } channel }
-            && channel.Trial != connection
+            && channel.Dials.Trial != connection
         )
         {
             var wasTurnedAway = connection is { IsOwn: true, Stage: ConnectionStage.Resuming };
@@ -62,13 +62,13 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
 
     /// <summary>One dial shows whether the process has ended. A connection that was closed for being idle must not be opened again.</summary>
     public bool IsClosureUnexplained(PeerChannel channel) =>
-        channel is { Signs.Closure: not null, FailedDials: 0 }
+        channel is { Signs.Closure: not null, Dials.HasFailed: false }
         && state.Now - channel.UsedAt < ConnectionTable.IdleTimeout / 2;
 
     public void HandshakeFailed(PeerChannel channel, SocketEnd end)
     {
         // Where only datagrams have passed, TCP is refused whether the process runs or not.
-        var wasRefused = end == SocketEnd.Refused && !channel.HasUsedDatagrams;
+        var wasRefused = end == SocketEnd.Refused && !channel.Dials.HasUsedDatagrams;
 
         if (wasRefused)
         {

@@ -32,23 +32,8 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public ChannelConnection? Connection { get; set; }
 
     public bool IsConnected => Connection?.Stage == ConnectionStage.Open;
-    public long DialAt { get; set; }
-    public int FailedDials { get; set; }
-    public long WarnAt { get; set; }
 
-    /// <summary>R20.14: a connection of the other carrier, until its greeting is answered.</summary>
-    public ChannelConnection? Trial { get; set; }
-
-    /// <summary>When the next trial may begin; null until one is wanted.</summary>
-    public long? TrialAt { get; set; }
-
-    /// <summary>Whether the last open connection was one of datagrams.</summary>
-    public bool HasUsedDatagrams { get; set; }
-
-    public long WarnOfDatagramsAt { get; set; }
-
-    /// <summary>Whether the warning about datagrams was given, and no TCP connection has opened since.</summary>
-    public bool IsTcpBlocked { get; set; }
+    public DialState Dials { get; } = new();
 
     /// <summary>When the last numbered record was sent or received.</summary>
     public long UsedAt { get; set; }

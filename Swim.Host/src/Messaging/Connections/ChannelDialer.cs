@@ -3,17 +3,6 @@ namespace Swim.Host;
 /// <summary>Decides when a channel connects (R20.2), and moves it to datagrams while TCP does not pass (R20.14).</summary>
 internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 {
-    private const long FirstRedialDelay = 10 * TimeSpan.TicksPerMillisecond;
-    private const long MaxRedialDelay = TimeSpan.TicksPerSecond;
-
-    // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
-    private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
-
-    // How long TCP is tried alone, and the least time between two trials of datagrams.
-    private const long TcpHeadStart = TimeSpan.TicksPerSecond;
-
-    private const long TcpTrialPeriod = 5 * TimeSpan.TicksPerSecond;
-
     /// <summary>The connections that are tried beside those of their channels.</summary>
     public int Trials { get; private set; }
 
@@ -67,13 +56,10 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
     public void CountFailedDial(PeerChannel channel, string reason)
     {
-        channel.DialAt =
-            state.Now + Math.Min(FirstRedialDelay << Math.Min(channel.FailedDials, 16), MaxRedialDelay);
-        channel.WarnAt = channel.FailedDials++ == 0 ? state.Now + WarnAfter : channel.WarnAt;
+        channel.Dials.Failed(state.Now);
 
-        if (state.Now >= channel.WarnAt && channel.Peer.Standing == Standing.Active)
+        if (channel.Peer.Standing == Standing.Active && channel.Dials.TakeWarningOfFailures(state.Now))
         {
-            channel.WarnAt = MemberClock.Never;
             Log.ChannelFailed(state.Logger, $"{channel.Peer}", reason);
         }
     }
@@ -108,29 +94,23 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     /// <summary>A connection has opened.</summary>
     public void NoteCarrier(PeerChannel channel)
     {
-        var usesDatagrams = channel.Connection!.UsesDatagrams;
+        var wasTcpBlocked = channel.Dials.IsTcpBlocked;
+        channel.Dials.ConnectionOpened(channel.Connection!.UsesDatagrams, state.Now);
 
-        if (usesDatagrams && !channel.HasUsedDatagrams)
+        if (wasTcpBlocked && !channel.Dials.IsTcpBlocked)
         {
-            channel.WarnOfDatagramsAt = state.Now + WarnAfter;
-        }
-
-        if (!usesDatagrams && channel.IsTcpBlocked)
-        {
-            channel.IsTcpBlocked = false;
             state.Effects.NoteTcp(channel.Peer.Identity, isBlocked: false);
         }
 
-        channel.HasUsedDatagrams = usesDatagrams;
         ForgetTrial(channel);
     }
 
     /// <summary>What is to be tried depends on the channel's connection, which has changed.</summary>
     public void ForgetTrial(PeerChannel channel)
     {
-        channel.TrialAt = null;
+        channel.Dials.ForgetPlannedTrial();
 
-        if (channel.Trial is { } trial)
+        if (channel.Dials.Trial is { } trial)
         {
             messenger.Connections.Close(trial);
         }
@@ -138,7 +118,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
     public void EndTrial(PeerChannel channel)
     {
-        channel.Trial = null;
+        channel.Dials.EndTrial();
         Trials--;
     }
 
@@ -157,7 +137,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
             return;
         }
 
-        if (state.Now >= channel.DialAt && !messenger.Connections.HasRoomForConnection)
+        if (state.Now >= channel.Dials.DialAt && !messenger.Connections.HasRoomForConnection)
         {
             CountFailedDial(
                 channel,
@@ -165,9 +145,9 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
             );
         }
 
-        if (state.Now < channel.DialAt)
+        if (state.Now < channel.Dials.DialAt)
         {
-            state.WakeAt(channel.DialAt);
+            state.WakeAt(channel.Dials.DialAt);
             return;
         }
 
@@ -188,41 +168,36 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (
             !(triesTcp || triesDatagrams)
-            || channel.Trial is not null
+            || channel.Dials.Trial is not null
             || channel.Peer.Standing != Standing.Active
         )
         {
             return;
         }
 
-        channel.TrialAt ??= channel.HasUsedDatagrams
-            ? Math.Max(state.Now, channel.DialAt)
-            : state.Now + TcpHeadStart;
+        var trialAt = channel.Dials.PlanTrial(state.Now);
 
-        if (state.Now < channel.TrialAt)
+        if (state.Now < trialAt)
         {
-            state.WakeAt(channel.TrialAt.Value);
+            state.WakeAt(trialAt);
             return;
         }
 
         var trial = new ChannelConnection(isOwn: true, state.Now) { Channel = channel };
         var peer = channel.Peer.Identity;
-        channel.Trial = trial;
-        channel.TrialAt = state.Now + (triesTcp ? TcpTrialPeriod : TcpHeadStart);
+        channel.Dials.BeginTrial(trial, triesTcp, state.Now);
         Trials++;
         messenger.Connections.Track(trial);
         trial.Socket = triesTcp
             ? state.Effects.Connect(trial, peer)
             : new DatagramSocket(Port, trial, state.Own!, peer, ChannelSegment.DrawNumber());
 
-        if (triesTcp && state.Now >= channel.WarnOfDatagramsAt)
+        if (triesTcp && channel.Dials.TakeWarningOfDatagrams(state.Now))
         {
-            channel.WarnOfDatagramsAt = MemberClock.Never;
-            channel.IsTcpBlocked = true;
             Log.ChannelUsesDatagrams(state.Logger, $"{channel.Peer}");
         }
 
-        if (triesTcp && channel.IsTcpBlocked)
+        if (triesTcp && channel.Dials.IsTcpBlocked)
         {
             state.Effects.NoteTcp(peer, isBlocked: true);
         }

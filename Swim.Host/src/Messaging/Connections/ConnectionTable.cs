@@ -92,10 +92,10 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
         _connections.Remove(connection);
         _unproved.Remove(connection);
 
-        if (connection.Channel is { } tried && tried.Trial == connection)
+        if (connection.Channel is { } tried && tried.Dials.Trial == connection)
         {
             messenger.Dialer.EndTrial(tried);
-            state.WakeAt(tried.TrialAt ?? MemberClock.Never);
+            state.WakeAt(tried.Dials.TrialAt ?? MemberClock.Never);
         }
         else if (connection.Channel is { } channel && channel.Connection == connection)
         {

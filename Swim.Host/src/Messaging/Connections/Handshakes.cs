@@ -68,7 +68,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
             return false;
         }
 
-        if (connection.Channel!.Trial == connection && !messenger.Dialer.TryPromote(connection))
+        if (connection.Channel!.Dials.Trial == connection && !messenger.Dialer.TryPromote(connection))
         {
             // This is no fault of the other end.
             messenger.Connections.Close(connection);
@@ -238,7 +238,6 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
 
         connection.Stage = ConnectionStage.Open;
         channel.Outbox.Rewind();
-        channel.FailedDials = 0;
         channel.Peer.SlowHandshakes =
             state.Now - connection.CreatedAt < ConnectionTable.HeartbeatPeriod
                 ? 0
