@@ -39,10 +39,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
     }
 
     public PeerChannel ChannelTo(Peer peer) =>
-        peer.Channel ??= new PeerChannel(peer, ++_lastEpoch, isLocal: peer == state.Self)
-        {
-            UsedAt = state.Now,
-        };
+        peer.Channel ??= new PeerChannel(peer, ++_lastEpoch, isLocal: peer == state.Self, state.Now);
 
     /// <summary>Takes the steps that the state of a channel calls for, and notes when to look at it again.</summary>
     public void Review(PeerChannel channel)
@@ -86,7 +83,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
 
     public void Vanish(PeerChannel channel)
     {
-        channel.Presence = Presence.Vanished;
+        channel.Vanish();
         messenger.Subscriptions.MarkEnd(channel, isFarewell: false);
         messenger.Calls.AbortCalls(channel);
         messenger.Backpressure.FailWaiters(channel);
@@ -94,7 +91,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
 
     public void GiveUp(PeerChannel channel, string reason)
     {
-        channel.Presence = Presence.GivenUp;
+        channel.GiveUp();
         messenger.Publications.EndFeeds(channel);
         messenger.Losses.DropMessages(channel, reason);
     }
@@ -133,8 +130,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
         {
             if (channel.Presence != Presence.Present)
             {
-                channel.Presence = Presence.Present;
-                channel.Dials.PeerReturned();
+                channel.Return();
                 messenger.Publications.MatchTopics(channel.Peer);
                 messenger.Subscriptions.TellOfReturn(channel.Peer);
             }
@@ -144,8 +140,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
 
         if (channel.Presence == Presence.Present)
         {
-            channel.Presence = Presence.Leaving;
-            channel.AbsentSince = state.Now;
+            channel.BeginAbsence(state.Now);
         }
 
         messenger.Evidence.ExamineIfLeft(channel);
@@ -179,6 +174,6 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             channel.Outbox.Bytes,
             channel.IsConnected,
             channel.IsOutboxFull || channel.FullThere.Count > 0,
-            [.. channel.FullThere.Keys.Take(MaxBlockedNames)]
+            [.. channel.FullThere.Take(MaxBlockedNames)]
         );
 }

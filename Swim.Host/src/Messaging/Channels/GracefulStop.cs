@@ -99,7 +99,7 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 
         if (wasUsed && !hasWaiters && channel.IncomingCalls.Count == 0)
         {
-            channel.HasSaidFarewell = true;
+            channel.NoteOwnFarewell();
             messenger.Backpressure.ReportMissed(channel);
             messenger.Writer.Append(channel, ChannelRecords.Farewell);
         }

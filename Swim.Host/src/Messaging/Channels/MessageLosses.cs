@@ -69,9 +69,8 @@ internal sealed class MessageLosses(MessengerState state)
         // The name comes from another process, so it must not become the value of an attribute.
         state.Telemetry.Dropped(null);
 
-        if (state.Now >= channel.QuietUntil)
+        if (channel.TakeWarningOfUnclaimed(state.Now))
         {
-            channel.QuietUntil = state.Now + TimeSpan.TicksPerMinute;
             Log.MessageUnclaimed(
                 state.Logger,
                 name[..Math.Min(name.Length, SharedItem.MaxKeyLength)],

@@ -16,34 +16,43 @@ internal enum Presence
     GivenUp,
 }
 
-/// <summary>All state between this process and one other. It outlasts connections, and is kept while the other is a known member.</summary>
+/// <summary>
+/// All state between this process and one other. It outlasts connections, and is kept while the other is a known member. Only its own methods
+/// set its properties, and each public collection names the one part that changes it.
+/// </summary>
 /// <param name="epoch">Tells this state from an earlier one for the same process, which was forgotten.</param>
 /// <param name="isLocal">Whether the other process is this one, so that records need no connection.</param>
-internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
+internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long createdAt)
 {
+    // The names for which the other end asks this one to wait, each with the credit that is left for sends and calls.
+    private Dictionary<string, long> _fullThere = new(StringComparer.Ordinal);
+
+    // The baggage that has arrived for the next message, with the trace parent of that message.
+    private TraceHeaders? _nextTrace;
+
+    // Before this time, no further message without a receiver is logged.
+    private long _quietUntil;
+
     public Peer Peer => peer;
     public ulong Epoch => epoch;
     public bool IsLocal => isLocal;
 
     /// <summary>The epoch of the other end; 0 before the first handshake.</summary>
-    public ulong PeerEpoch { get; set; }
+    public ulong PeerEpoch { get; private set; }
 
     /// <summary>The only connection whose records count. It may still be in its handshake.</summary>
-    public ChannelConnection? Connection { get; set; }
+    public ChannelConnection? Connection { get; private set; }
 
     public bool IsConnected => Connection?.Stage == ConnectionStage.Open;
 
     public DialState Dials { get; } = new();
 
     /// <summary>When the last numbered record was sent or received.</summary>
-    public long UsedAt { get; set; }
+    public long UsedAt { get; private set; } = createdAt;
 
-    /// <summary>The baggage that has arrived for the next message, with the trace parent of that message.</summary>
-    public TraceHeaders? NextTrace { get; set; }
-
-    public Presence Presence { get; set; }
-    public long AbsentSince { get; set; }
-    public bool HasSaidFarewell { get; set; }
+    public Presence Presence { get; private set; }
+    public long AbsentSince { get; private set; }
+    public bool HasSaidFarewell { get; private set; }
 
     public EndSigns Signs { get; } = new(peer.Identity);
 
@@ -56,51 +65,169 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal)
     public Outbox Outbox { get; } = new();
 
     /// <summary>Set when the outbox reaches its limit, and cleared when half of it is free.</summary>
-    public bool IsOutboxFull { get; set; }
+    public bool IsOutboxFull { get; private set; }
 
-    /// <summary>The names for which the other end asks this one to wait, each with the credit that is left for sends and calls.</summary>
-    public Dictionary<string, long> FullThere { get; set; } = new(StringComparer.Ordinal);
+    /// <summary>The names for which the other end asks this one to wait.</summary>
+    public IReadOnlyCollection<string> FullThere => _fullThere.Keys;
 
-    /// <summary>The names whose senders wait, or have skipped the other end.</summary>
+    /// <summary>The names whose senders wait, or have skipped the other end. <see cref="Backpressure"/> changes it.</summary>
     public Dictionary<string, Lane> Lanes { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that go to the other end, with the serial numbers of its subscriptions.</summary>
+    /// <summary>The topics that go to the other end, with the serial numbers of its subscriptions. <see cref="Publications"/> changes it.</summary>
     public Dictionary<string, uint> Feeds { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that no longer go to the other end, each with the count of its messages at that time.</summary>
+    /// <summary>The topics that no longer go to the other end, each with the count of its messages at that time. <see cref="Publications"/> changes it.</summary>
     public Dictionary<string, long> EndedFeeds { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The calls of this process that are in the outbox or beyond, by their ids.</summary>
+    /// <summary>The calls of this process that are in the outbox or beyond, by their ids. <see cref="CallTable"/> changes it.</summary>
     public Dictionary<ulong, Transmission> OwnCalls { get; } = [];
 
     /// <summary>The count of the numbered records that arrived.</summary>
-    public long Received { get; set; }
+    public long Received { get; private set; }
 
     /// <summary>The bytes that arrived since the last status was sent, except for those of echoes.</summary>
-    public int UnreportedBytes { get; set; }
+    public int UnreportedBytes { get; private set; }
 
-    public bool IsStatusDue { get; set; }
-    public bool IsPingDue { get; set; }
+    public bool IsStatusDue { get; private set; }
+    public bool IsPingDue { get; private set; }
 
-    /// <summary>The names for which this end asks the other to wait, each with the credit that the next status grants.</summary>
+    /// <summary>The names for which this end asks the other to wait, each with the credit that the next status grants. <see cref="QueueCredit"/> changes it.</summary>
     public Dictionary<string, long> FullHere { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that the other end has begun to send for the current subscriptions of this one.</summary>
+    /// <summary>The topics that the other end has begun to send for the current subscriptions of this one. <see cref="Subscriptions"/> changes it.</summary>
     public HashSet<string> Started { get; } = new(StringComparer.Ordinal);
 
     /// <summary>All that the other end accepted before this time has arrived, or is marked as missing (R20.7).</summary>
-    public long WholeAsOf { get; set; }
+    public long WholeAsOf { get; private set; }
 
+    /// <summary>The calls of the other process that have not ended, by their ids. <see cref="CallTable"/> changes it.</summary>
     public Dictionary<ulong, IncomingCall> IncomingCalls { get; } = [];
-
-    /// <summary>Before this time, no further message without a receiver is logged.</summary>
-    public long QuietUntil { get; set; }
 
     public bool NeedsConnection =>
         !Outbox.IsEmpty || Feeds.Count > 0 || OwnCalls.Count > 0 || Lanes.Count > 0;
 
     /// <summary>The bytes that may be sent to a name's full queue; null if that is not full.</summary>
-    public long? CreditFor(string name) => FullThere.TryGetValue(name, out var credit) ? credit : null;
+    public long? CreditFor(string name) => _fullThere.TryGetValue(name, out var credit) ? credit : null;
+
+    /// <summary>Makes a connection the one whose records count. Returns the one that it replaces, which the caller must close.</summary>
+    public ChannelConnection? Attach(ChannelConnection connection)
+    {
+        var replaced = Connection;
+        Connection = connection;
+        return replaced;
+    }
+
+    public void Detach()
+    {
+        Connection = null;
+        Outbox.Trim();
+    }
+
+    public void TakePeerEpoch(ulong peerEpoch) => PeerEpoch = peerEpoch;
+
+    /// <summary>R20.3: the handshake has ended, so a status is due, and all unacknowledged records are sent again.</summary>
+    public void Resume(long now)
+    {
+        Outbox.Rewind();
+        Signs.ConnectionOpened();
+        UsedAt = now;
+        RequestStatus();
+        RequestPing();
+    }
+
+    /// <summary>R20.3: the other end has forgotten the channel, so both directions count from zero, and its requests to wait are void.</summary>
+    public void Renumber()
+    {
+        Outbox.Renumber();
+        Received = 0;
+        _fullThere.Clear();
+    }
+
+    public void BeginAbsence(long now)
+    {
+        Presence = Presence.Leaving;
+        AbsentSince = now;
+    }
+
+    public void Vanish() => Presence = Presence.Vanished;
+
+    public void GiveUp() => Presence = Presence.GivenUp;
+
+    public void Return()
+    {
+        Presence = Presence.Present;
+        Dials.PeerReturned();
+    }
+
+    public void NoteOwnFarewell() => HasSaidFarewell = true;
+
+    public void Append(byte[] record, int bufferBytes, long now)
+    {
+        Outbox.Append(record);
+        IsOutboxFull |= Outbox.Bytes >= bufferBytes;
+        UsedAt = now;
+    }
+
+    public void ReopenOutboxIfHalfFree(int bufferBytes) => IsOutboxFull &= Outbox.Bytes > bufferBytes / 2;
+
+    /// <summary>Takes the full names of a status. What is left of earlier credit stays, also a debt from a long message.</summary>
+    public void TakeCredit(Dictionary<string, long> granted, int maxCredit) =>
+        _fullThere = granted.ToDictionary(
+            entry => entry.Key,
+            entry => Math.Min(_fullThere.GetValueOrDefault(entry.Key) + entry.Value, maxCredit),
+            StringComparer.Ordinal
+        );
+
+    public void SpendCredit(Transmission transmission)
+    {
+        if (_fullThere.Count > 0 && _fullThere.TryGetValue(transmission.Name, out var credit))
+        {
+            _fullThere[transmission.Name] = credit - transmission.Size - 2 * MessageBounds.Overhead;
+        }
+    }
+
+    public void CountReceived(long now)
+    {
+        Received++;
+        UsedAt = now;
+    }
+
+    public void CountUnreported(int bytes) => UnreportedBytes += bytes;
+
+    public void RequestStatus() => IsStatusDue = true;
+
+    /// <summary>The next status gets a ping if the other end publishes to this one.</summary>
+    public void RequestPing() => IsPingDue = Started.Count > 0;
+
+    public void NoteStatusSent()
+    {
+        IsStatusDue = false;
+        IsPingDue = false;
+        UnreportedBytes = 0;
+    }
+
+    public void TakeEcho(long pingedAt) => WholeAsOf = Math.Max(WholeAsOf, pingedAt);
+
+    public void KeepBaggage(TraceHeaders? announced) => _nextTrace = announced;
+
+    /// <summary>Adds the kept baggage to the trace of a message that has arrived.</summary>
+    public void AddBaggageTo(ref TraceHeaders trace)
+    {
+        // The message that the baggage was for may have been replaced by a gap.
+        if (_nextTrace is { } announced)
+        {
+            trace = announced.Parent == trace.Parent ? trace with { Baggage = announced.Baggage } : trace;
+            _nextTrace = null;
+        }
+    }
+
+    /// <summary>Returns whether a message without a receiver may be logged now, which is so once a minute.</summary>
+    public bool TakeWarningOfUnclaimed(long now)
+    {
+        var isDue = now >= _quietUntil;
+        _quietUntil = isDue ? now + TimeSpan.TicksPerMinute : _quietUntil;
+        return isDue;
+    }
 }
 
 /// <summary>The messages of one name that wait for room in a channel, and the count of those that have skipped it (R20.5).</summary>

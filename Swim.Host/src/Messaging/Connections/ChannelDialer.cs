@@ -81,7 +81,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         }
 
         EndTrial(channel);
-        channel.Connection = trial;
+        channel.Attach(trial);
 
         if (replaced is not null)
         {
@@ -152,7 +152,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         }
 
         var connection = new ChannelConnection(isOwn: true, state.Now) { Channel = channel };
-        channel.Connection = connection;
+        channel.Attach(connection);
         messenger.Connections.Track(connection);
         connection.Socket = state.Effects.Connect(connection, channel.Peer.Identity);
     }

@@ -99,8 +99,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
         }
         else if (connection.Channel is { } channel && channel.Connection == connection)
         {
-            channel.Connection = null;
-            channel.Outbox.Trim();
+            channel.Detach();
 
             if (wasOpen)
             {

@@ -114,7 +114,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         }
 
         // A count that belongs to a state that this end has forgotten says nothing about the present records.
-        channel.PeerEpoch = epoch;
+        channel.TakePeerEpoch(epoch);
 
         if (!channel.Outbox.TryAcknowledge(knownEpoch == channel.Epoch ? received : 0))
         {
@@ -205,8 +205,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         }
 
         var channel = messenger.Channels.ChannelTo(state.Peers.FindOrAdd(other));
-        var replaced = channel.Connection;
-        channel.Connection = connection;
+        var replaced = channel.Attach(connection);
         connection.Channel = channel;
         messenger.Connections.NoteProved(connection);
 
@@ -237,15 +236,11 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         }
 
         connection.Stage = ConnectionStage.Open;
-        channel.Outbox.Rewind();
+        channel.Resume(state.Now);
         channel.Peer.SlowHandshakes =
             state.Now - connection.CreatedAt < ConnectionTable.HeartbeatPeriod
                 ? 0
                 : channel.Peer.SlowHandshakes;
-        channel.Signs.ConnectionOpened();
-        channel.UsedAt = state.Now;
-        channel.IsStatusDue = true;
-        channel.IsPingDue = channel.Started.Count > 0;
         messenger.Dialer.NoteCarrier(channel);
         messenger.Channels.Review(channel);
         messenger.Publications.MatchTopics(channel.Peer);
@@ -263,10 +258,8 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         messenger.Subscriptions.MarkEnd(channel, isFarewell: false);
         messenger.Calls.AbortCalls(channel);
         MessageLosses.DropUncertain(channel);
-        channel.Outbox.Renumber();
-        channel.Received = 0;
-        channel.Started.Clear();
-        channel.FullThere.Clear();
+        channel.Renumber();
+        Subscriptions.ForgetStarted(channel);
         messenger.Publications.EndFeeds(channel);
     }
 }

@@ -48,7 +48,7 @@ internal sealed class Heartbeats(Messenger messenger)
     /// <summary>Sends a status now, with a ping if the other end publishes to this one.</summary>
     public void Send(PeerChannel channel)
     {
-        channel.IsPingDue = channel.Started.Count > 0;
+        channel.RequestPing();
         messenger.Writer.SendStatus(channel);
     }
 

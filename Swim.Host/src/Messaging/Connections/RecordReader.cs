@@ -71,7 +71,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
                 return !reader.HasFailed;
             case RecordKind.Echo:
                 var ping = reader.ReadNumber<ulong>();
-                channel.WholeAsOf = Math.Max(channel.WholeAsOf, (long)Math.Min(ping, (ulong)state.Now));
+                channel.TakeEcho((long)Math.Min(ping, (ulong)state.Now));
                 return !reader.HasFailed;
             case RecordKind.Farewell:
                 messenger.Subscriptions.MarkEnd(channel, isFarewell: true);
@@ -81,7 +81,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
                 messenger.Channels.Review(channel);
                 return true;
             case RecordKind.Nothing:
-                channel.NextTrace = ChannelRecords.ReadBaggage(body);
+                channel.KeepBaggage(ChannelRecords.ReadBaggage(body));
                 return true;
             default:
                 return false;
@@ -121,14 +121,13 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
                 return false;
             }
 
-            channel.Received++;
-            channel.UsedAt = state.Now;
+            channel.CountReceived(state.Now);
 
             // An echo is no reason for a status, because the next heartbeat acknowledges it.
             if (kind != RecordKind.Echo)
             {
                 MessageCount++;
-                channel.UnreportedBytes += ChannelRecords.HeadSize + body.Length + MessageBounds.Overhead;
+                channel.CountUnreported(ChannelRecords.HeadSize + body.Length + MessageBounds.Overhead);
             }
         }
 
@@ -230,12 +229,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             return false;
         }
 
-        // The message that the baggage was for may have been replaced by a gap.
-        if (channel.NextTrace is { } announced)
-        {
-            trace = announced.Parent == trace.Parent ? trace with { Baggage = announced.Baggage } : trace;
-            channel.NextTrace = null;
-        }
+        channel.AddBaggageTo(ref trace);
 
         if (kind == RecordKind.Call)
         {

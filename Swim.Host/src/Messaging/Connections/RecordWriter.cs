@@ -47,9 +47,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
             return;
         }
 
-        channel.Outbox.Append(record);
-        channel.IsOutboxFull |= channel.Outbox.Bytes >= state.Options.BufferBytes;
-        channel.UsedAt = state.Now;
+        channel.Append(record, state.Options.BufferBytes, state.Now);
 
         if (channel.IsConnected)
         {
@@ -63,12 +61,12 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
 
     public void SendStatus(PeerChannel channel)
     {
-        channel.IsStatusDue = true;
+        channel.RequestStatus();
 
         if (channel.IsLocal)
         {
             var granted = new Dictionary<string, long>(channel.FullHere);
-            ClearCredit(channel);
+            QueueCredit.ClearGrants(channel);
             messenger.Backpressure.TakeFullNames(channel, granted);
         }
         else if (channel.IsConnected)
@@ -84,23 +82,13 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
             frames.Write(
                 ChannelRecords.Status(channel.Received, channel.IsPingDue ? state.Now : 0, channel.FullHere)
             );
-            ClearCredit(channel);
-            channel.IsStatusDue = false;
-            channel.IsPingDue = false;
-            channel.UnreportedBytes = 0;
+            QueueCredit.ClearGrants(channel);
+            channel.NoteStatusSent();
         }
 
         while (channel.Outbox.HasUnsent && frames.PendingSize < ChannelFrames.BatchSize)
         {
             frames.Write(channel.Outbox.TakeUnsent());
-        }
-    }
-
-    private static void ClearCredit(PeerChannel channel)
-    {
-        foreach (var name in channel.FullHere.Keys)
-        {
-            channel.FullHere[name] = 0;
         }
     }
 }

@@ -45,6 +45,15 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
         }
     }
 
+    /// <summary>A status has carried the credit, so the next status must not grant it again.</summary>
+    public static void ClearGrants(PeerChannel channel)
+    {
+        foreach (var name in channel.FullHere.Keys)
+        {
+            channel.FullHere[name] = 0;
+        }
+    }
+
     /// <summary>
     /// Lets the senders to a full queue send half as much as was read. So the queue shrinks, and sends keep completing at the pace of a slow
     /// reader, which may need minutes for half of its queue.

@@ -219,6 +219,9 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         }
     }
 
+    /// <summary>The other end has forgotten the channel, so it vouches for no subscription until it starts that again.</summary>
+    public static void ForgetStarted(PeerChannel channel) => channel.Started.Clear();
+
     public void Deliver(PeerChannel channel, Inbox inbox, TraceHeaders trace, ReadOnlySpan<byte> payload)
     {
         var sender = channel.Peer.Identity;

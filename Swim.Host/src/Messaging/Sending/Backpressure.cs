@@ -50,7 +50,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     /// <summary>Lets waiters into a channel while it has room. The lanes take turns, so that a busy name starves no other.</summary>
     public void AdmitWaiters(PeerChannel channel)
     {
-        channel.IsOutboxFull &= channel.Outbox.Bytes > state.Options.BufferBytes / 2;
+        channel.ReopenOutboxIfHalfFree(state.Options.BufferBytes);
 
         if (channel.Lanes.Count == 0)
         {
@@ -101,15 +101,9 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Takes the full names of a status. What is left of earlier credit stays, also a debt from a long message.</summary>
     public void TakeFullNames(PeerChannel channel, Dictionary<string, long> granted)
     {
-        var before = channel.FullThere;
-        channel.FullThere = granted.ToDictionary(
-            entry => entry.Key,
-            entry => Math.Min(before.GetValueOrDefault(entry.Key) + entry.Value, state.Options.BufferBytes),
-            StringComparer.Ordinal
-        );
+        channel.TakeCredit(granted, maxCredit: state.Options.BufferBytes);
         AdmitWaiters(channel);
     }
 
@@ -256,11 +250,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     private void Admit(PeerChannel channel, Lane? lane, Transmission transmission)
     {
         var record = transmission.Record;
-
-        if (channel.FullThere.Count > 0 && channel.FullThere.TryGetValue(transmission.Name, out var credit))
-        {
-            channel.FullThere[transmission.Name] = credit - transmission.Size - 2 * MessageBounds.Overhead;
-        }
+        channel.SpendCredit(transmission);
 
         if (lane is not null)
         {
