@@ -28,7 +28,7 @@ internal sealed class Closure(NodeIdentity process, bool wasReset)
 /// <para>
 /// TCP alone cannot tell, because a sidecar that restarts and a firewall that resets look like a crash. So this class asks the machine
 /// whether the member's UDP port is closed, and listens for the member's packets. A firewall around this member can forge the closed port
-/// too, but then for all others alike. So after a reset the port counts only once another member has been heard.
+/// too, but then for all others alike. So after a reset the port counts only after contact with a third member.
 /// </para>
 /// </summary>
 /// <param name="post">Has the messenger do something later, in the order of the calls.</param>
@@ -42,7 +42,9 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
 
     // The key is the address, so that a new process there replaces the inquiry into the old one.
     private readonly Dictionary<NodeIdentity, Inquiry> _inquiries = [];
-    private readonly List<Inquiry> _lackingWitness = [];
+
+    // The inquiries into a reset that still wait for contact with a third member.
+    private readonly List<Inquiry> _lackingContact = [];
 
     // Until then, the last process whose connection was reset may be running behind a firewall.
     private (NodeIdentity Process, long Until) _lastReset;
@@ -81,9 +83,9 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             Tell(refuted);
         }
 
-        if (_lackingWitness.Count > 0)
+        if (_lackingContact.Count > 0)
         {
-            Witnessed(_lackingWitness.FindAll(inquiry => member.Clock.Now >= inquiry.ListensFrom));
+            NoteContact(_lackingContact.FindAll(inquiry => member.Clock.Now >= inquiry.ListensFrom));
         }
     }
 
@@ -119,9 +121,9 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         Drop(address);
         inquiry = new Inquiry(closure, member.Clock.After(FlightTime));
 
-        if (closure.WasReset && MayHaveWitness(closure.Process))
+        if (closure.WasReset && MayHaveContact(closure.Process))
         {
-            _lackingWitness.Add(inquiry);
+            _lackingContact.Add(inquiry);
         }
 
         if (closure.WasReset)
@@ -134,8 +136,8 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     }
 
     /// <summary>Whether a third member may be running. Between two members, a crash and a rejecting firewall look the same.</summary>
-    private bool MayHaveWitness(NodeIdentity process) =>
-        _lackingWitness.Count > 0
+    private bool MayHaveContact(NodeIdentity process) =>
+        _lackingContact.Count > 0
         || (member.Clock.Now < _lastReset.Until && _lastReset.Process != process)
         || member.Snapshot.Members.Any(other =>
             other.Identity != process
@@ -146,20 +148,20 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     {
         if (_inquiries.Remove(address, out var inquiry))
         {
-            _lackingWitness.Remove(inquiry);
+            _lackingContact.Remove(inquiry);
         }
     }
 
-    private void Witnessed(List<Inquiry> inquiries)
+    private void NoteContact(List<Inquiry> inquiries)
     {
         foreach (var inquiry in inquiries)
         {
-            _lackingWitness.Remove(inquiry);
+            _lackingContact.Remove(inquiry);
             CheckAgain(inquiry);
         }
     }
 
-    /// <summary>There is a witness. The firewall may have been opened meanwhile, so what the port said or was asked before does not count.</summary>
+    /// <summary>There has been contact with a third member. The firewall may have been opened meanwhile, so what the port said or was asked before does not count.</summary>
     private void CheckAgain(Inquiry inquiry)
     {
         if (inquiry.Fate == Fate.Rejected || inquiry is { Fate: Fate.Unknown, WasChecked: true })
@@ -172,7 +174,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     /// <param name="attempts">How many checks may follow each other. A machine that limits its ICMP errors can leave a whole one unanswered.</param>
     private void Check(Inquiry inquiry, int attempts = 2)
     {
-        var hadWitness = !_lackingWitness.Contains(inquiry);
+        var hadContact = !_lackingContact.Contains(inquiry);
         var check = new CheckPortsClosed(
             [inquiry.Closure.Process.EndPoint],
             member.Options.BindEndPoint.Address
@@ -182,10 +184,10 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
 
         void Checked(bool isClosed, Exception? fault)
         {
-            // A witness was heard during this check, and so a later one has begun.
+            // There was contact with a third member during this check, and so a later check has begun.
             if (
-                !hadWitness
-                && !_lackingWitness.Contains(inquiry)
+                !hadContact
+                && !_lackingContact.Contains(inquiry)
                 && inquiry.Fate != Fate.Heard
                 && IsOpen(inquiry)
             )
@@ -203,7 +205,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
 
             if (isClosed && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
-                inquiry.Fate = hadWitness ? Fate.Ended : Fate.Rejected;
+                inquiry.Fate = hadContact ? Fate.Ended : Fate.Rejected;
             }
 
             Tell(inquiry);
@@ -216,7 +218,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             // A firewall cannot close a connection in order, so such an end shows that none surrounds this member.
             if (inquiry is { Fate: Fate.Ended, Closure.WasReset: false })
             {
-                Witnessed([.. _lackingWitness]);
+                NoteContact([.. _lackingContact]);
             }
         }
     }
