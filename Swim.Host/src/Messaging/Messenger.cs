@@ -3,12 +3,37 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>
-/// Direct messages, calls and topics (R20), without sockets, clocks or threads. Bytes, time and requests are arguments, and one caller
-/// drives it at a time. It runs beside the <see cref="HostedMember"/> and not in its loop, so that a flood of messages delays no probe.
+/// Direct messages, calls and topics (R20), without sockets, clocks or threads. Bytes, time and requests are arguments. This class passes on
+/// time and the changes of membership, and its parts reach each other through it.
 /// <para>
-/// This class passes on time and the changes of membership. Each other job has a part that owns the state for it, and the parts reach each
-/// other through this class.
+/// <b>The way of a message.</b> <see cref="Transmissions"/> finds the receiver, or <see cref="Publications"/> the subscribers.
+/// <see cref="Backpressure"/> makes the message wait for room, and <see cref="RecordWriter"/> puts it into the outbox of a channel and later
+/// into a frame. At the other end <see cref="RecordReader"/> gives it to <see cref="Subscriptions"/>, or to <see cref="CallTable"/> if it is
+/// a call or a reply. <see cref="QueueCredit"/> asks the senders to a full queue to wait. <see cref="OwnOffer"/> announces the names in use.
 /// </para>
+/// <para>
+/// <b>The life of a channel.</b> <see cref="ChannelDialer"/> connects, <see cref="Handshakes"/> resumes the channel, <see cref="Heartbeats"/>
+/// keeps the connection alive, and <see cref="ConnectionTable"/> closes it. <see cref="EndEvidence"/> then collects the signs of an end.
+/// <see cref="ChannelTable"/> decides when the other process has vanished, and has <see cref="MessageLosses"/> give up its messages.
+/// <see cref="GracefulStop"/> says farewell.
+/// </para>
+/// <para>
+/// <b>State.</b> Each part owns its private tables. The state of one channel is in a <see cref="PeerChannel"/> with its <see cref="Outbox"/>,
+/// <see cref="DialState"/> and <see cref="EndSigns"/>, whose properties only their own methods set. <see cref="MessengerState"/>,
+/// <see cref="Peer"/>, <see cref="ChannelConnection"/>, <see cref="Transmission"/> and <see cref="Inbox"/> are shared, and several parts
+/// write them.
+/// </para>
+/// <para>
+/// <b>Threads.</b> The driver makes each call under one lock, on the thread of a caller, of the sockets, of the timer or of its serial queue.
+/// No call waits, and no effect calls back at once. But a record for this process itself is read within the call that appends it.
+/// <see cref="MessengerFeed"/> and <see cref="EndWatch"/> run in the member's loop and only post here, so a flood of messages delays no probe.
+/// </para>
+/// <para><b>Invariants.</b></para>
+/// <list type="bullet">
+/// <item>A channel has at most one connection whose records count, and at most one trial beside it (R20.2, R20.14).</item>
+/// <item>A record keeps its place in the outbox until it is acknowledged or the channel is forgotten. It may only be replaced (R20.3).</item>
+/// <item>A send or a publish that is given up in an outbox is replaced by a gap (R20.6).</item>
+/// </list>
 /// </summary>
 internal sealed class Messenger
 {

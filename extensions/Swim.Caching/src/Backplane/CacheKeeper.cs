@@ -6,6 +6,34 @@ namespace Swim.Caching;
 /// <summary>
 /// Keeps one cache in step with those of the other instances (R21). It applies their removals and the marks of their loss, decides whether the
 /// memory can be trusted, and sees that the last removals of this instance arrive.
+/// <para>
+/// <b>Removals.</b> <see cref="RemovalSender"/> publishes those of this instance, and <see cref="RemovalReceiver"/> applies those of the others
+/// to the <see cref="TrustedMemory"/>. <see cref="EventTransport"/> does both for instances without direct messages. <see cref="CatchUp"/>
+/// fetches the removals that were not sent here, and <see cref="RemovalRelay"/> answers such requests from its journal.
+/// <see cref="InstanceWaits"/> has the callers that wait until the others have applied a removal.
+/// </para>
+/// <para>
+/// <b>Trust.</b> <see cref="Caching.Trust"/> has the time up to which all removals are confirmed. <see cref="Absences"/> has the instances that
+/// may still remove entries unheard, and <see cref="WitnessCover"/> has what the witness shows of them. <see cref="Step"/> combines these, and
+/// plans the next step within half a second. <see cref="TrustReport"/> reports the result.
+/// </para>
+/// <para>
+/// <b>State.</b> This class owns the time of the next step, whether this instance is the sole survivor, the reason for the next recovery, and
+/// the state of the shutdown. In its parts it sets the sender's readiness, the seed of the keys' expiry and whether any instance is absent, and
+/// it marks a catch-up as due after a stall.
+/// </para>
+/// <para>
+/// <b>Threads.</b> Its <see cref="ExtensionDriver{T}"/> calls it under one lock. The application's reads and removals avoid that lock:
+/// they read what the trust has published, use the <see cref="RemovalClock"/>, and call <see cref="RemovalSender.Send"/>. A read takes the lock
+/// only if its key or the whole memory is due to expire.
+/// </para>
+/// <para><b>Invariants.</b></para>
+/// <list type="bullet">
+/// <item>The confirmed time never goes back. Entries expire by themselves unless that time or a clearing follows within MaxStaleTime (R21.2).</item>
+/// <item>A step takes no confirmation of the others before the sender is ready, after the member has left, during a catch-up, while events are
+/// in doubt, or during an absence that the witness does not cover (R21.3, R24.4).</item>
+/// <item>While a catch-up is due, a confirmation of the others counts only once that catch-up has succeeded (R21.4).</item>
+/// </list>
 /// </summary>
 internal sealed class CacheKeeper : Extension
 {
