@@ -59,7 +59,7 @@ public sealed class MutantListTests
         .Concat(RepositoryFiles.Files("Swim.Core/src/Leases", ".fs"))
         .ToDictionary(path => Path.GetFileNameWithoutExtension(path), Read);
 
-    private static readonly List<Mutant> Mutants = ReadMutants();
+    private static readonly List<Mutant> Mutants = ReadMutants(Lists);
 
     [Fact]
     public void Each_file_with_a_branch_or_a_loop_has_a_mutant() =>
@@ -80,7 +80,7 @@ public sealed class MutantListTests
     [Fact]
     public void The_place_of_each_mutant_occurs_exactly_once() =>
         Offenders.AssertNone(
-            from mutant in Mutants
+            from mutant in Mutants.Concat(ReadMutants(["tests/Swim.Mutants/traces.txt"]))
             let count = Sources.GetValueOrDefault(mutant.File, "").Split(mutant.Place).Length - 1
             where count != 1
             select $"{mutant.File}.cs has {count} places for '{mutant.Name}' of {mutant.List}: {mutant.Place}"
@@ -141,14 +141,14 @@ public sealed class MutantListTests
         return names;
     }
 
-    private static List<Mutant> ReadMutants()
+    private static List<Mutant> ReadMutants(string[] lists)
     {
         const string Entry =
             @"^(?<tests>\S+) (?<file>\S+): (?<name>.+)\n    in (?<before>.*)«(?<part>.+)»(?<after>.*)\n    by ";
 
         return
         [
-            .. from list in Lists
+            .. from list in lists
             from match in Regex.Matches(Read(list), Entry, RegexOptions.Multiline)
             let groups = match.Groups
             select new Mutant(
