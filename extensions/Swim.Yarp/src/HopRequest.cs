@@ -4,6 +4,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Swim.Yarp;
 
+/// <summary>Replaces the stop of the application as the end of a forwarded request that would otherwise never end.</summary>
+internal sealed record LateStop(CancellationToken Token);
+
 /// <summary>What all attempts to forward one request have in common.</summary>
 /// <param name="Arrived">How it arrived.</param>
 /// <param name="IsOfHub">Whether it is the poll, the event stream or the WebSocket of a hub's client.</param>

@@ -4,9 +4,6 @@ using Microsoft.AspNetCore.Http;
 
 namespace Swim.Yarp;
 
-/// <summary>Replaces the stop of the application as the end of a forwarded request that would otherwise never end.</summary>
-internal sealed record LateStop(CancellationToken Token);
-
 /// <summary>
 /// The connections whose negotiation a stopping instance has passed to another. A load balancer with sticky sessions sends their transports to the
 /// stopping instance too, so it forwards those until its member leaves, although it ends all other connections of hubs at once.
