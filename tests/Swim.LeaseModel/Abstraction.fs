@@ -9,8 +9,8 @@ type Scale<'Id> =
     {
         /// Members are numbers from 1, and 0 is none.
         IdOf: 'Id -> int64
-        Now: int64
-        HolderNow: int64
+        Now: AwakeTime
+        HolderNow: HolderTime
         /// The ticks of the code in one of the model.
         Unit: int64
         MaxAge: int64
@@ -101,14 +101,14 @@ let private promise (scale: Scale<'Id>) (given: Promise<'Id> option) : Value =
         [
             "to", idOrNone scale (given |> Option.map _.To)
             "number", number scale (orZero _.Number)
-            "left", ticks scale (orZero (fun given -> given.Until - scale.Now))
+            "left", ticks scale (orZero (fun given -> given.Until.Since scale.Now))
         ]
 
-let private marks (scale: Scale<'Id>) (gone: struct ('Id * int64) list) : Value =
+let private marks (scale: Scale<'Id>) (gone: struct ('Id * AwakeTime) list) : Value =
     many
         [
             for struct (other, at) in gone ->
-                record [ "who", id scale other; "age", ticks scale (scale.Now - at) ]
+                record [ "who", id scale other; "age", ticks scale (scale.Now.Since at) ]
         ]
 
 let private claim (scale: Scale<'Id>) (sent: Claim<'Id>) : Value =
@@ -117,8 +117,8 @@ let private claim (scale: Scale<'Id>) (sent: Claim<'Id>) : Value =
     record
         [
             "number", number scale sent.Number
-            "age", ticks scale (scale.Now - round.BeganAt)
-            "lasted", ticks scale (scale.HolderNow - sent.SentAt)
+            "age", ticks scale (scale.Now.Since round.BeganAt)
+            "lasted", ticks scale (scale.HolderNow.Since sent.SentAt)
             "under", versionOf scale sent.Under
             "first", side scale (sent.Founding |> Option.map _.First)
             "before", side scale (sent.Founding |> Option.map _.Before)
@@ -131,8 +131,8 @@ let private grant (scale: Scale<'Id>) (voter: 'Id) (given: Grant<'Id>) : Value =
     record
         [
             "from", id scale voter
-            "age", ticks scale (scale.Now - given.At)
-            "left", ticks scale (given.Until - scale.HolderNow)
+            "age", ticks scale (scale.Now.Since given.At)
+            "left", ticks scale (given.Until.Since scale.HolderNow)
             "electorate", versionOf scale given.Renewal.News.Electorate
             "progress", progress scale given.Renewal.News.Progress
             "isOfStopping", Flag given.IsOfStopping
@@ -145,8 +145,8 @@ let private tenure (scale: Scale<'Id>) (held: Tenure<'Id>) : Value =
     record
         [
             "number", number scale held.Number
-            "age", ticks scale (scale.Now - held.Since)
-            "left", ticks scale (held.Until - scale.HolderNow)
+            "age", ticks scale (scale.Now.Since held.Since)
+            "left", ticks scale (held.Until.Since scale.HolderNow)
             "isYielding", Flag(held.IsYielding || held.Successor.IsSome)
             "peers", ids scale (held.Peers |> Seq.map _.Member)
             "renewal", request scale held.Peers[0].Sent

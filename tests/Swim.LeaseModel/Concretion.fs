@@ -9,14 +9,16 @@ open Swim.Core.Leases
 type internal Concretion(transition: Value) =
 
     // The machine has slept before, so that a step which confuses its two clocks is noticed.
-    let now = 1_000_000L * LeaseState.Second
-    let slept = 7L * LeaseState.Second
+    let now = AwakeTime(1_000_000L * LeaseState.Second)
+    let holderNow = HolderTime(now.Ticks + 7L * LeaseState.Second)
 
     // The code compares electorates and reports by reference, so equal ones must be one object.
     let electorates = Dictionary<Value, LeaseElectorate<int64> option>()
     let reports = Dictionary<Value, ILeaseProgress option>()
 
     let ticks (value: Value) : int64 = numberOf value * LeaseState.Second
+    let ago (duration: int64) : AwakeTime = now.Plus(-duration)
+    let sentAgo (duration: int64) : HolderTime = holderNow.Plus(-duration)
     let ids (value: Value) : int64[] = Array.map numberOf (elementsOf value)
     let idOrNone (value: Value) : int64 option = Some(numberOf value) |> Option.filter (fun id -> id > 0L)
 
@@ -100,7 +102,7 @@ type internal Concretion(transition: Value) =
 
         {
             Id = id
-            BeganAt = now - age
+            BeganAt = ago age
             Asked = ids asked
             Replies = [ for other in ids answered -> struct (other, replyOf other) ]
         }
@@ -116,7 +118,7 @@ type internal Concretion(transition: Value) =
         {
             Round = round (numberOf value?number) (ticks value?age) value?asked value?answered value?granted
             Number = numberOf value?number
-            SentAt = now + slept - ticks value?lasted
+            SentAt = sentAgo (ticks value?lasted)
             Under = ofVersion value?under noVoters None
             Founding = Option.map founding (side value?first)
         }
@@ -133,8 +135,8 @@ type internal Concretion(transition: Value) =
 
             {
                 Renewal = { sent with News = told }
-                At = now - ticks value?age
-                Until = now + slept + ticks value?left
+                At = ago (ticks value?age)
+                Until = holderNow.Plus(ticks value?left)
                 IsOfStopping = isTrue value?isOfStopping
             }
 
@@ -150,9 +152,9 @@ type internal Concretion(transition: Value) =
     let tenure (value: Value) : Tenure<int64> =
         {
             Number = numberOf value?number
-            Since = now - ticks value?age
+            Since = ago (ticks value?age)
             IsFounded = false
-            Until = now + slept + ticks value?left
+            Until = holderNow.Plus(ticks value?left)
             IsYielding = isTrue value?isYielding
             Successor = None
             Peers = Array.map (peer value) (elementsOf value?peers)
@@ -172,10 +174,10 @@ type internal Concretion(transition: Value) =
     let promise (value: Value) : Promise<int64> option =
         idOrNone value?``to``
         |> Option.map (fun holder ->
-            { To = holder; Number = numberOf value?number; Until = now + ticks value?left })
+            { To = holder; Number = numberOf value?number; Until = now.Plus(ticks value?left) })
 
-    let marks (value: Value) : struct (int64 * int64) list =
-        [ for mark in elementsOf value -> struct (numberOf mark?who, now - ticks mark?age) ]
+    let marks (value: Value) : struct (int64 * AwakeTime) list =
+        [ for mark in elementsOf value -> struct (numberOf mark?who, ago (ticks mark?age)) ]
 
     let factsOf (other: int64) : Facts =
         [
@@ -232,9 +234,9 @@ type internal Concretion(transition: Value) =
                     Seen = List.ofArray (ids before?seen)
                     Met = List.ofArray (ids before?met)
                     FormerVoters = ids before?formerVoters
-                    OldestSince = Some 0L
+                    OldestSince = Some(AwakeTime 0L)
                 }
-            Pace = { fresh.Pace with WaitingSince = Some 0L }
+            Pace = { fresh.Pace with WaitingSince = Some(AwakeTime 0L) }
             Jobs = int (numberOf before?jobs)
             Runs = int (numberOf before?runs)
         }
@@ -246,13 +248,13 @@ type internal Concretion(transition: Value) =
         let repetition (value: Value) : Repetition<int64> =
             {
                 Voter = numberOf value?from
-                SentAt = now + slept - ticks value?lasted
-                GrantedAt = now - ticks value?ago
+                SentAt = sentAgo (ticks value?lasted)
+                GrantedAt = ago (ticks value?ago)
             }
 
         {
             Now = now
-            Slept = slept
+            HolderNow = holderNow
             TimeOfDay = numberOf view?timeOfDay
             Times =
                 {
@@ -301,7 +303,7 @@ type internal Concretion(transition: Value) =
         | Text "Reply" -> answered (Some(reply given?reply))
         | Text "Silence" -> answered None
         | Text "Renewed" ->
-            let sentAt = now + slept - ticks given?lasted
+            let sentAt = sentAgo (ticks given?lasted)
             LeaseEvent.RenewalAnswered(numberOf given?from, request given?request, sentAt, reply given?reply)
         | Text "JobAdded" -> LeaseEvent.JobAdded
         | Text "JobRemoved" -> LeaseEvent.JobRemoved

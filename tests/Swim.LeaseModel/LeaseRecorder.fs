@@ -66,15 +66,15 @@ module private Inputs =
                 [
                     "holder", id scale own.Holder
                     "promiseTime", ticks scale own.Renewal.PromiseTime
-                    "ago", ticks scale (scale.Now - own.At)
+                    "ago", ticks scale (scale.Now.Since own.At)
                 ]
 
         let repeated (again: Repetition<'Id>) : Value =
             record
                 [
                     "from", id scale again.Voter
-                    "ago", ticks scale (scale.Now - again.GrantedAt)
-                    "lasted", ticks scale (scale.HolderNow - again.SentAt)
+                    "ago", ticks scale (scale.Now.Since again.GrantedAt)
+                    "lasted", ticks scale (scale.HolderNow.Since again.SentAt)
                 ]
 
         record
@@ -150,7 +150,7 @@ module private Inputs =
                 [
                     "from", id scale voter
                     "request", request scale renewal
-                    "lasted", ticks scale (scale.HolderNow - sentAt)
+                    "lasted", ticks scale (scale.HolderNow.Since sentAt)
                     "reply", reply scale answer
                 ]
         | LeaseEvent.JobAdded -> "JobAdded", Number 0L
@@ -207,7 +207,7 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
         {
             IdOf = idOf
             Now = input.Now
-            HolderNow = input.Now + input.Slept
+            HolderNow = input.HolderNow
             Unit = 1L
             MaxAge = maxAge
             FirstNumber = input.TimeOfDay - TimeSpan.MillisecondsPerDay
@@ -220,7 +220,7 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
         (after: LeaseOutcome<'Id>)
         : unit =
         let earlier = last |> Option.defaultWith (fun () -> start before input)
-        let scale = { earlier with Now = input.Now; HolderNow = input.Now + input.Slept }
+        let scale = { earlier with Now = input.Now; HolderNow = input.HolderNow }
         let op, argument = Inputs.event scale claimOf happened after
         renewals <- repeated scale renewals after.Effects
         let shown = outcome scale after renewals
@@ -249,12 +249,12 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
             && state scale before = state scale after.State
 
         if not isIdle then
-            let passed = scale.Now - earlier.Now
+            let passed = scale.Now.Since earlier.Now
 
             let given =
                 [
                     "passed", ticks scale passed
-                    "slept", ticks scale (scale.HolderNow - earlier.HolderNow - passed)
+                    "slept", ticks scale (scale.HolderNow.Since earlier.HolderNow - passed)
                     "timeOfDay", number scale input.TimeOfDay
                     "view", many (if present = view then [] else [ present ])
                     "input", Inputs.all scale before input after

@@ -16,7 +16,7 @@ let differences (line: string) : string list =
         {
             IdOf = Operators.id
             Now = input.Now
-            HolderNow = input.Now + input.Slept
+            HolderNow = input.HolderNow
             Unit = LeaseState.Second
             MaxAge = numberOf transition?times?maxAge
             FirstNumber = 0L

@@ -15,7 +15,7 @@ let private ifSet (flag: Value) : string[] = if isTrue flag then [| lease |] els
 
 /// The reply comes later than the exchange was sent, so that an operation which confuses the two times is noticed.
 let private timesOf (sentAt: Value) : ExchangeTimes =
-    { SentAt = numberOf sentAt; GrantedAt = numberOf sentAt + 100L }
+    { SentAt = HolderTime(numberOf sentAt); GrantedAt = AwakeTime(numberOf sentAt + 100L) }
 
 let private holderOf (value: Value) : OutgoingRenewals<string, string> =
     let others = Outgoing.renew (Outgoing.empty ()) bystander bystander
@@ -26,7 +26,7 @@ let private holderOf (value: Value) : OutgoingRenewals<string, string> =
         | Text "none" -> others.Renewals
         | Text name ->
             let stage = Enum.Parse<RenewalStage>(name, ignoreCase = true)
-            let hasStood = stage <> RenewalStage.Stands && times.SentAt > 0L
+            let hasStood = stage <> RenewalStage.Stands && times.SentAt.Ticks > 0L
             let stoodUntil = if hasStood then ValueSome times else ValueNone
             others.Renewals.Add(lease, { Renewal = lease; Stage = stage; StoodUntil = stoodUntil })
         | other -> failwith $"%A{other} is no stage."
@@ -47,7 +47,7 @@ let private ofHolder (state: OutgoingRenewals<string, string>) : Value =
 
     let repeated =
         match Outgoing.repeatedIn state lease with
-        | ValueSome times when times = timesOf (Number times.SentAt) -> times.SentAt
+        | ValueSome times when times = timesOf (Number times.SentAt.Ticks) -> times.SentAt.Ticks
         | ValueSome _ -> -1L
         | ValueNone -> 0L
 
@@ -66,25 +66,25 @@ let private voterOf (value: Value) : IncomingRenewals<string> =
         Standing = ImmutableHashSet.CreateRange(ifSet value?stands)
         Stood =
             if numberOf value?stood > 0L then
-                stood.Add(lease, numberOf value?stood)
+                stood.Add(lease, AwakeTime(numberOf value?stood))
             else
                 stood
         Lapsed = ImmutableHashSet.CreateRange(ifSet value?hasLapsed)
         Sequence = numberOf value?sequence
-        RepeatedAt = numberOf value?repeatedAt
+        RepeatedAt = AwakeTime(numberOf value?repeatedAt)
     }
 
 let private ofVoter (state: IncomingRenewals<string>) : Value =
     let stands = state.Standing.Contains lease
-    let repeatedAt = Incoming.repeatedAt state lease |> ValueOption.defaultValue 0L
+    let repeatedAt = Incoming.repeatedAt state lease |> ValueOption.defaultValue (AwakeTime 0L)
 
     record
         [
             "stands", Flag stands
-            "stood", Number(if stands && repeatedAt = state.RepeatedAt then 0L else repeatedAt)
+            "stood", Number(if stands && repeatedAt = state.RepeatedAt then 0L else repeatedAt.Ticks)
             "hasLapsed", Flag(state.Lapsed.Contains lease)
             "sequence", Number state.Sequence
-            "repeatedAt", Number state.RepeatedAt
+            "repeatedAt", Number state.RepeatedAt.Ticks
         ]
 
 /// A renewal that stops standing must be returned, or it would never be sent again.
@@ -115,7 +115,7 @@ let private after (op: Value) (before: Value) (given: Value) : Value =
         ofVoter (Incoming.arrive (voterOf before) (numberOf given?sequence) (ifSet given?withdraws))
     | Text "Grant" -> ofVoter (Incoming.grant (voterOf before) lease)
     | Text "Lapse" -> ofVoter (Incoming.lapse (voterOf before) lease)
-    | Text "Reply" -> ofVoter (Incoming.reply (voterOf before) (numberOf given))
+    | Text "Reply" -> ofVoter (Incoming.reply (voterOf before) (AwakeTime(numberOf given)))
     | other -> failwith $"%A{other} is no operation."
 
 /// How the code differs from a line of the model, as at most one sentence.

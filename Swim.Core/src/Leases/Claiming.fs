@@ -22,13 +22,13 @@ let private hasQuorumWith
     (wonWitnessVotes: int64[])
     (step: LeaseContext<'Id>)
     (round: Round<'Id>)
-    (goneBy: int64)
+    (goneBy: AwakeTime)
     : bool =
-    let wasGone (voter: 'Id) : bool = goneAt step voter <= goneBy
+    let wasGone (voter: 'Id) : bool = goneBy.HasReached(goneAt step voter)
     let grants (voter: 'Id) : bool = hasGranted round voter && not (isGone step voter)
 
     let counts (voter: 'Id) : bool =
-        not (wasGone voter) || step.Now - goneAt step voter < Voting.longestPromise step
+        not (wasGone voter) || step.Now.Since(goneAt step voter) < Voting.longestPromise step
 
     let isWon (voters: LeaseVoters<'Id>) : bool =
         voters.Members |> Array.forall (fun voter -> wasGone voter || hasGranted round voter)
@@ -40,7 +40,7 @@ let private hasQuorumWith
         Array.contains step.Self electorate.Voters.Members && Electorate.forBoth isWon electorate
     | _ -> false
 
-let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int64) : bool =
+let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: AwakeTime) : bool =
     hasQuorumWith step.State.WonWitnessVotes step round goneBy
 
 /// R22.2: whether a majority may have replaced this member as a voter, and have gone only afterwards.
@@ -51,9 +51,9 @@ let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: int
 let private mayBeOutdated (wonWitnessVotes: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     match step.Vote.Heard, step.State.Electorate with
     | Some(struct (_, heardAt)), Some electorate when
-        not step.Surroundings.IsStrict && step.Now - heardAt < Reconfiguring.longWait step
+        not step.Surroundings.IsStrict && step.Now.Since heardAt < Reconfiguring.longWait step
         ->
-        let counts (voter: 'Id) : bool = goneAt step voter > heardAt + LeaseState.PauseTime
+        let counts (voter: 'Id) : bool = (goneAt step voter).IsAfter(heardAt.Plus LeaseState.PauseTime)
 
         // A voter whose machine has restarted answers through its new process, which would have met a later holder.
         let newcomers =
@@ -111,7 +111,7 @@ let private endRound (step: LeaseContext<'Id>) : unit =
 
     step.Pace <-
         { step.Pace with
-            PollAt = step.Now + PollPeriod + int64 (min rank 8) * RankDelay / 4L
+            PollAt = step.Now.Plus(PollPeriod + int64 (min rank 8) * RankDelay / 4L)
         }
 
 let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
@@ -131,7 +131,7 @@ let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
 
     // A holder may have continued without a voter that granted this claim and then ended, unless that was only a moment ago.
     let timeLeft =
-        claim.SentAt + (step.Times.PromiseTime - step.Times.LeaseTime) / 2L - step.HolderNow
+        (step.Times.PromiseTime - step.Times.LeaseTime) / 2L - step.HolderNow.Since claim.SentAt
 
     if isWon && timeLeft > 0L then
         endRound step
@@ -146,12 +146,12 @@ let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
         // A holder that stops may go between its successor's poll and claim. The next claim does without it, and no rival is in the way.
         if
             round.Asked
-            |> Array.exists (fun voter -> isGone step voter && goneAt step voter > round.BeganAt)
+            |> Array.exists (fun voter -> isGone step voter && (goneAt step voter).IsAfter round.BeganAt)
             && not (isRefused step round)
         then
-            step.Pace <- { step.Pace with PollAt = step.Now + 1L }
+            step.Pace <- { step.Pace with PollAt = step.Now.Plus 1L }
     else
-        step.WakeAt(step.Now + timeLeft)
+        step.WakeAfter timeLeft
 
 let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option) (asked: 'Id[]) : unit =
     let number = max (step.Vote.Highest + 1L) step.TimeOfDay
@@ -237,11 +237,11 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 let private judgePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     if
         isComplete poll
-        || (step.Now >= poll.BeganAt + PollPatience && hasQuorum step poll step.Now)
+        || (step.Now.Since poll.BeganAt >= PollPatience && hasQuorum step poll step.Now)
     then
         concludePoll step poll
     else
-        step.WakeAt(poll.BeganAt + PollPatience)
+        step.WakeAt(poll.BeganAt.Plus PollPatience)
 
 /// Sets the time of the first poll after the lease has become free.
 let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =
@@ -255,16 +255,17 @@ let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =
     let delay =
         int64 (rank + 1) * RankDelay + (if pace.Successor.IsSome then LeaseState.Second else 0L)
 
-    let pollAt = if isFirst then step.Now else step.Now + delay
+    let pollAt = if isFirst then step.Now else step.Now.Plus delay
     step.Pace <- { pace with FreeSince = Some step.Now; PollAt = pollAt; Successor = None }
 
 let private pollIfDue (step: LeaseContext<'Id>) : unit =
     match step.Roster.OldestSince with
-    | Some since when needsFirstElectorate step && since + step.Times.SettleTime > step.Pace.PolledAt ->
-        step.Pace <- { step.Pace with PollAt = min step.Pace.PollAt (since + step.Times.SettleTime) }
+    | Some since when needsFirstElectorate step && step.Pace.PolledAt.Since since < step.Times.SettleTime ->
+        let settledAt = since.Plus step.Times.SettleTime
+        step.Pace <- { step.Pace with PollAt = AwakeTime.Min(step.Pace.PollAt, settledAt) }
     | _ -> ()
 
-    if step.Now < step.Pace.PollAt then
+    if step.Now.IsBefore step.Pace.PollAt then
         step.WakeAt step.Pace.PollAt
     elif not step.MayPoll then
         step.Emit LeaseEffect.WantsToPoll
@@ -319,7 +320,7 @@ let proceed (step: LeaseContext<'Id>) : unit =
     noteMembers step
 
     // Only a member that keeps polling waits for a quorum. A process that was paused has not.
-    if step.Pace.WaitingSince.IsSome && step.Now - step.Pace.PolledAt > LeaseState.PauseTime then
+    if step.Pace.WaitingSince.IsSome && step.Now.Since step.Pace.PolledAt > LeaseState.PauseTime then
         step.Pace <- { step.Pace with WaitingSince = None }
 
     match step.Role with

@@ -1,24 +1,22 @@
 /// Which members are gone, what that does to a promise, and how a false end is undone (R22.1, R22.2, R22.9).
 module internal Swim.Core.Leases.Departures
 
-open System
-
 /// A holder whose end is forged needs a moment to notice that, or to be heard.
 [<Literal>]
 let private TimeAfterEnd = LeaseState.Second
 
 /// When this member learned that another is on the list, or the end of time.
-let rec timeIn (marks: struct ('Id * int64) list) (other: 'Id) : int64 =
+let rec timeIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
     match marks with
-    | [] -> Int64.MaxValue
+    | [] -> AwakeTime.Never
     | struct (marked, at) :: rest -> if marked = other then at else timeIn rest other
 
-let isIn (marks: struct ('Id * int64) list) (other: 'Id) : bool = timeIn marks other < Int64.MaxValue
+let isIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : bool = (timeIn marks other).IsBefore AwakeTime.Never
 
-let goneAt (step: LeaseContext<'Id>) (other: 'Id) : int64 =
-    min (timeIn step.Roster.Left other) (timeIn step.Roster.Ended other)
+let goneAt (step: LeaseContext<'Id>) (other: 'Id) : AwakeTime =
+    AwakeTime.Min(timeIn step.Roster.Left other, timeIn step.Roster.Ended other)
 
-let isGone (step: LeaseContext<'Id>) (other: 'Id) : bool = goneAt step other < Int64.MaxValue
+let isGone (step: LeaseContext<'Id>) (other: 'Id) : bool = (goneAt step other).IsBefore AwakeTime.Never
 
 let isStopping (step: LeaseContext<'Id>) (other: 'Id) : bool = List.contains other step.Roster.Stopping
 
@@ -48,20 +46,20 @@ let ofInterest (step: LeaseContext<'Id>) : 'Id list =
     | _ -> all
 
 /// A node can be disposed while its process continues. So a holder that has left without a release may still be ending its run.
-let endOf (step: LeaseContext<'Id>) (promise: Promise<'Id>) : int64 =
+let endOf (step: LeaseContext<'Id>) (promise: Promise<'Id>) : AwakeTime =
     let endedAt = timeIn step.Roster.Ended promise.To
 
-    if endedAt = Int64.MaxValue then
+    if endedAt.HasReached AwakeTime.Never then
         promise.Until
     elif isIn step.Roster.Left promise.To then
-        min promise.Until (endedAt + max TimeAfterEnd step.Times.SettleTime)
+        AwakeTime.Min(promise.Until, endedAt.Plus(max TimeAfterEnd step.Times.SettleTime))
     else
-        min promise.Until (endedAt + TimeAfterEnd)
+        AwakeTime.Min(promise.Until, endedAt.Plus TimeAfterEnd)
 
 /// The promise that binds this member now.
 let binding (step: LeaseContext<'Id>) : Promise<'Id> option =
     match step.Vote.Promise with
-    | Some promise when step.Now < endOf step promise -> step.Vote.Promise
+    | Some promise when step.Now.IsBefore(endOf step promise) -> step.Vote.Promise
     | _ -> None
 
 let isFreeFor (step: LeaseContext<'Id>) (asker: 'Id) : bool =
@@ -101,7 +99,7 @@ let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
 
 let private forgetOthers (step: LeaseContext<'Id>) (relevant: 'Id list) : unit =
     let roster = step.Roster
-    let isRelevant (struct (marked: 'Id, _: int64)) : bool = List.contains marked relevant
+    let isRelevant (struct (marked: 'Id, _: AwakeTime)) : bool = List.contains marked relevant
     let isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
 
     if
@@ -127,12 +125,12 @@ let private believesMembership (step: LeaseContext<'Id>) (other: 'Id) : bool =
     match step.Role with
     | _ when not step.Surroundings.IsStrict -> true
     | _ when other = step.Self -> step.State.Runs = 0
-    | Role.Holding tenure -> step.HolderNow < tenure.Until
+    | Role.Holding tenure -> tenure.Until.IsAfter step.HolderNow
     | _ -> false
 
 /// Brings the lists of those that are gone in line with the facts.
 let follow (step: LeaseContext<'Id>) : unit =
-    if step.Vote.CutShort |> Option.exists (fun promise -> step.Now >= promise.Until) then
+    if step.Vote.CutShort |> Option.exists (fun promise -> step.Now.HasReached promise.Until) then
         step.Vote <- { step.Vote with CutShort = None }
 
     for struct (other, _) in step.Roster.Ended do

@@ -75,7 +75,7 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
 
 let hurry (step: LeaseContext<'Id>) : unit =
     if not step.Pace.IsHurried && needsFirstElectorate step then
-        step.Pace <- { step.Pace with IsHurried = true; PollAt = min step.Pace.PollAt step.Now }
+        step.Pace <- { step.Pace with IsHurried = true; PollAt = AwakeTime.Min(step.Pace.PollAt, step.Now) }
 
 let private ledBySelf (step: LeaseContext<'Id>) (members: 'Id[]) : LeaseVoters<'Id> =
     {
@@ -94,7 +94,7 @@ let private firstVoters (step: LeaseContext<'Id>) : LeaseVoters<'Id> =
 /// How long this member must have been the oldest before it makes the first electorate.
 let private settleTicks (step: LeaseContext<'Id>) : int64 =
     // A member that has just talked to the last voters knows the cluster.
-    if step.State.Electorate.IsSome && step.Now - step.Roster.NewsAt < LeaseState.PauseTime then
+    if step.State.Electorate.IsSome && step.Now.Since step.Roster.NewsAt < LeaseState.PauseTime then
         0L
     else
         // An older member whose metadata is late may hold the lease, so even a request for a run must wait beside it.
@@ -104,7 +104,7 @@ let private settleTicks (step: LeaseContext<'Id>) : int64 =
         | _ -> step.Times.SettleTime
 
 let private hasOutlastedRivals (step: LeaseContext<'Id>) : bool =
-    step.Now - step.Pace.RivalAt >= min ReturnTime step.Times.SettleTime
+    step.Now.Since step.Pace.RivalAt >= min ReturnTime step.Times.SettleTime
 
 /// Whether this member may make the first electorate.
 let private mayBegin (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
@@ -154,7 +154,7 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     let isOutlasted (voter: 'Id) : bool =
         voter = step.Self
         || not (isGone step voter)
-        || step.Now - goneAt step voter >= Voting.longestPromise step
+        || step.Now.Since(goneAt step voter) >= Voting.longestPromise step
 
     if
         missing.Length > 0
@@ -239,7 +239,7 @@ let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitio
         reply.IsGranted && reply.SinceHolder |> Option.forall (fun since -> since >= wait)
 
     step.HasLasted(step.Pace.WaitingSince, max polling step.Times.SettleTime)
-    && step.Now - step.Pace.BlockedAt >= step.Times.SettleTime
+    && step.Now.Since step.Pace.BlockedAt >= step.Times.SettleTime
     && poll.Asked
        |> Array.forall (fun other -> isGone step other || Option.forall hasWaited (replyOf poll other))
 

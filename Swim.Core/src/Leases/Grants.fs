@@ -38,8 +38,8 @@ let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Pee
     for peer in peers do
         match peer.Grant with
         | Some own when
-            own.Until > until
-            && hasQuorum state (hasGranted next (fun grant -> grant.Until >= own.Until))
+            own.Until.IsAfter until
+            && hasQuorum state (hasGranted next (fun grant -> grant.Until.HasReached own.Until))
             ->
             until <- own.Until
         | _ -> ()
@@ -50,7 +50,7 @@ let takeGrant
     (step: LeaseContext<'Id>)
     (voter: 'Id)
     (renewal: Request<'Id>)
-    (sentAt: int64)
+    (sentAt: HolderTime)
     (reply: Reply<'Id>)
     : unit =
     match step.Role with
@@ -59,7 +59,7 @@ let takeGrant
             {
                 Renewal = renewal
                 At = step.Now
-                Until = sentAt + step.Times.LeaseTime
+                Until = sentAt.Plus step.Times.LeaseTime
                 IsOfStopping = reply.News.IsStopping
             }
 
@@ -84,8 +84,8 @@ let repeatGrants
             match peers |> Array.tryFindIndex (fun peer -> peer.Member = repeated.Voter) with
             | Some index ->
                 match peers[index].Grant with
-                | Some grant when grant.At < repeated.GrantedAt ->
-                    let until = max grant.Until (repeated.SentAt + times.LeaseTime)
+                | Some grant when grant.At.IsBefore repeated.GrantedAt ->
+                    let until = HolderTime.Max(grant.Until, repeated.SentAt.Plus times.LeaseTime)
 
                     peers[index] <-
                         { peers[index] with
@@ -95,11 +95,8 @@ let repeatGrants
                     if repeated.Voter = state.Self then
                         next <- Voting.repeatPromise next state.Self grant.Renewal repeated.GrantedAt
                     else
-                        next <-
-                            { next with
-                                Roster =
-                                    { next.Roster with NewsAt = max repeated.GrantedAt next.Roster.NewsAt }
-                            }
+                        let newsAt = AwakeTime.Max(repeated.GrantedAt, next.Roster.NewsAt)
+                        next <- { next with Roster = { next.Roster with NewsAt = newsAt } }
                 | _ -> ()
             | None -> ()
 
@@ -108,7 +105,7 @@ let repeatGrants
 
 /// Whether a voter has granted one of the last three renewals.
 let isAnswering (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
-    hasGranted tenure (fun grant -> step.Now - grant.At < 3L * LeaseState.RenewalPeriod) voter
+    hasGranted tenure (fun grant -> step.Now.Since grant.At < 3L * LeaseState.RenewalPeriod) voter
 
 /// Whether another member could be a voter, or take the lease.
 let isFit (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =

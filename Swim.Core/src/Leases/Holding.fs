@@ -46,17 +46,17 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
 /// have ended, so a holder that reaches the witness keeps its lease. An idle lease looks later, which saves thousands of leases their steps.
 let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let leaseTime = step.Times.LeaseTime
-    let waited = step.HolderNow - (tenure.Until - leaseTime)
+    let waited = leaseTime - tenure.Until.Since step.HolderNow
     let patience = min (3L * LeaseState.RenewalPeriod) (leaseTime / 2L)
 
     if waited >= patience then
-        let isLater = hasGranted tenure (fun grant -> grant.Until > tenure.Until)
+        let isLater = hasGranted tenure (fun grant -> grant.Until.IsAfter tenure.Until)
         step.AskForWitnessVotes(fun wonWitnessVotes -> hasQuorumWith wonWitnessVotes step.State isLater)
-        step.WakeAt(step.Now + LeaseState.RenewalPeriod)
+        step.WakeAfter LeaseState.RenewalPeriod
     elif isReported step.State tenure then
-        step.WakeAt(step.Now - waited + leaseTime / 2L)
+        step.WakeAfter(leaseTime / 2L - waited)
     else
-        step.WakeAt(step.Now - waited + patience)
+        step.WakeAfter(patience - waited)
 
 /// This member answers itself at once, so a change that needs no other voter is complete within one step.
 let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) : unit =
@@ -69,7 +69,7 @@ let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) :
             step.State <- { step.State with Electorate = next }
             renewAndChange step tenure
         | None ->
-            step.WakeAt(tenure.Until - step.HolderNow + step.Now)
+            step.WakeAfter(tenure.Until.Since step.HolderNow)
             Reconfiguring.watchVoters step tenure
 
             if not (Electorate.witnessVotes step.State.Electorate).IsEmpty then
@@ -92,7 +92,7 @@ let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
 
     // A member without any other voter cannot lose the lease to one, however long it is paused.
     if
-        step.HolderNow >= tenure.Until
+        step.HolderNow.HasReached tenure.Until
         && step.Voters |> Array.exists (fun voter -> voter <> step.Self)
     then
         step.Lose Loss.NoQuorum
@@ -132,7 +132,7 @@ let beginTenure (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
             Number = claim.Number
             Since = step.Now
             IsFounded = claim.Founding.IsSome
-            Until = claim.SentAt + step.Times.LeaseTime
+            Until = claim.SentAt.Plus step.Times.LeaseTime
             IsYielding = false
             Successor = None
             Peers = [||]

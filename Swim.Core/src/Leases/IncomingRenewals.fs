@@ -10,13 +10,13 @@ type internal IncomingRenewals<'Lease when 'Lease: not null> =
         /// The leases whose renewals each exchange repeats.
         Standing: ImmutableHashSet<'Lease>
         /// When renewals that no longer stand were last repeated. The holder may count on that, so it is kept until their next step.
-        Stood: ImmutableDictionary<'Lease, int64>
+        Stood: ImmutableDictionary<'Lease, AwakeTime>
         /// The leases whose renewals have lapsed, of which the holder has yet to be told.
         Lapsed: ImmutableHashSet<'Lease>
         /// The number of the last exchange.
         Sequence: int64
         /// When it was answered.
-        RepeatedAt: int64
+        RepeatedAt: AwakeTime
     }
 
 [<RequireQualifiedAccess>]
@@ -28,11 +28,11 @@ module internal Incoming =
             Stood = ImmutableDictionary.Empty
             Lapsed = ImmutableHashSet.Empty
             Sequence = -1L
-            RepeatedAt = 0L
+            RepeatedAt = AwakeTime 0L
         }
 
     /// When this member last granted the renewal of a lease again. The step of that lease extends its promise from then.
-    let repeatedAt (state: IncomingRenewals<'Lease>) (lease: 'Lease) : int64 voption =
+    let repeatedAt (state: IncomingRenewals<'Lease>) (lease: 'Lease) : AwakeTime voption =
         match state.Stood.TryGetValue lease with
         | true, time -> ValueSome time
         | _ when state.Standing.Contains lease -> ValueSome state.RepeatedAt
@@ -79,5 +79,5 @@ module internal Incoming =
         }
 
     /// The reply is sent, and names what `state` has as lapsed. All that still stands is granted again.
-    let reply (state: IncomingRenewals<'Lease>) (now: int64) : IncomingRenewals<'Lease> =
+    let reply (state: IncomingRenewals<'Lease>) (now: AwakeTime) : IncomingRenewals<'Lease> =
         { state with Lapsed = ImmutableHashSet.Empty; RepeatedAt = now }

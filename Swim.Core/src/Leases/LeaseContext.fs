@@ -1,7 +1,5 @@
 namespace Swim.Core.Leases
 
-open System
-
 /// The working copy of one step of a lease. No caller sees it.
 [<Sealed>]
 type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start: LeaseState<'Id>) =
@@ -15,13 +13,10 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
     /// The effects so far, the latest first.
     member val Effects: LeaseEffect<'Id> list = [] with get, set
 
-    member val DueAt: int64 = Int64.MaxValue with get, set
+    member val DueAt: AwakeTime = AwakeTime.Never with get, set
 
-    member _.Now: int64 = input.Now
-
-    /// The time by which a lease ends.
-    member _.HolderNow: int64 = input.Now + input.Slept
-
+    member _.Now: AwakeTime = input.Now
+    member _.HolderNow: HolderTime = input.HolderNow
     member _.TimeOfDay: int64 = input.TimeOfDay
     member _.Times: LeaseTimes = input.Times
     member _.Candidates: 'Id[] = input.Candidates
@@ -76,14 +71,16 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
         then
             List.iter (LeaseEffect.AskForWitnessVote >> step.Emit) missing
 
-    member step.WakeAt(time: int64) : unit =
-        if time > input.Now && time < step.DueAt then
+    member step.WakeAt(time: AwakeTime) : unit =
+        if time.IsAfter input.Now && time.IsBefore step.DueAt then
             step.DueAt <- time
 
+    member step.WakeAfter(duration: int64) : unit = step.WakeAt(input.Now.Plus duration)
+
     /// Whether something began at least this long ago.
-    member _.HasLasted(since: int64 option, ticks: int64) : bool =
+    member _.HasLasted(since: AwakeTime option, ticks: int64) : bool =
         match since with
-        | Some time -> input.Now - time >= ticks
+        | Some time -> input.Now.Since time >= ticks
         | None -> false
 
     /// Ends the lease, if this member holds it.

@@ -89,23 +89,21 @@ type internal Census<'Id> =
 type internal Repetition<'Id> =
     {
         Voter: 'Id
-        /// When the repetition was sent, by the time that includes sleep.
-        SentAt: int64
-        GrantedAt: int64
+        /// When the repetition was sent.
+        SentAt: HolderTime
+        GrantedAt: AwakeTime
     }
 
 /// R22.11: this member has granted a renewal once more at that time, without a step.
 [<Struct; NoEquality; NoComparison>]
-type internal OwnRepetition<'Id> = { Holder: 'Id; Renewal: Request<'Id>; At: int64 }
+type internal OwnRepetition<'Id> = { Holder: 'Id; Renewal: Request<'Id>; At: AwakeTime }
 
 /// All that a step reads besides its state and its event.
 [<Struct; NoEquality; NoComparison>]
 type internal LeaseInput<'Id> =
     {
-        /// The monotonic ticks, by which promises end. They stand still while the machine sleeps, which only makes promises longer.
-        Now: int64
-        /// How long the machine may have slept. A lease must not get longer by that.
-        Slept: int64
+        Now: AwakeTime
+        HolderNow: HolderTime
         /// The time of day in milliseconds, from which numbers are made.
         TimeOfDay: int64
         Times: LeaseTimes
@@ -133,8 +131,7 @@ type internal LeaseEvent<'Id> =
     | Tick
     | Requested of sender: 'Id * request: Request<'Id>
     | Answered of voter: 'Id * ticket: Ticket * reply: Reply<'Id> option
-    /// The time of the sending includes sleep.
-    | RenewalAnswered of voter: 'Id * renewal: Request<'Id> * sentAt: int64 * reply: Reply<'Id>
+    | RenewalAnswered of voter: 'Id * renewal: Request<'Id> * sentAt: HolderTime * reply: Reply<'Id>
     | JobAdded
     | JobRemoved
     /// A run begins, unless the lease of that number has ended.
@@ -194,7 +191,7 @@ type internal LeaseOutcome<'Id> =
         Effects: LeaseEffect<'Id> list
         Summary: LeaseSummary<'Id>
         /// When it needs a `Tick`, unless another event comes first.
-        DueAt: int64
+        DueAt: AwakeTime
     }
 
 /// Is told of each step: the state before it, its input, its event and its outcome.

@@ -1,12 +1,11 @@
 /// The lease of one job at one member as a pure function (R22): state × input × event → state × effects.
 module internal Swim.Core.Leases.LeaseProtocol
 
-open System
 open Swim.Core.Leases.Departures
 
 /// Does all that the state, the time and the facts call for.
 let private proceed (step: LeaseContext<'Id>) : unit =
-    step.DueAt <- Int64.MaxValue
+    step.DueAt <- AwakeTime.Never
 
     if step.Surroundings.HasJoined then
         let hadLeft = isIn step.Roster.Left step.Self

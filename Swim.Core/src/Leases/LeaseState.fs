@@ -3,7 +3,7 @@ namespace Swim.Core.Leases
 open System
 
 /// R22.1: this member grants no claim and no renewal of another member until then.
-type internal Promise<'Id> = { To: 'Id; Number: int64; Until: int64 }
+type internal Promise<'Id> = { To: 'Id; Number: int64; Until: AwakeTime }
 
 /// What a member has promised, and the numbers that it has heard. It has these in every role.
 [<ReferenceEquality>]
@@ -13,7 +13,7 @@ type internal Vote<'Id> =
         /// A promise that was given up before its time, because its holder seemed to have ended (R22.9).
         CutShort: Promise<'Id> option
         /// The sender and the time of the last renewal that was granted, which may be this member's own.
-        Heard: struct ('Id * int64) option
+        Heard: struct ('Id * AwakeTime) option
         Highest: int64
         HighestGranted: int64
         Released: int64
@@ -26,8 +26,8 @@ type internal Vote<'Id> =
 type internal Roster<'Id> =
     {
         /// The members that have left, each with the time at which this one learned that.
-        Left: struct ('Id * int64) list
-        Ended: struct ('Id * int64) list
+        Left: struct ('Id * AwakeTime) list
+        Ended: struct ('Id * AwakeTime) list
         /// The members that have said that they no longer run the job.
         Stopping: 'Id list
         /// The members of the job that were seen while no known electorate could form a quorum.
@@ -38,24 +38,24 @@ type internal Roster<'Id> =
         Met: 'Id list
         /// R22.9: the voters before the latest ends that this member has believed, while it has a witness that can refute those.
         FormerVoters: 'Id[]
-        OldestSince: int64 option
+        OldestSince: AwakeTime option
         /// When another member last sent a request or a reply.
-        NewsAt: int64
+        NewsAt: AwakeTime
     }
 
 /// When a member without the lease polls, and how long it has polled in vain.
 [<ReferenceEquality>]
 type internal Pace<'Id> =
     {
-        FreeSince: int64 option
-        WaitingSince: int64 option
-        UnansweredSince: int64 option
-        PollAt: int64
-        PolledAt: int64
+        FreeSince: AwakeTime option
+        WaitingSince: AwakeTime option
+        UnansweredSince: AwakeTime option
+        PollAt: AwakeTime
+        PolledAt: AwakeTime
         /// When an older member, or the last holder, last failed to answer a poll.
-        BlockedAt: int64
+        BlockedAt: AwakeTime
         /// When a poll last showed a process that forbids a new electorate.
-        RivalAt: int64
+        RivalAt: AwakeTime
         /// The member that the last release has named.
         Successor: 'Id option
         IsHurried: bool
@@ -66,7 +66,7 @@ type internal Pace<'Id> =
 type internal Round<'Id> =
     {
         Id: int64
-        BeganAt: int64
+        BeganAt: AwakeTime
         Asked: 'Id[]
         Replies: struct ('Id * Reply<'Id> option) list
     }
@@ -88,8 +88,7 @@ type internal Claim<'Id> =
     {
         Round: Round<'Id>
         Number: int64
-        /// When it was sent, by the time that includes sleep.
-        SentAt: int64
+        SentAt: HolderTime
         /// The electorate under which it was sent.
         Under: LeaseElectorate<'Id> option
         Founding: Founding<'Id> option
@@ -100,9 +99,9 @@ type internal Claim<'Id> =
 type internal Grant<'Id> =
     {
         Renewal: Request<'Id>
-        At: int64
-        /// How long it supports the lease, by the time that includes sleep.
-        Until: int64
+        At: AwakeTime
+        /// How long it supports the lease.
+        Until: HolderTime
         IsOfStopping: bool
     }
 
@@ -114,11 +113,11 @@ type internal Peer<'Id> = { Member: 'Id; Sent: Request<'Id>; Grant: Grant<'Id> o
 type internal Tenure<'Id> =
     {
         Number: int64
-        Since: int64
+        Since: AwakeTime
         /// Whether it has begun with a new electorate (R22.5).
         IsFounded: bool
-        /// When the lease runs out, by the time that includes sleep.
-        Until: int64
+        /// When the lease runs out.
+        Until: HolderTime
         /// Whether its run is to end, so that it can be released.
         IsYielding: bool
         Successor: 'Id option
@@ -204,7 +203,7 @@ module internal LeaseState =
     [<Literal>]
     let PauseTime = 8L * Second
 
-    let create (self: 'Id) (now: int64) : LeaseState<'Id> =
+    let create (self: 'Id) (now: AwakeTime) : LeaseState<'Id> =
         {
             Self = self
             Role = Role.Waiting
@@ -240,8 +239,8 @@ module internal LeaseState =
                     UnansweredSince = None
                     PollAt = now
                     PolledAt = now
-                    BlockedAt = Int64.MinValue / 2L
-                    RivalAt = Int64.MinValue / 2L
+                    BlockedAt = AwakeTime.LongAgo
+                    RivalAt = AwakeTime.LongAgo
                     Successor = None
                     IsHurried = false
                 }

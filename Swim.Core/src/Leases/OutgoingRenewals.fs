@@ -2,9 +2,9 @@ namespace Swim.Core.Leases
 
 open System.Collections.Immutable
 
-/// When an exchange was sent, by the time that includes sleep, and when its reply came.
+/// When an exchange was sent, and when its reply came.
 [<Struct>]
-type internal ExchangeTimes = { SentAt: int64; GrantedAt: int64 }
+type internal ExchangeTimes = { SentAt: HolderTime; GrantedAt: AwakeTime }
 
 type internal RenewalStage =
     /// It has yet to be sent, or to be sent again.
@@ -50,7 +50,7 @@ module internal Outgoing =
             Withdrawn = []
             Named = [||]
             Sequence = 0L
-            Last = { SentAt = 0L; GrantedAt = 0L }
+            Last = { SentAt = HolderTime 0L; GrantedAt = AwakeTime 0L }
         }
 
     let tryFind

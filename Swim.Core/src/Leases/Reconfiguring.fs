@@ -9,13 +9,13 @@ let longWait (step: LeaseContext<'Id>) : int64 =
     max (120L * LeaseState.Second) (defaultArg step.Times.MaxPartitionTime 0L)
 
 /// When a voter was last heard, or this lease began.
-let private heardAt (tenure: Tenure<'Id>) (voter: 'Id) : int64 =
+let private heardAt (tenure: Tenure<'Id>) (voter: 'Id) : AwakeTime =
     grantOf tenure voter |> Option.map _.At |> Option.defaultValue tenure.Since
 
 /// Whether a voter is gone, or has been silent for so long that it is removed. Later losses then need not be survived without it.
 let private isWrittenOff (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
     let limit = if step.Is(Facts.Removed, voter) then step.Times.PromiseTime else longWait step
-    isGone step voter || step.Now - heardAt tenure voter >= limit
+    isGone step voter || step.Now.Since(heardAt tenure voter) >= limit
 
 /// Whether a change of a list may leave a silent voter behind, if these members make it.
 ///
@@ -35,12 +35,12 @@ let private isOutvoted
         if isDown && (grantOf tenure voter).IsNone then
             tenure.Since
         else
-            heardAt tenure voter + LeaseState.PauseTime
+            (heardAt tenure voter).Plus LeaseState.PauseTime
 
-    let counts (other: 'Id) : bool = goneAt step other > outOfTouchAt
+    let counts (other: 'Id) : bool = (goneAt step other).IsAfter outOfTouchAt
     let outvotes (other: 'Id) : bool = supports other || isGone step other
 
-    (isDown || step.Now >= outOfTouchAt)
+    (isDown || step.Now.HasReached outOfTouchAt)
     && step.Is(Facts.Replaceable, voter)
     && (step.Is(Facts.Strict, voter)
         || Electorate.hasQuorum step.State.WonWitnessVotes outvotes counts { list with Tiebreaker = None })
@@ -146,11 +146,11 @@ let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElecto
 let watchVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     for voter in step.Voters do
         let since = heardAt tenure voter
-        step.WakeAt(since + step.Times.PromiseTime)
-        step.WakeAt(since + longWait step)
+        step.WakeAt(since.Plus step.Times.PromiseTime)
+        step.WakeAt(since.Plus(longWait step))
 
         if step.State.Electorate.Value.Previous.IsSome then
-            step.WakeAt(since + LeaseState.PauseTime)
+            step.WakeAt(since.Plus LeaseState.PauseTime)
 
 /// R22.6: whether a run at another member can no longer succeed, or is not waited for any more. A member that is only cut off may have
 /// finished its run, so the holder waits for it even after it has replaced it as a voter.
@@ -159,6 +159,6 @@ let mayRepeatRunOf (step: LeaseContext<'Id>) (other: 'Id) : bool =
     | _ when isIn step.Roster.Ended other -> true
     | Role.Holding tenure when not (Array.contains other step.Voters) ->
         tenure.IsFounded
-        || step.Now - tenure.Since >= longWait step
+        || step.Now.Since tenure.Since >= longWait step
         || List.exists (fun fact -> step.Is(fact, other)) [ Facts.Left; Facts.Ended; Facts.Removed ]
     | _ -> false

@@ -20,7 +20,7 @@ let private noteNumber (step: LeaseContext<'Id>) (number: int64) : unit =
 
 let longestPromise (step: LeaseContext<'Id>) : int64 = max step.Vote.LongestPromise step.Times.PromiseTime
 
-let private marked (marks: struct ('Id * int64) list) : 'Id[] =
+let private marked (marks: struct ('Id * AwakeTime) list) : 'Id[] =
     marks |> List.map (fun (struct (other, _)) -> other) |> List.toArray
 
 let private newsOf (state: LeaseState<'Id>) : News<'Id> =
@@ -34,7 +34,7 @@ let private newsOf (state: LeaseState<'Id>) : News<'Id> =
 
 /// Whether a member in this state would still tell what it has told.
 let isCurrent (state: LeaseState<'Id>) (told: News<'Id>) : bool =
-    let areSame (marks: struct ('Id * int64) list) (others: 'Id[]) : bool =
+    let areSame (marks: struct ('Id * AwakeTime) list) (others: 'Id[]) : bool =
         marks.Length = others.Length && Array.forall (isIn marks) others
 
     obj.ReferenceEquals(told.Electorate, state.Electorate)
@@ -139,11 +139,11 @@ let private takeRelease (step: LeaseContext<'Id>) (sender: 'Id) (release: Reques
 
 let private promiseTo (step: LeaseContext<'Id>) (sender: 'Id) (granted: Request<'Id>) : unit =
     let vote = step.Vote
-    let isCutShort (earlier: Promise<'Id>) : bool = earlier.To <> sender && step.Now < earlier.Until
+    let isCutShort (earlier: Promise<'Id>) : bool = earlier.To <> sender && step.Now.IsBefore earlier.Until
 
     step.Vote <-
         { vote with
-            Promise = Some { To = sender; Number = granted.Number; Until = step.Now + granted.PromiseTime }
+            Promise = Some { To = sender; Number = granted.Number; Until = step.Now.Plus granted.PromiseTime }
             CutShort = if Option.exists isCutShort vote.Promise then vote.Promise else vote.CutShort
             Heard =
                 if granted.Kind = RequestKind.Renew then
@@ -200,7 +200,7 @@ let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply
     {
         IsGranted = isGranted
         HighestNumber = step.Vote.Highest
-        SinceHolder = step.Vote.Heard |> Option.map (fun (struct (_, at)) -> step.Now - at)
+        SinceHolder = step.Vote.Heard |> Option.map (fun (struct (_, at)) -> step.Now.Since at)
         IsRunning = step.State.Runs > 0
         News = newsOf step.State
     }
@@ -208,13 +208,13 @@ let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply
 /// R22.11: whether a member in this state would grant a renewal again, and tell the holder nothing new.
 let wouldRepeat
     (state: LeaseState<'Id>)
-    (now: int64)
+    (now: AwakeTime)
     (holder: 'Id)
     (renewal: Request<'Id>)
     (reply: Reply<'Id>)
     : bool =
     let isForRenewal (promise: Promise<'Id>) : bool =
-        promise.To = holder && promise.Number = renewal.Number && now < promise.Until
+        promise.To = holder && promise.Number = renewal.Number && now.IsBefore promise.Until
 
     reply.IsGranted
     && Option.exists isForRenewal state.Vote.Promise
@@ -228,20 +228,22 @@ let repeatPromise
     (state: LeaseState<'Id>)
     (holder: 'Id)
     (renewal: Request<'Id>)
-    (at: int64)
+    (at: AwakeTime)
     : LeaseState<'Id> =
+    let until = at.Plus renewal.PromiseTime
+
     match state.Vote.Promise with
-    | Some promise when promise.To = holder && promise.Until < at + renewal.PromiseTime ->
+    | Some promise when promise.To = holder && promise.Until.IsBefore until ->
         { state with
             Vote =
                 { state.Vote with
-                    Promise = Some { promise with Until = at + renewal.PromiseTime }
+                    Promise = Some { promise with Until = until }
                     Heard = Some(struct (holder, at))
                 }
             Roster =
                 if holder = state.Self then
                     state.Roster
                 else
-                    { state.Roster with NewsAt = max at state.Roster.NewsAt }
+                    { state.Roster with NewsAt = AwakeTime.Max(at, state.Roster.NewsAt) }
         }
     | _ -> state

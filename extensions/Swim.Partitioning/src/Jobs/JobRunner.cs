@@ -23,7 +23,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private bool _hasMember;
     private string? _obstacle;
     private RunMark? _sharing;
-    private long _eventAt;
+    private AwakeTime _eventAt;
     private int _writes;
     private bool _hasWarnedOfSeeds;
 
@@ -270,7 +270,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     /// <summary>Takes a step because something has happened.</summary>
     private void Step()
     {
-        _eventAt = Now.Ticks;
+        _eventAt = Effects.AwakeNow;
         Advance();
     }
 
@@ -278,7 +278,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     {
         if (Turns is not null && Stage <= StopStage.Stopping)
         {
-            var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(Now.Ticks - _eventAt) });
+            var now = Effects.AwakeNow;
+            var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(now - _eventAt) });
             _metrics!.IsHolder = Turns.IsHolder;
 
             if (Turns.IsHolder)
@@ -287,7 +288,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             }
 
             Jobs.SpreadHint.Note(this, Turns.CouldSpread);
-            DueAt = Math.Min(Now.Ticks + wait?.Ticks ?? MemberClock.Never, _work.WithdrawIfStarved());
+            DueAt = AwakeTime.Min(now + wait?.Ticks ?? AwakeTime.Never, _work.WithdrawIfStarved()).Ticks;
         }
 
         EndIfDone();

@@ -1,3 +1,4 @@
+using Swim.Core.Leases;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -8,15 +9,15 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
     private const long Pause = TimeSpan.TicksPerSecond / 2;
 
     private readonly HashSet<NodeIdentity> _checked = [];
-    private long _checkAt;
-    private long _watchAt;
+    private AwakeTime _checkAt;
+    private AwakeTime _watchAt;
 
     /// <summary>R24.3: has the rows of the witness read.</summary>
     public void AskWhoRuns()
     {
-        if (effects.Now.Ticks >= _watchAt)
+        if (effects.AwakeNow >= _watchAt)
         {
-            _watchAt = effects.Now.Ticks + Pause;
+            _watchAt = effects.AwakeNow + Pause;
             MemberWitness.Of(effects.Member).Watch();
         }
     }
@@ -24,9 +25,9 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
     /// <summary>R22.5: has the ports of these members checked.</summary>
     public void CheckPorts(NodeIdentity[] members)
     {
-        if (effects.Now.Ticks >= _checkAt)
+        if (effects.AwakeNow >= _checkAt)
         {
-            _checkAt = effects.Now.Ticks + Pause;
+            _checkAt = effects.AwakeNow + Pause;
             _checked.Clear();
         }
 

@@ -46,7 +46,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     public int Users { get; set; }
 
     /// <summary>The time of its entry in the keeper's timers.</summary>
-    public long DueAt { get; set; } = long.MaxValue;
+    public AwakeTime DueAt { get; set; } = AwakeTime.Never;
 
     /// <summary>The renewal that this member grants again with each exchange of its holder; null if there is none.</summary>
     public ImplicitRenewal? Standing { get; set; }

@@ -23,16 +23,15 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     private readonly Dictionary<LeaseId, KeptLease> _leases = [];
     private readonly Dictionary<NodeIdentity, LeaseLink> _links = [];
-    private readonly PriorityQueue<KeptLease, long> _timers = new();
+    private readonly PriorityQueue<KeptLease, AwakeTime> _timers = new(AwakeTime.Order);
     private readonly Queue<KeptLease> _pollers = [];
     private readonly HashSet<KeptLease> _arePollers = [];
     private readonly LeaseLists _lists;
     private readonly MemberWitness _witness;
     private readonly FounderInquiries _inquiries;
     private LeaseMembers _members;
-    private Moment _beatAt;
-    private long _sleptAtBeat;
-    private long _announceAt;
+    private (AwakeTime Awake, HolderTime Holder, DateTimeOffset TimeOfDay) _beatAt;
+    private AwakeTime _announceAt;
     private bool _isFlushing;
 
     /// <exception cref="SwimMessageException">The member's offer has no room.</exception>
@@ -43,7 +42,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         _lists.Announce();
         _lists.ReadOffers(View);
         _members = new LeaseMembers(Member, View, _lists, earlier: null);
-        _beatAt = Now;
+        _beatAt = (Effects.AwakeNow, Effects.HolderNow, Now.TimeOfDay);
         _witness = MemberWitness.Of(Member);
         _inquiries = new FounderInquiries(effects);
         _witness.Changed += () => effects.Post(() => CatchUp(mayHaveNews: true));
@@ -62,7 +61,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     {
         if (!_leases.TryGetValue(settings.Id, out var lease))
         {
-            lease = new KeptLease(settings, LeaseState.create(_members.Snapshot.Identity, Now.Ticks));
+            lease = new KeptLease(settings, LeaseState.create(_members.Snapshot.Identity, Effects.AwakeNow));
             _leases[settings.Id] = lease;
             _lists.Add(settings.Id, isNamed: settings.IsOfJob);
         }
@@ -92,14 +91,14 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     {
         TakeDueSteps();
 
-        if (Now.Ticks - _beatAt.Ticks >= LeaseState.RenewalPeriod)
+        if (Effects.AwakeNow - _beatAt.Awake >= LeaseState.RenewalPeriod)
         {
             Beat();
         }
 
-        if (_lists.HasNews && Now.Ticks >= _announceAt)
+        if (_lists.HasNews && Effects.AwakeNow >= _announceAt)
         {
-            _announceAt = Now.Ticks + AnnouncementPause;
+            _announceAt = Effects.AwakeNow + AnnouncementPause;
             _lists.Announce();
         }
 
@@ -125,8 +124,8 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         }
         else if (ExchangeCodec.ReadExchange(message.Payload) is { } exchange)
         {
-            var reply = LinkTo(message.Sender)
-                .Incoming.Answer(message.Sender, exchange, Now.Ticks, _leases, this);
+            var incoming = LinkTo(message.Sender).Incoming;
+            var reply = incoming.Answer(message.Sender, exchange, Effects.AwakeNow, _leases, this);
             message.Reply(ExchangeCodec.Write(reply));
         }
         else
@@ -176,8 +175,8 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     {
         var before = lease.State;
         var input = new LeaseInput<NodeIdentity>(
-            Now.Ticks,
-            Effects.Slept,
+            Effects.AwakeNow,
+            Effects.HolderNow,
             Now.TimeOfDay.ToUnixTimeMilliseconds(),
             lease.Settings.Times,
             lease.Candidates,
@@ -198,7 +197,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
         lease.Take(outcome, _members, isNews);
-        ImplicitRenewals.Review(lease, Now.Ticks);
+        ImplicitRenewals.Review(lease, Effects.AwakeNow);
         UpdateContacts(lease, before);
 
         if (outcome.DueAt < lease.DueAt)
@@ -262,7 +261,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             return [];
         }
 
-        var own = new Repetition<NodeIdentity>(lease.State.Self, _beatAt.Ticks + _sleptAtBeat, _beatAt.Ticks);
+        var own = new Repetition<NodeIdentity>(lease.State.Self, _beatAt.Holder, _beatAt.Awake);
         var others = peers.Select(peer => _links.GetValueOrDefault(peer.Member)?.RepetitionOf(lease));
         return [own, .. others.OfType<Repetition<NodeIdentity>>()];
     }
@@ -290,14 +289,14 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     private void TakeDueSteps()
     {
-        while (_timers.TryPeek(out var lease, out var dueAt) && dueAt <= Now.Ticks)
+        while (_timers.TryPeek(out var lease, out var dueAt) && dueAt <= Effects.AwakeNow)
         {
             _timers.Dequeue();
 
             // An earlier entry of that lease has replaced this one.
-            if (dueAt == lease.DueAt)
+            if (dueAt.Equals(lease.DueAt))
             {
-                lease.DueAt = long.MaxValue;
+                lease.DueAt = AwakeTime.Never;
                 Step(lease, Event.Tick);
             }
         }
@@ -305,7 +304,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     private void Beat()
     {
-        var jump = (Now.TimeOfDay - _beatAt.TimeOfDay).Ticks - (Now.Ticks - _beatAt.Ticks);
+        var jump = (Now.TimeOfDay - _beatAt.TimeOfDay).Ticks - (Effects.AwakeNow - _beatAt.Awake);
         var isClockSet = Math.Abs(jump) >= TimeSpan.TicksPerSecond;
 
         // The jobs are told of a new time of day, because they do not look at the clock while they wait.
@@ -314,8 +313,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             StepAll(isNews: isClockSet);
         }
 
-        _beatAt = Now;
-        _sleptAtBeat = Effects.Slept;
+        _beatAt = (Effects.AwakeNow, Effects.HolderNow, Now.TimeOfDay);
         _lists.Fetch();
 
         foreach (var (peer, link) in _links)
@@ -323,7 +321,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             var isActive = _members.Snapshot.StandingOf(peer) == Standing.Active;
             link.Beat(isActive && _leases.Count > 0);
 
-            if (!isActive && link.IsIdle && Now.Ticks - link.Incoming.HeardAt > LeaseState.PauseTime)
+            if (!isActive && link.IsIdle && Effects.AwakeNow - link.Incoming.HeardAt > LeaseState.PauseTime)
             {
                 _links.Remove(peer);
             }
@@ -358,10 +356,10 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     private void SetTimer()
     {
-        Effects.WakeAt(_timers.TryPeek(out _, out var dueAt) ? dueAt : long.MaxValue);
-        Effects.WakeAt(_lists.HasNews ? _announceAt : long.MaxValue);
+        Effects.WakeAt(_timers.TryPeek(out _, out var dueAt) ? dueAt : AwakeTime.Never);
+        Effects.WakeAt(_lists.HasNews ? _announceAt : AwakeTime.Never);
         Effects.WakeAt(
-            _leases.Count + _links.Count > 0 ? _beatAt.Ticks + LeaseState.RenewalPeriod : long.MaxValue
+            _leases.Count + _links.Count > 0 ? _beatAt.Awake + LeaseState.RenewalPeriod : AwakeTime.Never
         );
     }
 
@@ -380,7 +378,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     /// <summary>Answers a member that has no exchange.</summary>
     private void AnswerOne(SwimMessage call)
     {
-        LinkTo(call.Sender).Incoming.HeardAt = Now.Ticks;
+        LinkTo(call.Sender).Incoming.HeardAt = Effects.AwakeNow;
 
         if (
             LeaseId.Parse(call.Name) is { } id

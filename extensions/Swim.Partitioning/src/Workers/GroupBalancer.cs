@@ -1,3 +1,5 @@
+using Swim.Core.Leases;
+
 namespace Swim.Partitioning;
 
 /// <summary>R22.14: places the groups that this member has just got, and decides when running ones move.</summary>
@@ -7,10 +9,10 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
     private const int MaxPostponements = 10;
 
     private readonly Arrivals _arrivals = new();
-    private long? _restlessSince;
+    private AwakeTime? _restlessSince;
 
     /// <summary>When it next compares the loads.</summary>
-    public long DueAt { get; private set; } = long.MaxValue;
+    public AwakeTime DueAt { get; private set; } = AwakeTime.Never;
 
     private NodeIdentity Self => world.Effects.View.Snapshot!.Identity;
 
@@ -28,7 +30,7 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
 
     public void Step()
     {
-        var now = world.Effects.Now.Ticks;
+        var now = world.Effects.AwakeNow;
         var delay = world.Setup.Options.BalanceDelay;
 
         if (delay == Timeout.InfiniteTimeSpan)
@@ -36,16 +38,16 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
             return;
         }
 
-        if (_arrivals.Update(groups[0].Lease.Candidates, TimeSpan.FromTicks(now)))
+        if (_arrivals.Update(groups[0].Lease.Candidates, TimeSpan.FromTicks(now.Ticks)))
         {
             _restlessSince ??= now;
-            DueAt = Math.Min(now + delay.Ticks, _restlessSince.Value + MaxPostponements * delay.Ticks);
+            DueAt = AwakeTime.Min(now + delay.Ticks, _restlessSince.Value + MaxPostponements * delay.Ticks);
         }
 
         if (now >= DueAt)
         {
             (_restlessSince, DueAt) = (null, now + delay.Ticks);
-            Balance(arrivedBy: TimeSpan.FromTicks(now) - delay);
+            Balance(arrivedBy: TimeSpan.FromTicks(now.Ticks) - delay);
         }
     }
 

@@ -1,3 +1,5 @@
+using Swim.Core.Leases;
+
 namespace Swim.Partitioning;
 
 /// <summary>
@@ -22,10 +24,10 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     // The groups from which it stands back until the pause ends.
     private readonly HashSet<KeyGroup> _avoided = [];
     private long _pause;
-    private long _pauseEndsAt = long.MinValue / 2;
-    private long _logAt;
+    private AwakeTime _pauseEndsAt = AwakeTime.LongAgo;
+    private AwakeTime _logAt;
 
-    private long Now => world.Effects.Now.Ticks;
+    private AwakeTime Now => world.Effects.AwakeNow;
 
     private NodeIdentity Self => world.Effects.View.Snapshot!.Identity;
 
@@ -34,7 +36,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     {
         var history = _histories[group];
         history.VacantSince = group.Lease.IsHeld ? null : history.VacantSince ?? Now;
-        var until = Math.Min(_pauseEndsAt, history.VacantSince + MaxVacancy ?? long.MaxValue);
+        var until = AwakeTime.Min(_pauseEndsAt, history.VacantSince + MaxVacancy ?? AwakeTime.Never);
 
         if (Now >= until || !_avoided.Contains(group) || group.Lease.Status.Number is not null)
         {
@@ -138,9 +140,9 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         public HashSet<NodeIdentity> GaveUp { get; } = [];
 
         /// <summary>Since when it has been here without a failing worker.</summary>
-        public long? WellSince { get; set; }
+        public AwakeTime? WellSince { get; set; }
 
         /// <summary>Since when no holder has been known.</summary>
-        public long? VacantSince { get; set; }
+        public AwakeTime? VacantSince { get; set; }
     }
 }

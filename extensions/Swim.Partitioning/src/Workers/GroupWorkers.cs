@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Swim.Core.Leases;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -52,7 +53,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <summary>The number of workers that have returned.</summary>
     public int Finished { get; private set; }
 
-    private long Now => world.Effects.Now.Ticks;
+    private AwakeTime Now => world.Effects.AwakeNow;
 
     private SwimKeyedWorkerOptions Options => world.Setup.Options;
 
@@ -84,7 +85,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     public void Resume() => _restTime = TimeSpan.Zero;
 
     /// <summary>Gives each of these keys a worker, and ends all others. Returns the time of the next step.</summary>
-    public long Step(IReadOnlySet<string> keys, long number)
+    public AwakeTime Step(IReadOnlySet<string> keys, long number)
     {
         foreach (
             var (key, worker) in _workers.Where(one => !keys.Contains(one.Key) || one.Value.Number != number)
@@ -105,7 +106,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             _workers[key] = new Worker(key, number) { IdleSince = Now };
         }
 
-        var dueAt = _workers.Values.Select(Advance).Append(long.MaxValue).Min();
+        var dueAt = _workers.Values.Select(Advance).Aggregate(AwakeTime.Never, AwakeTime.Min);
         Stuck =
         [
             .. _workers.Values.Where(IsStuck).Select(one => new KeyNote(one.Key, KeyNote.Stuck, 0, null)),
@@ -121,9 +122,9 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     }
 
     /// <summary>Begins a run if it is time. Returns when the worker must be looked at again.</summary>
-    private long Advance(Worker worker)
+    private AwakeTime Advance(Worker worker)
     {
-        var startAt = Math.Max(worker.StartAt, worker.IdleSince + _restTime.Ticks);
+        var startAt = AwakeTime.Max(worker.StartAt, worker.IdleSince + _restTime.Ticks);
 
         if (worker is { Run: null, HasReturned: false } && Now >= startAt && lease.TryBeginRun(worker.Number))
         {
@@ -135,7 +136,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             null => startAt,
             { IsCancelled: true } run => (run.CancelledAt ??= Now) + Options.SettleTime.Ticks,
             var run when worker.Failures > 0 => run.BeganAt + Options.MaxRestartDelay.Ticks,
-            _ => long.MaxValue,
+            _ => AwakeTime.Never,
         };
 
         if (worker.Run is { IsCancelled: false } && Now >= dueAt)
@@ -143,7 +144,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             worker.Failures = 0;
         }
 
-        return Now < dueAt ? dueAt : long.MaxValue;
+        return Now < dueAt ? dueAt : AwakeTime.Never;
     }
 
     private bool IsStuck(Worker worker) => Now - worker.Run?.CancelledAt >= Options.SettleTime.Ticks;
@@ -240,23 +241,23 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         public string Key => key;
         public long Number => number;
         public Run? Run { get; set; }
-        public long StartAt { get; set; }
-        public long IdleSince { get; set; }
+        public AwakeTime StartAt { get; set; }
+        public AwakeTime IdleSince { get; set; }
         public int Failures { get; set; }
         public string? Error { get; set; }
         public bool HasReturned { get; set; }
     }
 
-    private sealed class Run(SwimKeyedWorkerRun occasion, long beganAt)
+    private sealed class Run(SwimKeyedWorkerRun occasion, AwakeTime beganAt)
     {
         // It is also set under the keeper's lock.
         public volatile bool IsCancelled;
 
         public SwimKeyedWorkerRun Occasion => occasion;
-        public long BeganAt => beganAt;
+        public AwakeTime BeganAt => beganAt;
         public CancellationTokenSource Cancellation { get; } = new();
 
         /// <summary>The time of the first step after its cancellation.</summary>
-        public long? CancelledAt { get; set; }
+        public AwakeTime? CancelledAt { get; set; }
     }
 }

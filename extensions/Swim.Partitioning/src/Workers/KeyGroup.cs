@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
 
@@ -9,7 +10,7 @@ internal sealed class KeyGroup
 
     private readonly WorkerWorld _world;
     private long? _number;
-    private long _since;
+    private AwakeTime _since;
     private Stage _stage;
     private bool _isCompeting;
 
@@ -46,8 +47,8 @@ internal sealed class KeyGroup
 
     public IReadOnlySet<string> Keys { get; set; } = FrozenSet<string>.Empty;
 
-    /// <summary>When it needs its next step.</summary>
-    public long DueAt { get; set; }
+    /// <summary>When it needs its next step. The default value asks for a step at once.</summary>
+    public AwakeTime DueAt { get; set; }
 
     /// <summary>Whether this member holds it, and has not begun to pass it on.</summary>
     public bool IsHere => _number is not null && _stage == Stage.Working;
@@ -68,7 +69,7 @@ internal sealed class KeyGroup
         {
             _isCompeting = competes;
             (competes ? Lease.AddJob : (Action)Lease.RemoveJob)();
-            DueAt = 0;
+            DueAt = default;
         }
     }
 
@@ -80,7 +81,8 @@ internal sealed class KeyGroup
         if (mayLeave)
         {
             var settleTime = _world.Setup.Options.SettleTime;
-            (_stage, _target, _since, DueAt) = (Stage.Leaving, member, _world.Effects.Now.Ticks, 0);
+            (_stage, _target, _since) = (Stage.Leaving, member, _world.Effects.AwakeNow);
+            DueAt = default;
             Workers.Rest(settleTime > ShortestRest ? settleTime : ShortestRest);
         }
 
@@ -90,7 +92,7 @@ internal sealed class KeyGroup
     /// <param name="place">Chooses the member for a group whose workers have not begun; null for this one.</param>
     public void Step(Func<KeyGroup, NodeIdentity?> place)
     {
-        var now = _world.Effects.Now.Ticks;
+        var now = _world.Effects.AwakeNow;
 
         if (Lease.Status.Number is var number && number != _number)
         {
@@ -109,7 +111,7 @@ internal sealed class KeyGroup
         }
 
         var dueAt = Workers.Step(IsHeld ? Keys : FrozenSet<string>.Empty, _number ?? 0);
-        DueAt = Math.Min(dueAt, now + wait?.Ticks ?? long.MaxValue);
+        DueAt = AwakeTime.Min(dueAt, now + wait?.Ticks ?? AwakeTime.Never);
     }
 
     /// <summary>Returns null if the group stays here, and otherwise the time until the next step.</summary>

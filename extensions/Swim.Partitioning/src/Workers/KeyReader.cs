@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swim.Core.Leases;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -17,8 +18,8 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
     private static readonly TimeSpan ReportPause = TimeSpan.FromMinutes(1);
 
     private CancellationTokenSource? _reading;
-    private long _changedAt;
-    private long _reportedAt;
+    private AwakeTime _changedAt;
+    private AwakeTime _reportedAt;
 
     /// <summary>Null until a reading has succeeded. Any thread may read it.</summary>
     public KeyList? Keys { get; private set; }
@@ -30,17 +31,17 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
     public bool HasFailed { get; private set; }
 
     /// <summary>When the next reading begins, or the present one is given up.</summary>
-    public long DueAt { get; private set; }
+    public AwakeTime DueAt { get; private set; }
 
     /// <summary>Whether the keys have been the same for so long that all other members must have read them too.</summary>
     public bool IsSteady =>
         Keys is not null
         && !HasFailed
-        && effects.Now.Ticks - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
+        && effects.AwakeNow - _changedAt > 2 * setup.Options.RefreshInterval.Ticks;
 
     public void Step()
     {
-        if (effects.Now.Ticks < DueAt)
+        if (effects.AwakeNow < DueAt)
         {
             return;
         }
@@ -55,7 +56,7 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         var reading = new CancellationTokenSource();
         KeyList? keys = null;
         _reading = reading;
-        DueAt = effects.Now.Ticks + TimeLimit.Ticks;
+        DueAt = effects.AwakeNow + TimeLimit.Ticks;
         effects.BeginWork(ReadAsync, Ended);
 
         async Task ReadAsync()
@@ -94,14 +95,14 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         {
             Take(keys!);
         }
-        else if (!HasFailed || effects.Now.Ticks - _reportedAt >= ReportPause.Ticks)
+        else if (!HasFailed || effects.AwakeNow - _reportedAt >= ReportPause.Ticks)
         {
             Report(failure);
         }
 
         HasFailed = failure is not null;
         var wait = setup.Options.RefreshInterval;
-        DueAt = effects.Now.Ticks + (Keys is null && FirstRetry < wait ? FirstRetry : wait).Ticks;
+        DueAt = effects.AwakeNow + (Keys is null && FirstRetry < wait ? FirstRetry : wait).Ticks;
         read();
     }
 
@@ -115,7 +116,7 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
 
         if (trouble != Trouble)
         {
-            (Trouble, _reportedAt) = (trouble, effects.Now.Ticks);
+            (Trouble, _reportedAt) = (trouble, effects.AwakeNow);
             WorkerLog.KeysFailed(logger, failure, setup.Name);
         }
     }
@@ -129,7 +130,7 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         if (Keys is null || (Keys.Count, Keys.Digest) != (keys.Count, keys.Digest))
         {
             Keys = keys;
-            _changedAt = effects.Now.Ticks;
+            _changedAt = effects.AwakeNow;
 
             if (keys.Count == 0)
             {

@@ -1,3 +1,5 @@
+using Swim.Core.Leases;
+
 namespace Swim.Partitioning;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace Swim.Partitioning;
 internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] groups)
 {
     private bool _isCompeting;
-    private long? _behindSince;
+    private AwakeTime? _behindSince;
 
     public Lease Lease => lease;
 
@@ -21,7 +23,7 @@ internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] gro
     /// <param name="mayWork">Whether nothing else keeps this member from running workers.</param>
     public void Step(KeyReader reader, bool mayWork)
     {
-        var now = world.Effects.Now.Ticks;
+        var now = world.Effects.AwakeNow;
         var competes = mayWork && reader is { Keys: not null, HasFailed: false };
 
         if (competes != _isCompeting)
@@ -36,7 +38,7 @@ internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] gro
             && reader is { Keys: not null, HasFailed: true }
             && (lease.IsHeld || (StandsBack && groups.Any(group => group.Lease.IsHeld)));
         _behindSince = isBehind ? _behindSince ?? now : null;
-        var dueAt = _behindSince + Patience.Ticks ?? long.MaxValue;
+        var dueAt = _behindSince + Patience.Ticks ?? AwakeTime.Never;
 
         if (now < dueAt)
         {

@@ -1,3 +1,5 @@
+using Swim.Core.Leases;
+
 namespace Swim.Partitioning;
 
 /// <summary>Logs how many keys this member has. Groups come and go one by one, so the changes of a few seconds share one entry.</summary>
@@ -6,11 +8,11 @@ internal sealed class ShareLog(WorkerWorld world)
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(3);
 
     private int _logged;
-    private long? _dueAt;
+    private AwakeTime? _dueAt;
 
     public void Update(WorkerReport report)
     {
-        var now = world.Effects.Now.Ticks;
+        var now = world.Effects.AwakeNow;
         _dueAt = report.Held == _logged ? null : _dueAt ?? now + Delay.Ticks;
 
         if (now >= _dueAt)
@@ -19,6 +21,6 @@ internal sealed class ShareLog(WorkerWorld world)
             (_logged, _dueAt) = (report.Held, null);
         }
 
-        world.Effects.WakeAt(_dueAt ?? long.MaxValue);
+        world.Effects.WakeAt(_dueAt ?? AwakeTime.Never);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class WorkerRunner : LeasedExtension
     private string? _refusal;
     private bool _isOpen;
     private bool _isTickPosted;
-    private long _foundedAt = long.MinValue / 2;
+    private AwakeTime _foundedAt = AwakeTime.LongAgo;
 
     private WorkerRunner(IExtensionEffects effects, WorkerSetup setup)
         : base(effects)
@@ -92,12 +92,12 @@ internal sealed class WorkerRunner : LeasedExtension
         {
             _reader.Step();
             _balancer?.Step();
-            Effects.WakeAt(Math.Min(_reader.DueAt, _balancer?.DueAt ?? long.MaxValue));
+            Effects.WakeAt(AwakeTime.Min(_reader.DueAt, _balancer?.DueAt ?? AwakeTime.Never));
         }
 
         foreach (var group in _groups)
         {
-            if (Now.Ticks >= group.DueAt)
+            if (Effects.AwakeNow >= group.DueAt)
             {
                 group.Step(_balancer!.Place);
                 _handOvers?.AfterStep(group);
@@ -204,7 +204,7 @@ internal sealed class WorkerRunner : LeasedExtension
         {
             if (!ReferenceEquals(group.Keys, Keys[index]))
             {
-                (group.Keys, group.DueAt) = (Keys[index], 0);
+                (group.Keys, group.DueAt) = (Keys[index], default);
             }
         }
 
@@ -213,7 +213,7 @@ internal sealed class WorkerRunner : LeasedExtension
 
     private void StepSoon(KeyGroup group)
     {
-        group.DueAt = 0;
+        group.DueAt = default;
         TickSoon();
     }
 
@@ -234,9 +234,9 @@ internal sealed class WorkerRunner : LeasedExtension
     /// <summary>All groups continue at about the same time, and one entry says enough.</summary>
     private void Founded(Founding<NodeIdentity> founding)
     {
-        if (!founding.Grounds.IsNoVoters && Now.Ticks - _foundedAt >= TimeSpan.TicksPerMinute)
+        if (!founding.Grounds.IsNoVoters && Effects.AwakeNow - _foundedAt >= TimeSpan.TicksPerMinute)
         {
-            _foundedAt = Now.Ticks;
+            _foundedAt = Effects.AwakeNow;
             WorkerLog.ContinuesAlone(_world.Logger, _world.Setup.Name, founding.First.Members.Length);
         }
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swim.Core.Leases;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -28,7 +29,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     /// <param name="ended">Is called later, under the job's lock.</param>
     public void Begin(JobRun run, Lease? lease, Action<RunEnd> ended)
     {
-        var running = new Running(run, lease, new CancellationTokenSource(), ended, effects.Now.Ticks);
+        var running = new Running(run, lease, new CancellationTokenSource(), ended, effects.AwakeNow);
         _run = running;
         effects.BeginWork(() => RunAsync(running), fault => End(running, fault));
     }
@@ -37,14 +38,14 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     /// R20.13: hands the lease over if a run gets no thread, because a starved member would otherwise keep the job without running it.
     /// Returns when to call it again.
     /// </summary>
-    public long WithdrawIfStarved()
+    public AwakeTime WithdrawIfStarved()
     {
         if (_run is not { Lease: { } lease, HasBegun: false, IsWithdrawn: false } running)
         {
-            return MemberClock.Never;
+            return AwakeTime.Never;
         }
 
-        var now = effects.Now.Ticks;
+        var now = effects.AwakeNow;
 
         if (now < running.QueuedAt + _patience.Ticks)
         {
@@ -171,7 +172,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         Lease? Lease,
         CancellationTokenSource Cancellation,
         Action<RunEnd> Ended,
-        long QueuedAt
+        AwakeTime QueuedAt
     )
     {
         /// <summary>A run either begins or is withdrawn, and this guards that choice.</summary>

@@ -20,7 +20,7 @@ internal sealed class ImplicitRenewals
     private IncomingRenewals<LeaseId> _state = Incoming.empty<LeaseId>();
 
     /// <summary>When the other member last sent a request.</summary>
-    public long HeardAt { get; set; } = long.MinValue / 2;
+    public AwakeTime HeardAt { get; set; } = AwakeTime.LongAgo;
 
     /// <summary>The last repetition of the renewal that a lease has granted, for its next step.</summary>
     public static FSharpValueOption<OwnRepetition<NodeIdentity>> LatestOf(KeptLease lease) =>
@@ -30,7 +30,7 @@ internal sealed class ImplicitRenewals
             : default(FSharpValueOption<OwnRepetition<NodeIdentity>>);
 
     /// <summary>Ends a standing renewal that would now get another reply. It must come after each step.</summary>
-    public static void Review(KeptLease lease, long now)
+    public static void Review(KeptLease lease, AwakeTime now)
     {
         if (
             lease.Standing is { } standing
@@ -49,7 +49,7 @@ internal sealed class ImplicitRenewals
     public ExchangeReply Answer(
         NodeIdentity sender,
         Exchange exchange,
-        long now,
+        AwakeTime now,
         IReadOnlyDictionary<LeaseId, KeptLease> leases,
         ILeaseSteps keeper
     )

@@ -42,7 +42,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private readonly List<Renewal> _later = [];
     private OutgoingRenewals<LeaseId, Renewal> _outgoing = Outgoing.empty<LeaseId, Renewal>();
     private MemberOffer _offer = MemberOffer.None;
-    private long _calledAt = long.MinValue / 2;
+    private AwakeTime _calledAt = AwakeTime.LongAgo;
     private bool _isCalling;
     private bool _hasFailed;
     private bool _wantsCall;
@@ -63,7 +63,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     public void Ask(KeptLease lease, Request<NodeIdentity> request, Ticket ticket)
     {
-        _asks.Enqueue(new Question(lease, request, ticket, effects.Now.Ticks));
+        _asks.Enqueue(new Question(lease, request, ticket, effects.AwakeNow));
         keeper.FlushSoon();
     }
 
@@ -92,13 +92,13 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     /// <param name="isActive">Whether membership has the other member as active.</param>
     public void Beat(bool isActive)
     {
-        var now = effects.Now.Ticks;
+        var now = effects.AwakeNow;
         _later.ForEach(_due.Enqueue);
         _later.Clear();
 
         // Only a call finds out that the process of a holder has ended.
         var isLate = Promises > 0 && now - Incoming.HeardAt >= 3 * LeaseState.RenewalPeriod / 2;
-        var isQuiet = isActive && now - Math.Max(_calledAt, Incoming.HeardAt) >= ContactPeriod;
+        var isQuiet = isActive && now - AwakeTime.Max(_calledAt, Incoming.HeardAt) >= ContactPeriod;
         _wantsCall |= _outgoing.Renewals.Count > 0 || isLate || isQuiet;
     }
 
@@ -149,8 +149,8 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             withdrawn,
             [.. items.Select(item => (item.Lease.Id, item.Request))]
         );
-        var sentAt = effects.Now.Ticks + effects.Slept;
-        _calledAt = effects.Now.Ticks;
+        var sentAt = effects.HolderNow;
+        _calledAt = effects.AwakeNow;
         _wantsCall = false;
         _isCalling = true;
         effects.Call(peer, ExchangeCodec.Write(exchange), CallTimeout, Ended);
@@ -173,7 +173,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         }
     }
 
-    private void Take(ExchangeReply reply, List<Item> items, long sentAt)
+    private void Take(ExchangeReply reply, List<Item> items, HolderTime sentAt)
     {
         var answers = items.Zip(reply.Replies).ToList();
         var granted = answers.Where(one => one is (Renewal, { IsGranted: true }));
@@ -182,7 +182,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             reply.IsRepeated,
             reply.Lapsed,
             [.. granted.Select(one => one.First.Lease.Id)],
-            new ExchangeTimes(sentAt, effects.Now.Ticks)
+            new ExchangeTimes(sentAt, effects.AwakeNow)
         );
 
         foreach (var renewal in again)
@@ -209,10 +209,10 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             items.Add(_asks.Dequeue());
         }
 
-        items.ForEach(item => Deliver(item, reply: null, sentAt: 0));
+        items.ForEach(item => Deliver(item, reply: null, sentAt: default));
     }
 
-    private void Deliver(Item item, Reply<NodeIdentity>? reply, long sentAt)
+    private void Deliver(Item item, Reply<NodeIdentity>? reply, HolderTime sentAt)
     {
         if (item is Question question)
         {
@@ -258,7 +258,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private void CallFor(Item item)
     {
         var name = item.Lease.Id.Name;
-        var sentAt = effects.Now.Ticks + effects.Slept;
+        var sentAt = effects.HolderNow;
 
         if (_offer.Subscriptions.ContainsKey(name))
         {
@@ -276,7 +276,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     private void Call(string name, byte[] request, Action<Reply<NodeIdentity>?> ended)
     {
-        _calledAt = effects.Now.Ticks;
+        _calledAt = effects.AwakeNow;
         var call = new TopicMessage(RecordKind.Call, peer, request) { Name = name, Timeout = CallTimeout };
         effects.Topic.Transmit(call, effects.Post, Ended);
 
@@ -297,7 +297,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         KeptLease Lease,
         Request<NodeIdentity> Request,
         Ticket Ticket,
-        long AskedAt
+        AwakeTime AskedAt
     ) : Item(Lease, Request);
 
     private sealed record Renewal(KeptLease Lease, Request<NodeIdentity> Request) : Item(Lease, Request);
