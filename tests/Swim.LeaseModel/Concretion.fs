@@ -174,7 +174,11 @@ type internal Concretion(transition: Value) =
     let promise (value: Value) : Promise<int64> option =
         idOrNone value?``to``
         |> Option.map (fun holder ->
-            { To = holder; Number = numberOf value?number; Until = now.Plus(ticks value?left) })
+            {
+                To = holder
+                Number = numberOf value?number
+                Until = now.Plus(ticks value?left)
+            })
 
     let marks (value: Value) : struct (int64 * AwakeTime) list =
         [ for mark in elementsOf value -> struct (numberOf mark?who, ago (ticks mark?age)) ]

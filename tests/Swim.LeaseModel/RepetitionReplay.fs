@@ -15,7 +15,10 @@ let private ifSet (flag: Value) : string[] = if isTrue flag then [| lease |] els
 
 /// The reply comes later than the exchange was sent, so that an operation which confuses the two times is noticed.
 let private timesOf (sentAt: Value) : ExchangeTimes =
-    { SentAt = HolderTime(numberOf sentAt); GrantedAt = AwakeTime(numberOf sentAt + 100L) }
+    {
+        SentAt = HolderTime(numberOf sentAt)
+        GrantedAt = AwakeTime(numberOf sentAt + 100L)
+    }
 
 let private holderOf (value: Value) : OutgoingRenewals<string, string> =
     let others = Outgoing.renew (Outgoing.empty ()) bystander bystander

@@ -11,7 +11,8 @@ let rec timeIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
     | [] -> AwakeTime.Never
     | struct (marked, at) :: rest -> if marked = other then at else timeIn rest other
 
-let isIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : bool = (timeIn marks other).IsBefore AwakeTime.Never
+let isIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : bool =
+    (timeIn marks other).IsBefore AwakeTime.Never
 
 let goneAt (step: LeaseContext<'Id>) (other: 'Id) : AwakeTime =
     AwakeTime.Min(timeIn step.Roster.Left other, timeIn step.Roster.Ended other)

@@ -75,7 +75,11 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
 
 let hurry (step: LeaseContext<'Id>) : unit =
     if not step.Pace.IsHurried && needsFirstElectorate step then
-        step.Pace <- { step.Pace with IsHurried = true; PollAt = AwakeTime.Min(step.Pace.PollAt, step.Now) }
+        step.Pace <-
+            { step.Pace with
+                IsHurried = true
+                PollAt = AwakeTime.Min(step.Pace.PollAt, step.Now)
+            }
 
 let private ledBySelf (step: LeaseContext<'Id>) (members: 'Id[]) : LeaseVoters<'Id> =
     {

@@ -139,11 +139,12 @@ let private takeRelease (step: LeaseContext<'Id>) (sender: 'Id) (release: Reques
 
 let private promiseTo (step: LeaseContext<'Id>) (sender: 'Id) (granted: Request<'Id>) : unit =
     let vote = step.Vote
+    let until = step.Now.Plus granted.PromiseTime
     let isCutShort (earlier: Promise<'Id>) : bool = earlier.To <> sender && step.Now.IsBefore earlier.Until
 
     step.Vote <-
         { vote with
-            Promise = Some { To = sender; Number = granted.Number; Until = step.Now.Plus granted.PromiseTime }
+            Promise = Some { To = sender; Number = granted.Number; Until = until }
             CutShort = if Option.exists isCutShort vote.Promise then vote.Promise else vote.CutShort
             Heard =
                 if granted.Kind = RequestKind.Renew then
