@@ -22,7 +22,13 @@ public sealed class OutsideWorldTests
         ],
         ["DnsClient"] = ["Swim.Host/Sockets"],
         ["System.Net.Dns"] = ["Swim.Host/Sockets", "Swim.ServiceDiscovery/."],
-        ["System.Net.Http"] = ["Swim.Cli/Members", "Swim.Yarp/."],
+        ["System.Net.Http"] =
+        [
+            "Swim.Cli/Members",
+            "Swim.Yarp/Options",
+            "Swim.Yarp/Requests",
+            "Swim.Yarp/Sending",
+        ],
         ["System.IO.File"] =
         [
             "Swim.Aspire.Hosting/.",
@@ -48,7 +54,7 @@ public sealed class OutsideWorldTests
             "Swim.Web/Presence",
             "Swim.Web/RateLimiting",
             "Swim.Web/SignalR",
-            "Swim.Yarp/.",
+            "Swim.Yarp/Telemetry",
         ],
         ["System.Diagnostics.Metrics.Counter"] =
         [
@@ -58,7 +64,7 @@ public sealed class OutsideWorldTests
             "Swim.Partitioning/Workers",
             "Swim.Web/Presence",
             "Swim.Web/SignalR",
-            "Swim.Yarp/.",
+            "Swim.Yarp/Telemetry",
         ],
         ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
     };
@@ -93,7 +99,10 @@ public sealed class OutsideWorldTests
             "Swim.Web/DataProtection",
             "Swim.Web/Presence",
             "Swim.Web/SignalR",
-            "Swim.Yarp/.",
+            "Swim.Yarp/Affinity",
+            "Swim.Yarp/Hosting",
+            "Swim.Yarp/Sending",
+            "Swim.Yarp/Tickets",
         ],
         ["Microsoft.Extensions.Options"] =
         [
@@ -107,7 +116,12 @@ public sealed class OutsideWorldTests
             "Swim.Web/DataProtection",
             "Swim.Web/Presence",
             "Swim.Web/SignalR",
-            "Swim.Yarp/.",
+            "Swim.Yarp/Affinity",
+            "Swim.Yarp/Arrival",
+            "Swim.Yarp/Hosting",
+            "Swim.Yarp/Owners",
+            "Swim.Yarp/Sending",
+            "Swim.Yarp/Tickets",
         ],
         ["Microsoft.AspNetCore"] =
         [
@@ -120,7 +134,14 @@ public sealed class OutsideWorldTests
             "Swim.Web/Presence",
             "Swim.Web/RateLimiting",
             "Swim.Web/SignalR",
-            "Swim.Yarp/.",
+            "Swim.Yarp/Affinity",
+            "Swim.Yarp/Arrival",
+            "Swim.Yarp/Hosting",
+            "Swim.Yarp/Owners",
+            "Swim.Yarp/Requests",
+            "Swim.Yarp/Sending",
+            "Swim.Yarp/Telemetry",
+            "Swim.Yarp/Tickets",
         ],
         ["ScottPlot"] = ["Swim.Cli/Simulate"],
         ["Spectre.Console"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal", "Swim.Cli/Top"],

@@ -127,6 +127,20 @@ public sealed class RoomTests
         ["Hosting"] = ["Jobs", "Ownership", "Workers"],
     };
 
+    // Owners and Affinity choose where a request is to run, and neither uses the other.
+    private static readonly Dictionary<string, string[]> Yarp = new()
+    {
+        ["Options"] = [],
+        ["Tickets"] = ["Options"],
+        ["Requests"] = ["Options", "Tickets"],
+        ["Telemetry"] = ["Requests"],
+        ["Sending"] = ["Options", "Requests", "Telemetry", "Tickets"],
+        ["Owners"] = ["Options", "Requests", "Sending", "Telemetry"],
+        ["Affinity"] = ["Options", "Requests", "Sending"],
+        ["Arrival"] = ["Affinity", "Options", "Requests", "Sending", "Telemetry", "Tickets"],
+        ["Hosting"] = ["Affinity", "Arrival", "Options", "Owners", "Sending", "Telemetry", "Tickets"],
+    };
+
     private static readonly Dictionary<string, string[]> Simulation = new()
     {
         ["Network"] = [],
@@ -199,7 +213,7 @@ public sealed class RoomTests
             ["Presence"] = ["SignalR"],
             ["Checks"] = ["Presence", "RateLimiting"],
         },
-        ["Swim.Yarp"] = new() { ["."] = [] },
+        ["Swim.Yarp"] = Yarp,
     };
 
     // Which rooms of the core the other assemblies use.
