@@ -10,11 +10,26 @@ using Yarp.ReverseProxy.Forwarder;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Sends a request to its destination, and tries again for as long as it is certain that the request has not run.
-/// <para>
-/// The destination can become this instance between two attempts. A request that has left the application's pipeline is then sent to this
-/// instance's own server like to any other.
-/// </para>
+/// Sends a request to its <see cref="Destination"/>, which is the owner of its key or the instance that has its client's state.
+/// <see cref="ArrivalFilter"/> calls it outside the application's pipeline. With <see cref="OwnerForwardingOptions.ForwardAfterMiddleware"/>,
+/// <see cref="OwnerGate"/> and <see cref="HomePolicy"/> call it in place of the endpoint. <c>spec/forwarding.md</c> says what each side trusts.
+/// <para>Each attempt has these stages:</para>
+/// <list type="number">
+/// <item>The destination is resolved to an instance, which may by now be this one. A request that is still in the pipeline then runs here.
+/// A request that has left the pipeline is sent to this instance's own server.</item>
+/// <item><see cref="OwnerDirectory"/> supplies the <see cref="HopTicket"/> of another instance, and <see cref="TicketIssuer"/> that of this one.</item>
+/// <item><see cref="OwnListeners"/> chooses one of the ticket's addresses. If there is none, or it is not allowed, the client gets 502.</item>
+/// <item><see cref="HopAttempt"/> writes and signs the request. <see cref="HopClient"/> sends it, and copies any response but a refusal to the client.</item>
+/// <item>After an <see cref="Obstacle"/>, such as a refusal or a failed connection, <see cref="RetryWaits"/> pauses before the next attempt. Only the
+/// first correction of the destination skips the pause. The client gets 503 if the request may not wait, or its body cannot be read again.</item>
+/// </list>
+/// <para>These invariants hold:</para>
+/// <list type="bullet">
+/// <item>A request is sent again only if it has certainly not run, because none of it was written or the receiver has refused it (R29.7).
+/// Any other failure of the receiver gives the client 502 or a broken response.</item>
+/// <item>Each attempt sends the <see cref="ArrivedRequest"/>, whatever this instance's middleware has changed since (R29.1).</item>
+/// <item>No request goes to an instance of another application (R29.6).</item>
+/// </list>
 /// </summary>
 internal sealed class RequestForwarder(
     IServiceProvider services,
@@ -311,7 +326,7 @@ internal sealed class RequestForwarder(
             : null;
 
     /// <summary>
-    /// The owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be
+    /// R29.6: the owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be
     /// within AllowedNetworks. A host name could stand for any address, so it is not.
     /// </summary>
     private bool MaySendTo(string address)
