@@ -171,6 +171,8 @@ items:
         href: spec/presence.md
       - name: Rules of rate limits
         href: spec/rate-limits.md
+      - name: Rules of forwarding
+        href: spec/forwarding.md
       - name: Recording format
         href: spec/recording-format.md
       - name: Conformance kit

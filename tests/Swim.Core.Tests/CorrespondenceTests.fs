@@ -32,7 +32,7 @@ let private rows =
     ]
 
 let private rulesOfTheProtocol =
-    [ "protocol"; "messaging"; "caching"; "leases"; "workers"; "witness" ]
+    [ "protocol"; "messaging"; "caching"; "leases"; "workers"; "witness"; "forwarding" ]
     |> List.map (fun page -> read $"spec/{page}.md")
     |> String.concat "\n"
     |> matches @"^(?:#+ |\*\*|- \*\*)(R\d+\.\d+|R11)\b"

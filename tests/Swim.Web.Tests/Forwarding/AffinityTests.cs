@@ -11,7 +11,7 @@ using Swim.Web.Tests.Forwarding.Support;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>Clients whose requests go to three instances in turn.</summary>
+/// <summary>R29.8: clients whose requests go to three instances in turn.</summary>
 [Trait("Tier", "Slow")]
 public sealed class AffinityTests : IAsyncLifetime
 {
@@ -180,7 +180,7 @@ public sealed class AffinityTests : IAsyncLifetime
     [InlineData("swim.000000000000000000000000.abc")]
     [InlineData("swim.127.0.0.1:80.abc")]
     [InlineData("swim.")]
-    public async Task A_forged_or_stale_token_gets_the_answer_for_an_unknown_connection(string id)
+    public async Task R29_8_A_forged_or_stale_token_gets_the_answer_for_an_unknown_connection(string id)
     {
         using var response = await _shards.PostAsync(_instances[1], $"/hub?id={id}");
 
@@ -188,7 +188,7 @@ public sealed class AffinityTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_token_of_another_application_does_not_lead_there()
+    public async Task R29_8_A_token_of_another_application_does_not_lead_there()
     {
         await using var other = new Shard(
             "other",

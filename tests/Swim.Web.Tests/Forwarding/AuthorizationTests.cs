@@ -6,7 +6,7 @@ using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>A client that the owner refuses directly is also refused through another instance, and one that it admits is admitted.</summary>
+/// <summary>R29.4, R29.5: a client that the owner refuses directly is also refused through another instance, and one that it admits is admitted.</summary>
 [Trait("Tier", "Slow")]
 public sealed class AuthorizationTests : IDisposable
 {
@@ -28,7 +28,7 @@ public sealed class AuthorizationTests : IDisposable
     [InlineData(false, InstanceCertificate.Shared, null)]
     [InlineData(false, InstanceCertificate.Shared, false)]
     [InlineData(true, InstanceCertificate.Shared, true)]
-    public async Task Each_rule_gives_a_forwarded_request_the_answer_of_a_direct_one(
+    public async Task R29_4_Each_rule_gives_a_forwarded_request_the_answer_of_a_direct_one(
         bool hasClusterKey,
         InstanceCertificate certificates,
         bool? afterMiddleware
@@ -132,7 +132,7 @@ public sealed class AuthorizationTests : IDisposable
     [InlineData("System.Object", "Value", "7", false)]
     [InlineData("A`1[[B, C]]", "Value", "7", false)]
     [InlineData("", "Value", "7", false)]
-    public void A_feature_is_copied_only_with_the_right_class_and_fields(
+    public void R29_4_A_feature_is_copied_only_with_the_right_class_and_fields(
         string type,
         string property,
         string value,
@@ -171,7 +171,7 @@ public sealed class AuthorizationTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_cluster_key_only_an_instance_with_the_owners_own_certificate_can_name_that_of_a_client()
+    public async Task R29_5_Without_a_cluster_key_only_an_instance_with_the_owners_own_certificate_can_name_that_of_a_client()
     {
         await using var app = new GuardedApplication
         {

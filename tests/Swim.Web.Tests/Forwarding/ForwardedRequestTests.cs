@@ -17,14 +17,14 @@ using Swim.Web.Tests.Forwarding.Support;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>A forwarded request looks to its endpoint and its client as if the owner had been asked.</summary>
+/// <summary>R29.1, R29.7: a forwarded request looks to its endpoint and its client as if the owner had been asked.</summary>
 public sealed class ForwardedRequestTests
 {
     [Theory]
     [InlineData(null)]
     [InlineData("192.0.2.1, 127.0.0.9")]
     [Trait("Tier", "Slow")]
-    public async Task The_owner_sees_the_host_path_and_address_that_the_first_instance_saw(
+    public async Task R29_1_The_owner_sees_the_host_path_and_address_that_the_first_instance_saw(
         string? forwardedFor
     )
     {
@@ -266,7 +266,7 @@ public sealed class ForwardedRequestTests
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public async Task A_key_that_middleware_changes_after_routing_still_decides()
+    public async Task R29_7_A_key_that_middleware_changes_after_routing_still_decides()
     {
         await using var shards = new Shards
         {

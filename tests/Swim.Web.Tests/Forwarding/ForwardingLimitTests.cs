@@ -4,7 +4,7 @@ using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>The forwarder follows its options, and gives back what counts towards its limits.</summary>
+/// <summary>R29.6: the forwarder follows its options, and gives back what counts towards its limits.</summary>
 public sealed class ForwardingLimitTests
 {
     private const int MaxWaitingRequests = 10_000;
@@ -69,7 +69,7 @@ public sealed class ForwardingLimitTests
     }
 
     [Fact]
-    public async Task An_owner_without_the_key_gets_no_request_at_an_address_outside_the_allowed_networks()
+    public async Task R29_6_An_owner_without_the_key_gets_no_request_at_an_address_outside_the_allowed_networks()
     {
         await using var shards = new Shards
         {

@@ -11,7 +11,7 @@ using Swim.Web.Tests.Forwarding.Support;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>A request waits for an owner that accepts it, and never runs twice.</summary>
+/// <summary>R29.6: a request waits for an owner that accepts it, and never runs twice.</summary>
 [Trait("Tier", "Slow")]
 public sealed class ForwardingRetryTests
 {
@@ -236,7 +236,7 @@ public sealed class ForwardingRetryTests
     [Theory]
     [InlineData(null, 503)]
     [InlineData("shop", 200)]
-    public async Task Another_application_gets_no_request_unless_both_are_instances_of_one_service(
+    public async Task R29_6_Another_application_gets_no_request_unless_both_are_instances_of_one_service(
         string? service,
         int status
     )

@@ -6,7 +6,7 @@ using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>The header of a forwarded request, which any client can write, and the ticket that another instance replies with.</summary>
+/// <summary>R29.3, R29.4: the header of a forwarded request, which any client can write, and the ticket that another instance replies with.</summary>
 public sealed class HopFuzzTests
 {
     private readonly TicketIssuer _issuer = new(TimeProvider.System);
@@ -20,7 +20,7 @@ public sealed class HopFuzzTests
     );
 
     [Fact]
-    public void A_changed_header_is_refused_unless_it_means_the_same() =>
+    public void R29_3_A_changed_header_is_refused_unless_it_means_the_same() =>
         RandomRuns.Play(
             1,
             1,
@@ -47,7 +47,7 @@ public sealed class HopFuzzTests
         );
 
     [Fact]
-    public void A_changed_description_of_the_clients_connection_is_ignored() =>
+    public void R29_4_A_changed_description_of_the_clients_connection_is_ignored() =>
         RandomRuns.Play(
             1,
             1,

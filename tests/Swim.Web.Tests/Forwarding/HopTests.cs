@@ -7,7 +7,7 @@ using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>Only an instance with a ticket can forward a request, and only to a listener that it can reach.</summary>
+/// <summary>R29.2, R29.3, R29.7: only an instance with a ticket can forward a request, and only to a listener that it can reach.</summary>
 public sealed class HopTests
 {
     [Theory]
@@ -15,7 +15,7 @@ public sealed class HopTests
     [InlineData("0 https 192.0.2.1:1 00ff")]
     [InlineData("9223372036854775807 https - ")]
     [Trait("Tier", "Slow")]
-    public async Task A_request_with_a_header_that_no_instance_signed_does_not_run(string header)
+    public async Task R29_3_A_request_with_a_header_that_no_instance_signed_does_not_run(string header)
     {
         await using var shards = new Shards();
         var shard = await shards.StartAsync();
@@ -27,7 +27,7 @@ public sealed class HopTests
     }
 
     [Fact]
-    public void A_signature_holds_only_for_its_own_request_issuer_and_lifetime()
+    public void R29_3_A_signature_holds_only_for_its_own_request_issuer_and_lifetime()
     {
         var clock = new FakeTimeProvider();
         var issuer = new TicketIssuer(clock);
@@ -54,7 +54,7 @@ public sealed class HopTests
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public async Task An_expired_ticket_is_replaced_without_a_failed_request()
+    public async Task R29_2_An_expired_ticket_is_replaced_without_a_failed_request()
     {
         var clock = new FakeTimeProvider();
         await using var shards = new Shards
@@ -72,7 +72,7 @@ public sealed class HopTests
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public async Task A_response_of_the_application_is_never_taken_for_a_refusal()
+    public async Task R29_7_A_response_of_the_application_is_never_taken_for_a_refusal()
     {
         await using var shards = new Shards
         {

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Options;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Gives clients the token of this instance, and finds the instance whose token a request has. A client shows it in one of three places.
+/// R29.8: gives clients the token of this instance, and finds the instance whose token a request has. A client shows it in one of three places.
 /// <list type="bullet">
 /// <item>A SignalR client gets it before the token of its connection, and repeats both in the query. It needs no cookies.</item>
 /// <item>A browser gets a cookie for the path of Blazor's hub, because a circuit outlasts its connection.</item>

@@ -75,7 +75,7 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
     }
 
     /// <summary>
-    /// A certificate is public, so the sender must prove that it is an instance before it may name one. A signed hop proves that only if
+    /// R29.5: a certificate is public, so the sender must prove that it is an instance before it may name one. A signed hop proves that only if
     /// tickets need the cluster's key. Otherwise the sender must show the same certificate with which this instance forwards. Without either
     /// proof, the request has no certificate.
     /// </summary>

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Primitives;
 namespace Swim.Yarp;
 
 /// <summary>
-/// A request as the server received it, before any middleware changed it. That is what the owner gets, because its own middleware runs
+/// R29.1: a request as the server received it, before any middleware changed it. That is what the owner gets, because its own middleware runs
 /// too. It would otherwise rewrite a path twice, or take a client's false <c>X-Forwarded-For</c> for that of the trusted proxy.
 /// </summary>
 internal sealed class ArrivedRequest(HttpContext context)

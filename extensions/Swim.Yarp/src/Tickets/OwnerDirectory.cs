@@ -24,7 +24,7 @@ internal sealed class OwnerDirectory(IExtensionEffects effects, IHostEnvironment
         return owner;
     }
 
-    /// <summary>Whether an owner has the name of this application, or says with <c>InstanceOf</c> that it belongs to the same service.</summary>
+    /// <summary>R29.6: whether an owner has the name of this application, or says with <c>InstanceOf</c> that it belongs to the same service.</summary>
     public bool IsOfThisApplication(NodeIdentity owner, HopTicket ticket) =>
         ticket.Application == host.ApplicationName
         || (ServiceOf(owner) is { } service && service == ServiceOf(Snapshot.Identity));

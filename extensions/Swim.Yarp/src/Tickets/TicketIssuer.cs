@@ -5,7 +5,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Issues the tickets of this process. It needs to store none, because the secret of each follows from its id.</summary>
+/// <summary>R29.2: issues the tickets of this process. It needs to store none, because the secret of each follows from its id.</summary>
 internal sealed class TicketIssuer(TimeProvider clock)
 {
     private const int RecentSigners = 256;

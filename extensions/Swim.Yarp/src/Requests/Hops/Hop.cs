@@ -17,7 +17,7 @@ internal enum Refusal
     NotOwner,
 }
 
-/// <summary>The header of a forwarded request: <c>Swim-Hop: TICKET SCHEME CLIENT SIGNATURE</c>.</summary>
+/// <summary>R29.3: the header of a forwarded request: <c>Swim-Hop: TICKET SCHEME CLIENT SIGNATURE</c>.</summary>
 /// <param name="Ticket">The id of the <see cref="HopTicket"/> whose secret signed the header.</param>
 /// <param name="Scheme">The scheme with which the request arrived at the first instance.</param>
 /// <param name="Client">The address from which it arrived there; null if it has none, as on a Unix socket.</param>
@@ -57,7 +57,7 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
     }
 
     /// <summary>
-    /// Answers that the request has not run. The answer repeats the signature, which the application never sees, so no response of the
+    /// R29.7: answers that the request has not run. The answer repeats the signature, which the application never sees, so no response of the
     /// application can make the sender repeat a request.
     /// </summary>
     public static Task RefuseAsync(HttpResponse response, Hop? hop, Refusal refusal, KeyHash? key = null)

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace Swim.Yarp;
 
 /// <summary>
-/// A header that travels beside a <see cref="Hop"/>: <c>NAME: TEXT SIGNATURE</c>. It has its own signature, because an instance of an earlier
+/// R29.4: a header that travels beside a <see cref="Hop"/>: <c>NAME: TEXT SIGNATURE</c>. It has its own signature, because an instance of an earlier
 /// release would pass on such a header of a client. The signature covers that of the hop, so it fits no other request.
 /// </summary>
 internal sealed class SignedHeader(string name)
