@@ -71,7 +71,7 @@ let private timeTests =
             fire 1 core |> ignore
             Expect.isTrue (isDown core) "the one that confirmed it still counts"
 
-        testCase "R14.2 a suspicion that begins again keeps no more confirmations than count now"
+        testCase "R14.2 a suspicion that begins again keeps more confirmations than are wanted now"
         <| fun () ->
             let core, _ = suspecting ()
             confirm 4 core |> ignore
@@ -81,6 +81,8 @@ let private timeTests =
             core.Rules <- Expect.wantOk (Rules.withConfig slower core.Rules) "it may change"
             fire 3 core |> ignore
             Expect.isFalse (isDown core) "its time begins again"
+            let restored = Checkpoint.restore core.Rules.Identities (Checkpoint.ofState core.State)
+            Expect.isTrue restored.IsSome "its checkpoint can be read"
             fire 1 core |> ignore
             Expect.isTrue (isDown core) "one confirmation still counts"
 

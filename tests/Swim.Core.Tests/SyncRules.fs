@@ -245,7 +245,7 @@ let private syncTests =
 
         testCase "R16.3 a sync whose sums have no room ends, so that another can begin"
         <| fun () ->
-            let core = Given.heardBy Given.me syncing [ Given.alive 2 ]
+            let core = Given.heardBy Given.me syncing []
             core.Step(PacketReceived(Given.packet two 0us Given.me Message.feed [] [])) |> ignore
             let _, number = Given.probe core
             let payload = ReadOnlyMemory [| 1uy |]

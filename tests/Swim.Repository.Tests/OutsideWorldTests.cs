@@ -69,6 +69,27 @@ public sealed class OutsideWorldTests
         ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
     };
 
+    private static readonly string[] UsersOfAspNetCore =
+    [
+        "Swim.AspNetCore/.",
+        "Swim.Caching.OutputCache/.",
+        "Swim.Cli/Agent",
+        "Swim.ServiceDiscovery/.",
+        "Swim.Web/Checks",
+        "Swim.Web/DataProtection",
+        "Swim.Web/Presence",
+        "Swim.Web/RateLimiting",
+        "Swim.Web/SignalR",
+        "Swim.Yarp/Affinity",
+        "Swim.Yarp/Arrival",
+        "Swim.Yarp/Hosting",
+        "Swim.Yarp/Owners",
+        "Swim.Yarp/Requests",
+        "Swim.Yarp/Sending",
+        "Swim.Yarp/Telemetry",
+        "Swim.Yarp/Tickets",
+    ];
+
     // The same for frameworks and libraries.
     private static readonly Dictionary<string, string[]> FrameworksUsedBy = new()
     {
@@ -123,26 +144,7 @@ public sealed class OutsideWorldTests
             "Swim.Yarp/Sending",
             "Swim.Yarp/Tickets",
         ],
-        ["Microsoft.AspNetCore"] =
-        [
-            "Swim.AspNetCore/.",
-            "Swim.Caching.OutputCache/.",
-            "Swim.Cli/Agent",
-            "Swim.ServiceDiscovery/.",
-            "Swim.Web/Checks",
-            "Swim.Web/DataProtection",
-            "Swim.Web/Presence",
-            "Swim.Web/RateLimiting",
-            "Swim.Web/SignalR",
-            "Swim.Yarp/Affinity",
-            "Swim.Yarp/Arrival",
-            "Swim.Yarp/Hosting",
-            "Swim.Yarp/Owners",
-            "Swim.Yarp/Requests",
-            "Swim.Yarp/Sending",
-            "Swim.Yarp/Telemetry",
-            "Swim.Yarp/Tickets",
-        ],
+        ["Microsoft.AspNetCore"] = UsersOfAspNetCore,
         ["ScottPlot"] = ["Swim.Cli/Simulate"],
         ["Spectre.Console"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal", "Swim.Cli/Top"],
     };

@@ -90,7 +90,8 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "TheImpairedJudgeNoOther" "R14.4" HealthChecks.theImpairedJudgeNoOther
             named "OnlySilenceCounts" "R14.7" RollCallChecks.onlySilenceCounts
             named "TheLoneTellNoOther" "R14.7" RollCallChecks.theLoneTellNoOther
-            named "TheContactIsAsked" "R14.8" RollCallChecks.theContactIsAsked
+            // Programs may select a check by its name, so this one keeps the former word for the contact.
+            named "TheWitnessIsAsked" "R14.8" RollCallChecks.theContactIsAsked
             named "LateHelpersCount" "R14.8" RollCallChecks.lateHelpersCount
             named "DownsStayOnTheirSide" "R14.9" RollCallChecks.downsStayOnTheirSide
             named "OnlyAnswersEndRollCalls" "R14.10" RollCallChecks.onlyAnswersEndRollCalls

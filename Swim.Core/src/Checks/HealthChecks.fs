@@ -45,8 +45,13 @@ module internal HealthChecks =
             else
                 let identity = row.Identity
 
+                // A suspicion keeps its confirmations if a new configuration wants fewer (R10.2).
+                let isKept () : bool =
+                    let earlier = Observation.suspicionOf seen seen.Before identity
+                    not (isNull earlier) && obj.ReferenceEquals(earlier.Accusers, suspicion.Accusers)
+
                 row.Status = MemberStatus.Suspect
-                && suspicion.Confirmations <= suspicion.Wanted
+                && (suspicion.Confirmations <= suspicion.Wanted || isKept ())
                 && suspicion.Pending >= 0
                 && suspicion.Pending <= suspicion.Wanted
                 && areDistinct suspicion.Accusers

@@ -121,14 +121,11 @@ module internal Suspicions =
         not (isNull suspicion)
         && Sizing.isOutgrown &step.Rules.Config step.KnownMembers suspicion.Wanted suspicion.Shortest
 
-    /// R14.2: the full time of the suspicion at `position` begins again, with the sizes of now. A new configuration can want
-    /// fewer confirmations than it has, and the latest ones are then dropped.
+    /// R14.2: the full time of the suspicion at `position` begins again, with the sizes of now.
     let resize (step: StepContext<'Id>) position : unit =
         let row = step.State.Members.Rows[position]
         let before = row.Suspicion
-        let surplus = before.Confirmations - Sizing.confirmations &step.Rules.Config step.KnownMembers
-        let accusers = List.skip (max 0 surplus) before.Accusers
-        let after = sized step step.KnownMembers before.First accusers before.IsProlonged
+        let after = sized step step.KnownMembers before.First before.Accusers before.IsProlonged
         await step position after after.Shortest
 
     /// R14.3: whether a suspicion whose timer fired says more of us than of the suspect: no other member confirmed it
