@@ -27,7 +27,6 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
     public static bool IsLeave(MemberRecord<NodeIdentity> record, SwimConfig config) =>
         config.DownIsFinal ? !record.IsActive : record.HasLeft;
 
-    /// <summary>The leave of a member that was never known here counts too, because a new member can be the only one that stays.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (
@@ -46,9 +45,9 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
             DropOldest();
         }
 
-        _recent.Enqueue(
-            (occurred.After, member.Clock.After(KeptPeriods * member.Options.Config.ProbePeriod))
-        );
+        // The leave of a member that was never known here is kept only briefly, or each newcomer would renew it for the next.
+        var periods = occurred.HasBefore ? KeptPeriods : 1;
+        _recent.Enqueue((occurred.After, member.Clock.After(periods * member.Options.Config.ProbePeriod)));
         _identities = _identities.Add(occurred.Identity);
         DueAt = _recent.Peek().Until;
     }

@@ -137,7 +137,7 @@ public sealed class LeaveHandoverTests
     }
 
     [Fact]
-    public void R17_8_a_successor_passes_on_the_leave_of_a_member_that_it_never_knew()
+    public void R17_8_a_leave_is_not_passed_from_newcomer_to_newcomer_without_end()
     {
         var all = _cluster.Form(2);
         var first = all[0].Identity;
@@ -153,7 +153,7 @@ public sealed class LeaveHandoverTests
             last = successor;
         }
 
-        Assert.Equal(Standing.Left, last.Member.Snapshot.StandingOf(first));
+        Assert.Equal(Standing.Unknown, last.Member.Snapshot.StandingOf(first));
     }
 
     [Fact]
