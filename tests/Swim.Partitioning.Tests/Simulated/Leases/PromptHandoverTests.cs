@@ -39,6 +39,30 @@ public sealed class PromptHandoverTests : LeasedCluster
         Cluster.Within(0.5, () => Job.History.Count == 2);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    [Trait("Tier", "Slow")]
+    public void A_holder_that_ends_during_the_claim_of_its_successor_does_not_delay_it(int size)
+    {
+        var all = Form(size);
+
+        // The stops differ only in their latencies, and some of them end between the poll and the claim.
+        for (var stop = 0; stop < 30; stop++)
+        {
+            var holder = Assert.Single(Job.Runners);
+            holder.Process.Stop();
+
+            Assert.InRange(UntilRun(Job.History.Count + 1, 30), 0, Job.CancelSeconds + 0.1);
+
+            Cluster.Run(1);
+            holder.Options = Defaults with { Seeds = [.. all.Select(one => one.Seed)] };
+            holder.Start();
+            Cluster.Run(8);
+        }
+    }
+
     [Fact]
     public void A_run_that_ends_just_after_the_time_for_the_stop_is_still_handed_over()
     {
