@@ -18,6 +18,12 @@ internal enum LockRank
 /// </summary>
 internal static class LockOrder
 {
+    [ThreadStatic]
+    private static int _depth;
+
+    /// <summary>Whether this thread holds any of these locks. Release builds know this too.</summary>
+    public static bool IsAnyHeld => _depth > 0;
+
     // The locks of this thread in the order of their entry. A reentrant lock appears once for each entry.
     [field: ThreadStatic]
     private static List<(object Owner, LockRank Rank)> Held => field ??= [];
@@ -37,11 +43,21 @@ internal static class LockOrder
         }
     }
 
-    [Conditional("DEBUG")]
-    public static void Entered(object owner, LockRank rank) => Held.Add((owner, rank));
+    public static void Entered(object owner, LockRank rank)
+    {
+        _depth++;
+#if DEBUG
+        Held.Add((owner, rank));
+#endif
+    }
 
-    [Conditional("DEBUG")]
-    public static void Exited(object owner) => Held.RemoveAt(IndexOf(owner));
+    public static void Exited(object owner)
+    {
+        _depth--;
+#if DEBUG
+        Held.RemoveAt(IndexOf(owner));
+#endif
+    }
 
     private static int IndexOf(object owner)
     {

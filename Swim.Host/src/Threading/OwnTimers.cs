@@ -40,8 +40,21 @@ internal sealed class OwnTimers
         var other =
             clock == TimeProvider.System
                 ? null
-                : clock.CreateTimer(_ => ring(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                : clock.CreateTimer(RingOrPost, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         return new OwnTimer(this, post, ring, other);
+
+        // A test's clock rings all due timers on any thread that reads it, and that thread may hold the lock of another driver.
+        void RingOrPost(object? state)
+        {
+            if (LockOrder.IsAnyHeld)
+            {
+                post(ring);
+            }
+            else
+            {
+                ring();
+            }
+        }
     }
 
     /// <summary>Rings the timers when they are due. It never returns.</summary>

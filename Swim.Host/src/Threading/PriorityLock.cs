@@ -22,15 +22,9 @@ internal sealed class PriorityLock
         _turn.Enter();
     }
 
+    /// <summary>The caller must not hold the lock, because it would queue behind a thread that waits for it.</summary>
     public void EnterWithPriority()
     {
-        // This succeeds for the thread that holds the lock, which must not queue behind a thread that waits for it. A test's clock can
-        // ring a timer on that thread.
-        if (_turn.TryEnter())
-        {
-            return;
-        }
-
         lock (_queue)
         {
             _isPriorityWaiting = true;

@@ -38,29 +38,20 @@ public sealed class DriverLockTests
     }
 
     [Fact]
-    public void A_timer_that_rings_under_the_lock_does_not_wait_behind_the_worker()
+    public async Task A_timer_that_a_clock_rings_under_a_lock_ticks_on_another_thread()
     {
-        var turns = new PriorityLock();
-        var worker = new Thread(Work);
-        var holder = new Thread(Hold) { IsBackground = true };
+        using var timed = _member.Attach(effects => new Counter(effects), clock: _clock);
+        using var other = _member.Attach(effects => new Counter(effects));
+        timed.Shared.DueAt = timed.ReadTicks() + Wait.Ticks;
+        timed.Enter().Dispose();
 
-        holder.Start();
-
-        Assert.True(holder.Join(Deadline.Generous));
-
-        void Hold()
+        using (other.Enter())
         {
-            turns.Enter();
-            StartAndAwaitBlock(worker);
-            Work();
-            turns.Exit();
+            _clock.Advance(Wait);
+            Assert.NotEqual(Environment.CurrentManagedThreadId, timed.Shared.LastThread);
         }
 
-        void Work()
-        {
-            turns.EnterWithPriority();
-            turns.Exit();
-        }
+        await Deadline.UntilAsync(() => timed.Shared.Ticks == 1, () => "the extension ticks");
     }
 
 #if DEBUG
@@ -125,6 +116,12 @@ public sealed class DriverLockTests
     {
         public int Ticks { get; private set; }
 
-        public override void Tick() => Ticks++;
+        public int LastThread { get; private set; }
+
+        public override void Tick()
+        {
+            LastThread = Environment.CurrentManagedThreadId;
+            Ticks++;
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Swim.Host.Tests.Threading;
@@ -8,19 +9,22 @@ public sealed class StarterContextTests : NodeTests
     private readonly AsyncLocal<string> _user = new();
 
     [Fact]
-    public async Task The_handler_of_a_query_does_not_see_the_context_of_the_start()
+    public async Task The_handler_of_a_query_sees_only_the_culture_of_the_start()
     {
         var handlers = new Dictionary<string, QueryHandler>
         {
-            ["user"] = (_, _) => new(Encoding.UTF8.GetBytes(_user.Value ?? "none")),
+            ["user"] = (_, _) => new(Encoding.UTF8.GetBytes($"{_user.Value ?? "none"} {1.5}")),
         };
+        var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        culture.NumberFormat.NumberDecimalSeparator = ",";
+        CultureInfo.CurrentCulture = culture;
         _user.Value = "starter";
         var node = Cluster.Start(TestCluster.Options with { QueryHandlers = handlers });
 
         var answer = await node.QueryAsync("user", "", cancellationToken: Deadline.Token)
             .FirstAsync(Deadline.Token);
 
-        Assert.Equal("none", answer.Text);
+        Assert.Equal("none 1,5", answer.Text);
     }
 
     [Fact]
