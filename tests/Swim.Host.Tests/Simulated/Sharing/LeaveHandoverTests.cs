@@ -137,12 +137,13 @@ public sealed class LeaveHandoverTests
     }
 
     [Fact]
-    public void R17_8_a_leave_is_not_passed_from_newcomer_to_newcomer_without_end()
+    public void R17_8_a_leave_is_handed_to_a_newcomer_but_not_from_it_to_the_next()
     {
         var all = _cluster.Form(2);
         var first = all[0].Identity;
         Stop(all[0]);
         var last = all[1];
+        List<Standing> standings = [];
 
         for (var count = 0; count < 2; count++)
         {
@@ -151,9 +152,10 @@ public sealed class LeaveHandoverTests
             _cluster.Run(2);
             Stop(last);
             last = successor;
+            standings.Add(last.Member.Snapshot.StandingOf(first));
         }
 
-        Assert.Equal(Standing.Unknown, last.Member.Snapshot.StandingOf(first));
+        Assert.Equal([Standing.Left, Standing.Unknown], standings);
     }
 
     [Fact]
