@@ -199,6 +199,13 @@ internal static class Exemptions
         "docs/logins.md",
         "The timeout of a request runs on the thread pool, so a request waits longer while the pool is starved."
     );
+    public static readonly Exemption RotationApart = new(
+        "docs/security.md",
+        "Check `swim members` before you rotate."
+    )
+    {
+        IsOrdinary = true,
+    };
     public static readonly Exemption MessagesForgotten = new(
         "docs/messages.md",
         "lost while the two members were apart for longer than `RemoveDownAfter`"

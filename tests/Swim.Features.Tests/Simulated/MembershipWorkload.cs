@@ -79,7 +79,7 @@ internal sealed class MembershipWorkload : Workload
             case 6 or 7:
                 _queries.Add((machine.Process, machine.Ask("echo")));
                 break;
-            case 8:
+            case 8 when !Run.Excuses(Exemptions.RotationApart, !Fleet.IsWhole || Now < 5):
                 Timeline.Tell($"{machine.Process} begins to rotate the keys");
                 machine.Rotate();
                 break;
