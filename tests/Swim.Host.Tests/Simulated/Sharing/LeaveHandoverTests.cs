@@ -137,13 +137,29 @@ public sealed class LeaveHandoverTests
     }
 
     [Fact]
-    public void R17_8_a_leave_is_handed_to_a_newcomer_but_not_from_it_to_the_next()
+    public void R17_8_a_stopping_member_hands_over_a_leave_whose_gossip_is_spent()
+    {
+        var all = _cluster.Form(3);
+        var first = all[0].Identity;
+        Stop(all[0]);
+        _cluster.Run(5);
+        Stop(all[2]);
+        var successor = _cluster.Start(Defaults, all[1]);
+        _cluster.Run(2);
+        Assert.Equal(Standing.Unknown, successor.Member.Snapshot.StandingOf(first));
+
+        Stop(all[1]);
+
+        Assert.Equal(Standing.Left, successor.Member.Snapshot.StandingOf(first));
+    }
+
+    [Fact]
+    public void R17_8_a_leave_is_not_passed_from_newcomer_to_newcomer_without_end()
     {
         var all = _cluster.Form(2);
         var first = all[0].Identity;
         Stop(all[0]);
         var last = all[1];
-        List<Standing> standings = [];
 
         for (var count = 0; count < 2; count++)
         {
@@ -152,10 +168,9 @@ public sealed class LeaveHandoverTests
             _cluster.Run(2);
             Stop(last);
             last = successor;
-            standings.Add(last.Member.Snapshot.StandingOf(first));
         }
 
-        Assert.Equal([Standing.Left, Standing.Unknown], standings);
+        Assert.Equal(Standing.Unknown, last.Member.Snapshot.StandingOf(first));
     }
 
     [Fact]
