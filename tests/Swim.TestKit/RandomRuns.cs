@@ -12,6 +12,7 @@ public static class RandomRuns
 {
     private const int MaxFailures = 10;
     private const int ProgressStep = 250;
+    private const int FurtherSeeds = 1_000_000;
 
     public static void Play(int first, int last, Action<int> run, [CallerMemberName] string test = "")
     {
@@ -54,7 +55,9 @@ public static class RandomRuns
 
         while (randomSeed <= end || elapsed.Elapsed.TotalSeconds < seconds)
         {
-            yield return offset + randomSeed++;
+            // The quick and the long test of a workload begin at different seeds, and must not continue with the same ones.
+            var distance = randomSeed > end ? (first - 1) * FurtherSeeds : 0;
+            yield return offset + distance + randomSeed++;
 
             if ((randomSeed - first) % ProgressStep == 0)
             {
