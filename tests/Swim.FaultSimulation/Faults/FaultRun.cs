@@ -181,7 +181,7 @@ internal sealed class FaultRun
             {
                 injected.RecoveredAt = injected.Until;
             }
-            else if (isOver && Fleet.IsWhole)
+            else if (isOver && Fleet.IsWhole && !Fleet.HasStoppingInstanceApart)
             {
                 injected.RecoveredAt = Cluster.Seconds;
             }

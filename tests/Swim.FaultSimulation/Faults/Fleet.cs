@@ -32,6 +32,13 @@ internal sealed class Fleet(FaultRun run)
         }
     }
 
+    /// <summary>Whether an instance has begun to stop while it held a running one Down. The partition can last until that instance ends (R17.9).</summary>
+    public bool HasStoppingInstanceApart =>
+        Running.Exists(one =>
+            one.IsStopping
+            && Serving.Exists(other => one.Member.Snapshot.StandingOf(other.Identity) == Standing.Silent)
+        );
+
     /// <summary>When the last of the first instances started; infinite until then.</summary>
     public double FormedAt { get; private set; } = double.PositiveInfinity;
 
