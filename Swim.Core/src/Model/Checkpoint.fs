@@ -212,10 +212,6 @@ module internal Checkpoint =
             ValueSome { Metadata = image.Metadata; Items = items; Queue = queue; Clock = image.Clock }
         | _ -> ValueNone
 
-    /// The bound of `SuspicionConfirmations`. A suspicion keeps its confirmations if a new configuration wants fewer (R14.2).
-    [<Literal>]
-    let private MaxConfirmations = 15
-
     /// Whether what is remembered of a member beside its record is within its bounds.
     let private isRow (row: Row<'Id>) =
         let suspicion = row.Suspicion
@@ -226,7 +222,8 @@ module internal Checkpoint =
         && (isNull suspicion
             || (row.Status = MemberStatus.Suspect
                 && suspicion.Confirmations >= 0
-                && suspicion.Confirmations <= MaxConfirmations
+                // R14.2: a suspicion keeps its confirmations if a new configuration wants fewer.
+                && suspicion.Confirmations <= SwimConfig.MaxConfirmations
                 && suspicion.Pending <= suspicion.Wanted))
 
     /// Whether everything that has a bound is within it (R13.5, R13.6, R14, R17).

@@ -249,6 +249,9 @@ type SwimConfig =
             PeriodicGossip = SwimConfig.Every(500.0, 4)
         }
 
+    /// The upper bound of `SuspicionConfirmations`.
+    static member internal MaxConfirmations: int = 15
+
     // R10.1
     /// Returns one fault for each field that is out of bounds, or an empty list if the configuration is
     /// valid.
@@ -284,7 +287,7 @@ type SwimConfig =
         range "MaxPacketSize" 128 65507 config.MaxPacketSize
         range "TransmissionMultiplier" 0 50 config.TransmissionMultiplier
         range "SuspicionMultiplier" 0 100 config.SuspicionMultiplier
-        range "SuspicionConfirmations" 0 15 config.SuspicionConfirmations
+        range "SuspicionConfirmations" 0 SwimConfig.MaxConfirmations config.SuspicionConfirmations
         range "MaxSuspicionFactor" 1 100 config.MaxSuspicionFactor
         range "MaxLocalHealth" 0 7 config.MaxLocalHealth
         periodic "PeriodicAnnounce" config.PeriodicAnnounce

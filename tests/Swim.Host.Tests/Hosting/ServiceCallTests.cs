@@ -170,7 +170,7 @@ public sealed partial class ServiceCallTests : NodeTests
     [JsonSerializable(typeof(int[]))]
     private sealed partial class SizesJson : JsonSerializerContext;
 
-    /// <summary>Asks when it is stopped, as a request does that ends after the member has left.</summary>
+    /// <summary>Sends a query while its host stops, after the member has left.</summary>
     private sealed class LateAsker(ISwimCluster cluster, TaskCompletionSource<string> result) : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

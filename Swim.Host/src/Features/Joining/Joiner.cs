@@ -44,7 +44,7 @@ internal sealed class Joiner : Feature
     public AskedSeeds Seeds =>
         new(_hasDecided ? _resolver.Seeds : [], AreComplete: _hasDecided && !_resolver.IsWaiting)
         {
-            HaveFailed = _resolver.Unresolved.Length + _resolver.FailedProviders.Length > 0,
+            HaveFailed = _resolver.HasFailed,
         };
 
     /// <summary>Whether the latest lookup of the seeds has given this address.</summary>

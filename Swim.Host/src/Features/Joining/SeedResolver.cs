@@ -37,18 +37,19 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
                 .Where(seed => !seed.HasSameAddress(member.Instance.Identity)),
         ];
 
-    public string[] Unresolved =>
-        [.. All.Where(seed => _names.GetValueOrDefault(seed) is []).Select(seed => $"{seed}")];
+    public string[] Unresolved => [.. All.Where(IsUnresolved).Select(seed => $"{seed}")];
 
     /// <summary>The providers that have failed before they gave any seeds. A cluster may run at the seeds that they would give.</summary>
     public string[] FailedProviders => [.. _failed.Select(provider => provider.GetType().Name)];
+
+    /// <summary>Whether a name or a provider has failed, so that there may be further seeds.</summary>
+    public bool HasFailed => _failed.Count > 0 || All.Any(IsUnresolved);
 
     /// <summary>Whether this member's own address is among the seeds.</summary>
     public bool NamesSelf =>
         All.Union(member.Options.Seeds).SelectMany(EndPointsOf).Contains(member.Instance.Identity.EndPoint);
 
-    public bool NamesSelfOnly =>
-        !IsWaiting && _failed.Count == 0 && All.Any() && Unresolved.Length == 0 && Seeds.All(IsOwnByLoopback);
+    public bool NamesSelfOnly => !IsWaiting && !HasFailed && All.Any() && Seeds.All(IsOwnByLoopback);
 
     /// <summary>
     /// Whether every provider and every name has given endpoints. A name without records does not show that no instance runs, because
@@ -174,4 +175,6 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
             answered(_names[seed].Except(before).Any());
         }
     }
+
+    private bool IsUnresolved(SeedAddress seed) => _names.GetValueOrDefault(seed) is [];
 }
