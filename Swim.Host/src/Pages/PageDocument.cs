@@ -51,7 +51,7 @@ internal static class PageDocument
         {
             ["succeeded"] = result.Succeeded,
             ["text"] = result.Text,
-            ["data"] = result.Data?.DeepClone(),
+            ["data"] = Copy(result.Data),
             ["lines"] = ArrayOf(result.Lines.Select(line => JsonValue.Create(line))),
         };
 
@@ -104,6 +104,26 @@ internal static class PageDocument
         table["omitted"] = (int)table["omitted"]! + excess;
     }
 
+    /// <summary>Copies a page's data. JSON has no infinity and no NaN, which an average over nothing can give, so those become null.</summary>
+    private static JsonNode? Copy(JsonNode? node) =>
+        node switch
+        {
+            JsonObject fields => new JsonObject(
+                fields.Select(one => KeyValuePair.Create(one.Key, Copy(one.Value)))
+            ),
+            JsonArray items => ArrayOf(items.Select(Copy)),
+            JsonValue value when value.TryGetValue(out object? content) && !IsFinite(content) => null,
+            _ => node?.DeepClone(),
+        };
+
+    private static bool IsFinite(object content) =>
+        content switch
+        {
+            double number => double.IsFinite(number),
+            float single => float.IsFinite(single),
+            _ => true,
+        };
+
     private static string TitleOf(string name) => char.ToUpperInvariant(name[0]) + name[1..];
 
     private static JsonObject Of(PageTrouble trouble) =>
@@ -117,7 +137,7 @@ internal static class PageDocument
             ["title"] = table.Title,
             ["emptyText"] = table.EmptyText,
             ["columns"] = ArrayOf(table.Columns.Select(Of)),
-            ["rows"] = ArrayOf(table.Rows.Take(MaxRows).Select(row => row.DeepClone())),
+            ["rows"] = ArrayOf(table.Rows.Take(MaxRows).Select(Copy)),
             ["omitted"] = table.Omitted + Math.Max(0, table.Rows.Count - MaxRows),
         };
 

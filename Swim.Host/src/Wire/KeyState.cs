@@ -29,14 +29,27 @@ internal sealed record KeyState(KeyRing Ring, bool IsUsed, IReadOnlyList<SwimKey
         && !Ring.Keys.Except(Accepted).Any()
         && (!IsUsed || Accepted[0].Equals(Ring.Keys[0]));
 
+    /// <summary>
+    /// The sending keys of the rings that a later ring has replaced before this member used them. The others may have finished
+    /// such a rotation while this member was cut off.
+    /// </summary>
+    private IReadOnlyList<uint> Skipped { get; init; } = [];
+
     /// <summary>Whether nothing is left to do.</summary>
     public bool IsDone => IsUsed && Accepted.Count == Ring.Keys.Count;
 
     /// <summary>What the member tells the others.</summary>
     public KeyClaim Claim => new(Ring.Id, IsUsed, [.. Accepted.Select(key => key.Number)]);
 
+    /// <summary>Whether a member that sends with this key is further in a rotation, and so may have dropped the key that we send with.</summary>
+    public bool IsAhead(uint key) => !IsUsed && (key == Ring.Keys[0].Number || Skipped.Contains(key));
+
     /// <summary>Takes up a later ring: accepts its keys too, and changes nothing else.</summary>
-    public KeyState TakeUp(KeyRing ring) => new(ring, false, [.. Accepted, .. ring.Keys.Except(Accepted)]);
+    public KeyState TakeUp(KeyRing ring) =>
+        new(ring, false, [.. Accepted, .. ring.Keys.Except(Accepted)])
+        {
+            Skipped = IsUsed ? [] : [.. Skipped.Union([Ring.Keys[0].Number])],
+        };
 
     /// <summary>The next stage, once all others are as far as this member.</summary>
     public KeyState Advance() =>

@@ -208,7 +208,7 @@ internal sealed partial class PacketGuard(
     )
     {
         var keys = _credentials.Keys;
-        var isAhead = !keys.IsUsed && cipher.Key == keys.Ring.Keys[0].Number;
+        var isAhead = keys.IsAhead(cipher.Key);
         var isBehind = keys is { IsUsed: true, IsDone: false } && cipher.Key != keys.Ring.Keys[0].Number;
 
         // The usual packet is read once, by the instance: its sender matters here only if it may need another key.

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Host.Tests.Hosting;
 
-/// <summary>A page that another member asks for must fit into one reply.</summary>
+/// <summary>A page that another member asks for must be valid JSON, and fit into one reply.</summary>
 public sealed class PageSizeTests
 {
     [Fact]
@@ -18,6 +18,23 @@ public sealed class PageSizeTests
         Assert.InRange(bytes.Length, 1, 1500);
         var expected = new JsonArray(Table(250, omitted: 755), Table(3, omitted: 0));
         Assert.Equal(expected.ToJsonString(), JsonNode.Parse(bytes)!["tables"]!.ToJsonString());
+    }
+
+    [Fact]
+    public void A_number_that_is_not_finite_is_an_empty_cell()
+    {
+        JsonObject row = new()
+        {
+            ["mean"] = double.NaN,
+            ["parts"] = new JsonArray(float.PositiveInfinity, 1.5, JsonNode.Parse("1e60")),
+        };
+
+        var page = PageDocument.Of("load", new PageContent("Load", [new("all", "All", [], [row])]));
+
+        Assert.Equal(
+            """[{"mean":null,"parts":[null,1.5,1e60]}]""",
+            page["tables"]![0]!["rows"]!.ToJsonString()
+        );
     }
 
     private static JsonObject Table(int rows, int omitted) =>

@@ -252,6 +252,23 @@ public sealed class KeyTests
     }
 
     [Fact]
+    public void A_member_that_went_with_the_new_key_can_return_with_a_later_ring()
+    {
+        var all = Form(4);
+        var key = all[0].Rotate();
+        _cluster.Run(1);
+        _cluster.Split(all[3]);
+        var installed = _cluster.DrawKey();
+        all[3].Do(() => all[3].Parts.Keys.Propose([_old, key, installed]));
+        _cluster.Within(45, () => all[..3].All(one => one.HasOnly(key)));
+
+        _cluster.Network.Heal();
+
+        _cluster.Within(90, () => _cluster.IsWhole && all.All(one => one.Keys.IsDone));
+        Assert.All(all, one => Assert.Contains(installed, one.Keys.Accepted));
+    }
+
+    [Fact]
     public void A_file_that_is_touched_without_end_is_read()
     {
         var (one, key) = (Form(1)[0], _cluster.DrawKey());

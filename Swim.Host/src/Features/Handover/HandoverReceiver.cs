@@ -111,6 +111,11 @@ internal sealed class HandoverReceiver(HostedMember member, Handovers parts)
     {
         TakeRecords(packet.Updates);
 
+        if (request.Kind == HandoverKind.Take)
+        {
+            ExtendLeaves(packet.Updates, request.Body.ToArray());
+        }
+
         if (!member.IsDefunct)
         {
             TakeItems(packet.Items);
@@ -150,6 +155,17 @@ internal sealed class HandoverReceiver(HostedMember member, Handovers parts)
         foreach (var record in records.Where(IsNews))
         {
             member.Instance.ApplyMany([record], disseminate: true, member.Runtime);
+        }
+    }
+
+    private void ExtendLeaves(ArraySegment<MemberRecord<NodeIdentity>> records, byte[] periodsLeft)
+    {
+        foreach (var (record, periods) in records.Zip(periodsLeft))
+        {
+            if (RecentLeaves.IsLeave(record, member.Options.Config) && HasLeft(record.Identity))
+            {
+                parts.RecentLeaves.Extend(record, periods);
+            }
         }
     }
 

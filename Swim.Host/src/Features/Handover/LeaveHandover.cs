@@ -315,7 +315,7 @@ internal sealed class LeaveHandover(HostedMember member, Handovers parts) : Feat
 
         var requests = new Transfer(member, parts, successor.Sender);
         var data = member.Snapshot.Data;
-        requests.AddRecords(_records.Except(QuestionFor(successor.Sender).Records));
+        requests.AddRecords(_records, asked: QuestionFor(successor.Sender));
         _data.Load(requests, data, successor);
         _transfer = (requests, data);
         return true;

@@ -32,10 +32,21 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
 
     public void Add(params IEnumerable<HandoverRequest> stage) => _stages.Enqueue(stage.GetEnumerator());
 
-    public void AddRecords(IEnumerable<MemberRecord<NodeIdentity>> records) =>
+    /// <summary>Omits the active members that an earlier request has named. Its leaves are repeated, because it could not say how old they are.</summary>
+    public void AddRecords(IEnumerable<MemberRecord<NodeIdentity>> records, HandoverRequest asked) =>
         Add(
-            Pack(records, member.Instance.SizeOf, _ => DatagramRoom)
-                .Select(some => new HandoverRequest(HandoverKind.Take) { Records = some })
+            Pack(
+                    records.Except(asked.Records.Where(one => one.IsActive)),
+                    record => member.Instance.SizeOf(record) + sizeof(byte),
+                    _ => DatagramRoom
+                )
+                .Select(some => new HandoverRequest(
+                    HandoverKind.Take,
+                    Array.ConvertAll(some, parts.RecentLeaves.PeriodsLeft)
+                )
+                {
+                    Records = some,
+                })
         );
 
     public void AddBroadcasts(IEnumerable<ReadOnlyMemory<byte>> payloads) =>

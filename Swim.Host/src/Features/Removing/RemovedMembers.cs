@@ -71,7 +71,9 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
         {
             RestoreOwn(key);
             WithdrawIfAboutSelf(key);
-            _changedMembers.UnionWith(MemberRemovals.Read(member.Snapshot, key).Select(one => one.Identity));
+            var removals = MemberRemovals.Read(member.Snapshot, key);
+            removals.ForEach(ReplacePredecessor);
+            _changedMembers.UnionWith(removals.Select(one => one.Identity));
         }
 
         var identities = _changedMembers.ToList();
@@ -139,6 +141,28 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
         catch (SwimException)
         {
             // This member has left, so the removal is right.
+        }
+    }
+
+    /// <summary>
+    /// A member that was cut off can have missed the whole life of the removed process, and still wait for an earlier one at its address. Syncs
+    /// carry no Down records, so the removal stands in for that record.
+    /// </summary>
+    private void ReplacePredecessor(MemberRemoval removal)
+    {
+        if (
+            member.Snapshot.TryGetMember(removal.Identity, out var known)
+            && known.Identity.Generation < removal.Identity.Generation
+            && member.Snapshot.StandingOf(known.Identity) == Standing.Silent
+        )
+        {
+            MemberRecord<NodeIdentity> down = new(
+                removal.Identity,
+                removal.Incarnation,
+                MemberStatus.Down,
+                null
+            );
+            member.Instance.ApplyMany([down], disseminate: false, member.Runtime);
         }
     }
 

@@ -34,6 +34,25 @@ public sealed class RemovedMemberTests
     }
 
     [Fact]
+    public void A_removal_holds_at_a_member_that_has_known_only_an_earlier_process_at_the_address()
+    {
+        var all = FormAndCrashLast(4);
+        _cluster.Split(all[2]);
+        all[3].Start();
+        _cluster.Run(20);
+        all[3].Crash();
+        _cluster.Run(100);
+        _cluster.Network.Heal();
+        _cluster.Within(90, () => _cluster.IsWhole);
+        Assert.Equal(Standing.Unknown, all[2].Member.Snapshot.StandingOf(all[3].Identity));
+
+        all[0].Remove(all[3]);
+
+        _cluster.Within(2, () => all[2].HasRemoved(all[3]));
+        Assert.Equal(0, DatagramsTo(all[3], 300));
+    }
+
+    [Fact]
     public void A_member_that_is_alive_comes_back_under_its_identity_and_the_removal_is_over()
     {
         var all = _cluster.Form(3);

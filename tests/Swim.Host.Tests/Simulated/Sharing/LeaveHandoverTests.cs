@@ -153,15 +153,20 @@ public sealed class LeaveHandoverTests
         Assert.Equal(Standing.Left, successor.Member.Snapshot.StandingOf(first));
     }
 
-    [Fact]
-    public void R17_8_a_leave_is_not_passed_from_newcomer_to_newcomer_without_end()
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(4, false)]
+    public void R17_8_a_leave_is_passed_from_newcomer_to_newcomer_for_thirty_periods(
+        int newcomers,
+        bool isKnown
+    )
     {
         var all = _cluster.Form(2);
         var first = all[0].Identity;
         Stop(all[0]);
         var last = all[1];
 
-        for (var count = 0; count < 2; count++)
+        for (var count = 0; count < newcomers; count++)
         {
             _cluster.Run(8);
             var successor = _cluster.Start(Defaults, last);
@@ -170,7 +175,7 @@ public sealed class LeaveHandoverTests
             last = successor;
         }
 
-        Assert.Equal(Standing.Unknown, last.Member.Snapshot.StandingOf(first));
+        Assert.Equal(isKnown ? Standing.Left : Standing.Unknown, last.Member.Snapshot.StandingOf(first));
     }
 
     [Fact]
