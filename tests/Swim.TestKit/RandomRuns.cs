@@ -56,7 +56,7 @@ public static class RandomRuns
         while (randomSeed <= end || elapsed.Elapsed.TotalSeconds < seconds)
         {
             // The quick and the long test of a workload begin at different seeds, and must not continue with the same ones.
-            var distance = randomSeed > end ? (first - 1) * FurtherSeeds : 0;
+            var distance = randomSeed > end ? first * FurtherSeeds : 0;
             yield return offset + distance + randomSeed++;
 
             if ((randomSeed - first) % ProgressStep == 0)
