@@ -105,7 +105,8 @@ internal sealed class FaultRun
         {
             RunUntil(
                 RecoverySeconds,
-                () => workload.HasRecovered,
+                // An instance that is long gone can be listed again just after the cluster has become whole.
+                () => workload.HasRecovered && !Timeline.HasRecent(Harm.Outage, 0),
                 $"{workload.GetType().Name} does not recover"
             );
         }
