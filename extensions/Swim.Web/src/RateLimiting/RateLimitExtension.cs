@@ -24,6 +24,7 @@ internal sealed class RateLimitExtension : Extension
     private readonly Dictionary<string, LocalLimit> _limits = new(StringComparer.Ordinal);
     private readonly OwnerRoster _roster = new();
     private readonly OwnedCounts _counts;
+    private readonly EndedHolders _endedHolders;
     private readonly CountHandover _handover;
     private readonly LimitTelemetry _telemetry;
     private readonly int _maxKeys;
@@ -37,6 +38,7 @@ internal sealed class RateLimitExtension : Extension
         _startedAt = effects.Now.TimeOfDay;
         _telemetry = new LimitTelemetry(effects, logger);
         _counts = new OwnedCounts(_maxKeys, table => _telemetry.Forgot(table, _maxKeys));
+        _endedHolders = new EndedHolders(effects, _counts);
         Client = new PermitClient(effects, _roster, _counts, options, _telemetry);
         _handover = new CountHandover(
             effects,
@@ -169,17 +171,9 @@ internal sealed class RateLimitExtension : Extension
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        // One that has left still finishes its requests, and releases their permits itself.
         foreach (var member in members)
         {
-            if (
-                Member.StateOf(member)
-                is { HasEnded: true }
-                    or { Standing: Standing.Silent or Standing.Removed }
-            )
-            {
-                _counts.Release(LimitPeer.IdOf(member));
-            }
+            _endedHolders.Review(member);
         }
 
         _handover.ReadMembers();
@@ -199,6 +193,12 @@ internal sealed class RateLimitExtension : Extension
         {
             case (SwimMessageKind.Call, PermitBatch batch):
                 message.Reply(LimitCodec.Write(Decide(batch, LimitPeer.IdOf(message.Sender))));
+
+                if (_roster.Peers.Find(message.Sender) is null)
+                {
+                    _endedHolders.Watch(message.Sender);
+                }
+
                 break;
             case (SwimMessageKind.Message, Handover handover):
                 _handover.Receive(message.Sender, handover);
@@ -336,6 +336,7 @@ internal sealed class RateLimitExtension : Extension
         _handover.ReadMembers();
         _handover.Advance();
         Client.Reports.Flush(haveKeysMoved: false);
+        _endedHolders.ReviewWatched();
         _counts.Sweep(SweptEntries, Now.Ticks);
 
         foreach (var limit in _limits.Values)

@@ -99,6 +99,23 @@ public sealed class MovingPermitsTests : LimitedCluster
         Assert.Equal(2, Granted(6, Six, key, All[2]));
     }
 
+    [Fact]
+    public void R27_5_An_owner_frees_the_permits_of_a_stopped_instance_that_had_left_before_its_start()
+    {
+        All[2].Process.Stop(finishSeconds: 4);
+        Cluster.Run(0.5);
+        var newcomer = new VirtualLimits(Cluster.Add(null, All[0].Machine));
+        Cluster.Run(2.5);
+        var key = newcomer.OwnedKey(One, [All[0], All[1], newcomer]);
+        Assert.Equal(1, Granted(1, One, key, All[2]));
+        Assert.Equal(0, Granted(1, One, key, All[0]));
+
+        Cluster.Within(2, () => !All[2].Process.IsRunning);
+        Cluster.Run(0.3);
+
+        Assert.Equal(1, Granted(1, One, key, All[0]));
+    }
+
     /// <summary>The last instance hands the first a number of permits that the second is said to hold.</summary>
     private void PassOn(string key, int permits, long age = 0)
     {
