@@ -25,12 +25,14 @@ public sealed class CacheCarrierTests : CacheTest
         AssertRemovalArrives(caches[0], caches[2]);
     }
 
-    [Fact]
-    public void Without_TCP_a_crash_costs_one_clearing()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Without_TCP_a_crash_costs_one_clearing(int size)
     {
         Cluster.Network.HasStreams = false;
-        var caches = Form(3);
-        caches[2].Machine.Crash();
+        var caches = Form(size);
+        caches[^1].Machine.Crash();
         Read(60);
 
         Assert.Equal("Vanished", ClearingsOf(caches[0]));

@@ -178,7 +178,13 @@ internal sealed class CacheKeeper : Extension
 
     public override void Received(ClusterEvent received) => _events.Receive(received);
 
-    public override void Received(SwimMessage message) => _receiver.Receive(message);
+    public override void Received(SwimMessage message)
+    {
+        _receiver.Receive(message);
+
+        // Where TCP is dropped, no refused connection tells the member that the last other instance has crashed.
+        _isSoleSurvivor |= message is { HasSenderEnded: true, HasSenderSaidFarewell: false };
+    }
 
     public override void Finish(Ending ending)
     {
@@ -230,7 +236,7 @@ internal sealed class CacheKeeper : Extension
         PlanStep();
         Trust.Keys.Seed = (uint)snapshot.Identity.Generation ^ (uint)snapshot.Identity.EndPoint.Port;
         Trust.Keys.DropOld(Trust.Now);
-        _isSoleSurvivor &= snapshot.Members.Count == 0;
+        _isSoleSurvivor = _isSoleSurvivor && snapshot.Members.All(HasEnded);
 
         if (_absences.TakeRefuted(Trust.Now))
         {
@@ -270,6 +276,8 @@ internal sealed class CacheKeeper : Extension
         _catchUp.DropOld();
         _waits.CheckAll();
     }
+
+    private bool HasEnded(MemberRecord<NodeIdentity> other) => Member.StateOf(other.Identity).HasEnded;
 
     private void PublishTrust()
     {
