@@ -321,7 +321,7 @@ let proceed (step: LeaseContext<'Id>) : unit =
 
     // Only a member that keeps polling waits for a quorum. A process that was paused has not.
     if step.Pace.WaitingSince.IsSome && step.Now.Since step.Pace.PolledAt > LeaseState.PauseTime then
-        step.Pace <- { step.Pace with WaitingSince = None }
+        step.Pace <- { step.Pace with WaitingSince = None; Elders = [] }
 
     match step.Role with
     | Role.Polling poll -> judgePoll step poll

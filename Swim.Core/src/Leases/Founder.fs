@@ -58,11 +58,17 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
 
         let seen = updated roster.Seen step.FirstCandidates isMember
 
+        let isNewElder (other: 'Id) : bool =
+            step.Is(Facts.Older, other)
+            && isStranger other
+            && not (List.contains other roster.Strangers)
+
         step.Roster <-
             { roster with
                 Seen = seen
                 Met = updated roster.Met [||] (fun other -> List.contains other seen)
                 Strangers = updated roster.Strangers strangers isStranger
+                StrangerAt = if Array.exists isNewElder strangers then step.Now else roster.StrangerAt
             }
     elif not (roster.Seen.IsEmpty && roster.Strangers.IsEmpty) then
         step.Roster <- { roster with Seen = []; Met = []; Strangers = [] }
@@ -107,6 +113,13 @@ let private settleTicks (step: LeaseContext<'Id>) : int64 =
         | false, true -> 0L
         | _ -> step.Times.SettleTime
 
+/// A member may have been the oldest for long when a partition ends. The metadata of an older member then still needs its time.
+let private hasSettled (step: LeaseContext<'Id>) : bool =
+    let ticks = settleTicks step
+
+    step.HasLasted(step.Roster.OldestSince, ticks)
+    && not (step.Surroundings.HasOlderStranger && step.Now.Since step.Roster.StrangerAt < ticks)
+
 let private hasOutlastedRivals (step: LeaseContext<'Id>) : bool =
     step.Now.Since step.Pace.RivalAt >= min ReturnTime step.Times.SettleTime
 
@@ -117,7 +130,7 @@ let private mayBegin (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     // Half is not enough, because a silent member may be older, and make itself the tiebreaker.
     let hasMajority = 2 * (Array.filter (hasGranted poll) voters).Length > voters.Length
 
-    step.HasLasted(step.Roster.OldestSince, settleTicks step)
+    hasSettled step
     && hasMajority
     && not (mayBeUnheard step)
     && Array.forall (hasGranted poll) step.FirstCandidates
@@ -149,10 +162,7 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
 
     let isSilent (other: 'Id) : bool = step.Is(Facts.Removed, other) && (replyOf poll other).IsNone
 
-    let isInDoubt =
-        isFirst
-        && (step.Surroundings.MayBeUnheard
-            || not (step.HasLasted(step.Roster.OldestSince, settleTicks step)))
+    let isInDoubt = isFirst && (step.Surroundings.MayBeUnheard || not (hasSettled step))
 
     // A voter that has just gone may have promised itself to a removed holder, whose lease then still runs.
     let isOutlasted (voter: 'Id) : bool =
@@ -213,6 +223,14 @@ let private noteRivals (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     elif running.Length > 0 then
         step.Pace <- { step.Pace with BlockedAt = step.Now }
 
+let private noteElders (step: LeaseContext<'Id>) (answering: 'Id[]) : unit =
+    let silent =
+        step.Pace.Elders
+        |> List.filter (fun (other, _) -> not (Array.contains other answering || isGone step other))
+
+    let elders = [ for other in answering -> other, step.Now ] @ silent
+    step.Pace <- { step.Pace with Elders = List.truncate Electorate.MaxVoters elders }
+
 /// Notes what a poll shows about holders that this member cannot ask, or that others still hear.
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let older = step.Candidates |> Array.takeWhile (fun other -> other <> step.Self)
@@ -229,6 +247,7 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     if isRefused step poll then
         step.Pace <- { step.Pace with WaitingSince = Some step.Now }
 
+    noteElders step (Array.filter (isSilent >> not) older)
     noteRivals step poll
 
 /// Whether this member has waited long enough for a quorum, and no member that it cannot ask may be the holder.
@@ -242,7 +261,14 @@ let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitio
     let hasWaited (reply: Reply<'Id>) : bool =
         reply.IsGranted && reply.SinceHolder |> Option.forall (fun since -> since >= wait)
 
+    // An older member that was cut off during the wait continues alone when its own wait ends.
+    let isOutlasted (elder: 'Id, answeredAt: AwakeTime) : bool =
+        (replyOf poll elder).IsSome
+        || step.Is(Facts.Removed, elder)
+        || step.Now.Since answeredAt >= wait
+
     step.HasLasted(step.Pace.WaitingSince, max polling step.Times.SettleTime)
+    && List.forall isOutlasted step.Pace.Elders
     && step.Now.Since step.Pace.BlockedAt >= step.Times.SettleTime
     && poll.Asked
        |> Array.forall (fun other -> isGone step other || Option.forall hasWaited (replyOf poll other))

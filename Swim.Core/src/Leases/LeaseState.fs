@@ -34,6 +34,8 @@ type internal Roster<'Id> =
         Seen: 'Id list
         /// The members that were active during that time, and have not said whether they have the job.
         Strangers: 'Id list
+        /// When the latest of the `Strangers` that are older than this member became active.
+        StrangerAt: AwakeTime
         /// Those of `Seen` that have sent a request or a reply, and so know that this member has the job.
         Met: 'Id list
         /// R22.9: the voters before the latest ends that this member has believed, while it has a witness that can refute those.
@@ -54,6 +56,8 @@ type internal Pace<'Id> =
         PolledAt: AwakeTime
         /// When an older member, or the last holder, last failed to answer a poll.
         BlockedAt: AwakeTime
+        /// The older members that have answered a poll since `WaitingSince`, each with the time of its last answer.
+        Elders: ('Id * AwakeTime) list
         /// When a poll last showed a process that forbids a new electorate.
         RivalAt: AwakeTime
         /// The member that the last release has named.
@@ -227,6 +231,7 @@ module internal LeaseState =
                     Stopping = []
                     Seen = []
                     Strangers = []
+                    StrangerAt = AwakeTime.LongAgo
                     Met = []
                     FormerVoters = [||]
                     OldestSince = None
@@ -240,6 +245,7 @@ module internal LeaseState =
                     PollAt = now
                     PolledAt = now
                     BlockedAt = AwakeTime.LongAgo
+                    Elders = []
                     RivalAt = AwakeTime.LongAgo
                     Successor = None
                     IsHurried = false

@@ -10,6 +10,15 @@ public sealed class FoundingSimulationTests
     [Fact]
     public void No_second_strict_lease_begins_under_faults() => Create(isStrict: true).Play(31, 60);
 
+    /// <summary>Two new instances meet the holder when their partition ends, and get its metadata a second later.</summary>
+    [Fact]
+    public void R22_5_An_instance_that_has_long_been_the_oldest_waits_for_the_metadata_of_an_older_one()
+    {
+        var scenario = Scenario.OfFounding(330_000_109).With([1, 2]) with { IsStrict = true };
+
+        Assert.Null(Create(isStrict: true).Try(scenario).Failure);
+    }
+
     private static Simulator Create(bool isStrict) =>
         new(run => new FoundingWorkload(run)) { Scenarios = Scenario.OfFounding, IsStrict = isStrict };
 }
