@@ -64,6 +64,10 @@ internal sealed class ChannelConnection(bool isOwn, long createdAt)
     public bool IsOwn => isOwn;
 
     public long CreatedAt { get; } = createdAt;
+
+    /// <summary>When its handshake ended; null until then.</summary>
+    public long? OpenedAt { get; set; }
+
     public IChannelSocket Socket { get; set; } = null!;
     public bool UsesDatagrams => Socket is DatagramSocket;
     public ConnectionStage Stage { get; set; }

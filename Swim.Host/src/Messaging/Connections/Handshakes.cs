@@ -169,16 +169,11 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         var known = state.Peers.Find(other)?.Channel;
 
         // If both ends connect at once, TCP wins against datagrams, and then the connection of the older process. It must have been answered,
-        // because a firewall may let only the other one through. And it must be new, because otherwise the other end connects for having lost it.
-        // After slow handshakes it is new for longer, or each end would drop its own for that of the other, again and again.
+        // because a firewall may let only the other one through. And it must not have been open before the other began, because then the other end
+        // connects for having lost it. No fixed time can tell that, because on a slow link each end would drop its own again and again.
         var keepsOwn =
             known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
-            && state.Now - own.CreatedAt
-                < (
-                    known.Peer.SlowHandshakes > 0
-                        ? messenger.Connections.HandshakeTimeout(own)
-                        : ConnectionTable.HeartbeatPeriod
-                )
+            && !(own.OpenedAt < connection.CreatedAt)
             && (
                 own.UsesDatagrams == connection.UsesDatagrams
                     ? state.Own!.Identity.IsOlderThan(other)
@@ -236,6 +231,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         }
 
         connection.Stage = ConnectionStage.Open;
+        connection.OpenedAt = state.Now;
         channel.Resume(state.Now);
         channel.Peer.SlowHandshakes =
             state.Now - connection.CreatedAt < ConnectionTable.HeartbeatPeriod

@@ -1,3 +1,5 @@
+using Swim.Simulation;
+
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R20.2: members that are so slow that a handshake takes longer than its first timeout.</summary>
@@ -30,5 +32,22 @@ public sealed class SlowHandshakeTests : ChannelTest
         }
 
         Assert.InRange(Cluster.Within(60, () => subscription.Story == "1"), 10, 60);
+    }
+
+    [Fact]
+    public void R20_2_Two_members_that_connect_at_once_over_a_slow_link_keep_one_connection()
+    {
+        var config = Defaults.Config with { SuspectToDownAfter = TimeSpan.FromMinutes(10) };
+        var members = Cluster.Form(2, Defaults with { Config = config });
+        var subscriptions = Array.ConvertAll(members, one => one.Messages.Subscribe(Topic));
+        Cluster.Run(3);
+        Cluster.NeedTcp();
+        var delay = TimeSpan.FromMilliseconds(400);
+        Cluster.Network.Quality = new(Latency.NewUniform(delay, delay), 0, null, 0, 0, TimeSpan.Zero, 0);
+
+        members[0].Messages.Send(members[1].Identity, Topic, Payload(1));
+        members[1].Messages.Send(members[0].Identity, Topic, Payload(1));
+
+        Cluster.Within(4, () => subscriptions.All(one => one.Story == "1"));
     }
 }
