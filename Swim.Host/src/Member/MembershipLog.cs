@@ -54,6 +54,12 @@ internal sealed class MembershipLog(HostedMember member) : Feature
                 DueAt = Math.Min(DueAt, until);
             }
         }
+
+        // A join can make it as large as the cluster.
+        if (_waiting.Count == 0)
+        {
+            _waiting.TrimExcess();
+        }
     }
 
     public override void Stop()

@@ -102,4 +102,13 @@ internal ref struct FieldReader(ReadOnlySpan<byte> content)
 
         return pairs;
     }
+
+    /// <summary>Passes over what <see cref="ReadPairs"/> reads, and checks only the lengths.</summary>
+    public void SkipPairs()
+    {
+        for (var texts = 2 * ReadNumber<ushort>(); texts > 0 && !HasFailed; texts--)
+        {
+            ReadBytes(ReadNumber<ushort>());
+        }
+    }
 }

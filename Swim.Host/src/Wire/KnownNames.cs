@@ -10,7 +10,7 @@ internal sealed class KnownNames(SwimSnapshot<NodeIdentity> snapshot, string? ow
     /// <summary>The printable name of a member; null if none is known.</summary>
     public string? NameOf(NodeIdentity member)
     {
-        var name = snapshot.GetMetadata(member).Name ?? (member == snapshot.Identity ? ownName : null);
+        var name = snapshot.SummaryOf(member).Name ?? (member == snapshot.Identity ? ownName : null);
         return name is null ? null : PrintableText.Of(name);
     }
 

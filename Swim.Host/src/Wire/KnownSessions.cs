@@ -1,13 +1,17 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The sessions of other members that proved to be there. There are at most twice <paramref name="capacity"/>: the ones that
-/// were quiet the longest are forgotten, and have to prove it again.
+/// The sessions of other members that proved to be there. There are at most twice <paramref name="capacity"/>. Those that were quiet the longest
+/// are forgotten, and so are those of members that have long ended. A forgotten session has to prove itself again.
 /// </summary>
-internal sealed class KnownSessions(int capacity)
+internal sealed class KnownSessions(int capacity, TimeProvider clock)
 {
+    /// <summary>Among 10,000 members, each probes this one twice in that time.</summary>
+    public static readonly TimeSpan QuietTime = TimeSpan.FromHours(6);
+
     private Dictionary<ulong, ReplayWindow> _recent = [];
     private Dictionary<ulong, ReplayWindow> _earlier = [];
+    private long _recentSince = clock.GetTimestamp();
 
     /// <summary>The numbers that arrived of a session; null if it is not known.</summary>
     public ReplayWindow? Find(ulong session)
@@ -27,10 +31,11 @@ internal sealed class KnownSessions(int capacity)
 
     public void Add(ulong session, ReplayWindow window)
     {
-        if (_recent.Count >= capacity)
+        if (_recent.Count >= capacity || clock.GetElapsedTime(_recentSince) >= QuietTime)
         {
             _earlier = _recent;
             _recent = [];
+            _recentSince = clock.GetTimestamp();
         }
 
         _recent[session] = window;

@@ -58,12 +58,18 @@ internal static class MetadataFormat
             ? Known.GetValue(segment.Array, static array => Read(array))
             : Read(content.Span);
 
+    /// <summary>Reads all but the tags, and keeps nothing.</summary>
+    public static MetadataSummary Summarize(ReadOnlySpan<byte> content) =>
+        ReadSummary(content, out _) ?? MetadataSummary.None;
+
     private static MemberMetadata Read(ReadOnlySpan<byte> content)
     {
-        var reader = new FieldReader(content);
-        var version = reader.ReadNumber<byte>();
-        var id = reader.ReadBytes(IdLength);
-        var (name, tags) = (reader.ReadText(), reader.ReadPairs());
+        if (ReadSummary(content, out var tagReader) is not { } summary)
+        {
+            return MemberMetadata.None;
+        }
+
+        var tags = tagReader.ReadPairs();
         var offer = tags.TryGetValue(MemberOffer.TagKey, out var tag) ? MemberOffer.Parse(tag) : null;
 
         if (offer is not null)
@@ -71,17 +77,41 @@ internal static class MetadataFormat
             tags.Remove(MemberOffer.TagKey);
         }
 
-        return reader.HasFailed || version != Version
+        return tagReader.HasFailed
             ? MemberMetadata.None
             : new MemberMetadata
             {
-                Name = name.Length == 0 ? null : name,
+                Name = summary.Name,
                 Tags = tags.AsReadOnly(),
                 Offer = offer ?? MemberOffer.None,
-                InstanceId = new Guid(id),
-                Keys = KeyClaim.Read(ref reader),
-                PublicKey = reader.Rest.Length < KeyLength ? default : reader.ReadBytes(KeyLength).ToArray(),
-                Traits = MemberTraits.Read(ref reader),
+                InstanceId = summary.InstanceId,
+                Keys = summary.Keys,
+                PublicKey = summary.PublicKey,
+                Traits = summary.Traits,
             };
+    }
+
+    /// <param name="tagReader">Stands at the beginning of the tags.</param>
+    private static MetadataSummary? ReadSummary(ReadOnlySpan<byte> content, out FieldReader tagReader)
+    {
+        var reader = new FieldReader(content);
+        reader.Require(reader.ReadNumber<byte>() == Version);
+        var id = reader.ReadBytes(IdLength);
+        var name = reader.ReadText();
+        tagReader = reader;
+        reader.SkipPairs();
+
+        if (reader.HasFailed)
+        {
+            return null;
+        }
+
+        return new(
+            new Guid(id),
+            name.Length == 0 ? null : name,
+            KeyClaim.Read(ref reader),
+            reader.Rest.Length < KeyLength ? default : reader.ReadBytes(KeyLength).ToArray(),
+            MemberTraits.Read(ref reader)
+        );
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class PacketGuard(
 
     private readonly SendingSession _datagrams = new(clock);
     private readonly SendingSession _streams = new(clock);
-    private readonly KnownSessions _known = new(MaxSessions);
+    private readonly KnownSessions _known = new(MaxSessions, clock);
     private readonly HeldPackets _held = new(clock);
     private readonly OtherKeys _otherKeys = new(clock);
     private readonly HeardElsewhere _elsewhere = new(clock);

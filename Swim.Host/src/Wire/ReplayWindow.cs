@@ -1,4 +1,4 @@
-using System.Collections;
+using System.Runtime.CompilerServices;
 
 namespace Swim.Host;
 
@@ -6,8 +6,10 @@ namespace Swim.Host;
 internal sealed class ReplayWindow(uint oldest)
 {
     private const int Width = 512;
+    private const int WordBits = 64;
 
-    private readonly BitArray _seen = new(Width);
+    // A member has a window for each other member, and a BitArray would double its size.
+    private Words _seen;
 
     // One more than the highest that arrived. 64 bits, as there is a number after the last.
     private ulong _next = oldest;
@@ -20,7 +22,7 @@ internal sealed class ReplayWindow(uint oldest)
     /// <summary>Whether the number can be accepted: it is new, and recent enough to know that.</summary>
     public bool IsNew(uint number) =>
         number >= _oldest
-        && (number >= _next || ((ulong)number + Width >= _next && !_seen[(int)(number % Width)]));
+        && (number >= _next || ((ulong)number + Width >= _next && (WordOf(number) & BitOf(number)) == 0));
 
     /// <summary>Remembers a number that is new.</summary>
     public void Add(uint number)
@@ -28,10 +30,20 @@ internal sealed class ReplayWindow(uint oldest)
         // The numbers that it passes take the places of old ones.
         for (var passed = _next; passed < Math.Min(number, _next + Width); passed++)
         {
-            _seen[(int)(passed % Width)] = false;
+            WordOf(passed) &= ~BitOf(passed);
         }
 
         _next = Math.Max(_next, number + 1UL);
-        _seen[(int)(number % Width)] = true;
+        WordOf(number) |= BitOf(number);
+    }
+
+    private static ulong BitOf(ulong number) => 1UL << (int)(number % WordBits);
+
+    private ref ulong WordOf(ulong number) => ref _seen[(int)(number % Width / WordBits)];
+
+    [InlineArray(Width / WordBits)]
+    private struct Words
+    {
+        private ulong _first;
     }
 }

@@ -7,7 +7,7 @@ internal static class ServiceTag
 
     /// <summary>Whether the metadata of a process is known, and so its tags.</summary>
     public static bool HasMetadataOf(this SwimSnapshot<NodeIdentity> snapshot, NodeIdentity process) =>
-        snapshot.GetMetadata(process).InstanceId != Guid.Empty;
+        snapshot.SummaryOf(process).InstanceId != Guid.Empty;
 
     /// <summary>Whether a process has the same value of the tag as the member that took the snapshot, or both lack it.</summary>
     public static bool IsOfOwnService(this SwimSnapshot<NodeIdentity> snapshot, NodeIdentity process) =>

@@ -36,4 +36,13 @@ public static class SwimSnapshotExtensions
 
         return snapshot.StandingOf(member) == Standing.Removed;
     }
+
+    /// <summary>Returns the metadata of a member without its tags.</summary>
+    internal static MetadataSummary SummaryOf(
+        this SwimSnapshot<NodeIdentity> snapshot,
+        NodeIdentity member
+    ) =>
+        snapshot.TryGetMetadata(member, out var content)
+            ? MetadataFormat.Summarize(content.Span)
+            : MetadataSummary.None;
 }

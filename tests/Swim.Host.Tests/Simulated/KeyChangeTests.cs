@@ -128,7 +128,7 @@ public sealed class KeyChangeTests
     [Fact]
     public void A_session_in_use_stays_known_while_quiet_ones_are_evicted()
     {
-        var (known, used) = (new KnownSessions(2), new ReplayWindow(0));
+        var (known, used) = (new KnownSessions(2, TimeProvider.System), new ReplayWindow(0));
         known.Add(0, used);
         for (var session = 1UL; session <= 4; session++)
         {
@@ -138,6 +138,24 @@ public sealed class KeyChangeTests
 
         Assert.Null(known.Find(2));
         Assert.NotNull(known.Find(3));
+    }
+
+    [Fact]
+    public void R18_2_a_session_that_is_quiet_for_half_a_day_is_forgotten()
+    {
+        var clock = new MemberClock(VirtualCluster.Midnight);
+        var known = new KnownSessions(100, clock);
+        known.Add(1, new(0));
+        known.Add(2, new(0));
+
+        for (var count = 1; count <= 2; count++)
+        {
+            clock.Set(new((count * KnownSessions.QuietTime).Ticks, VirtualCluster.Midnight));
+            known.Add((ulong)(10 + count), new(0));
+            Assert.NotNull(known.Find(2));
+        }
+
+        Assert.Null(known.Find(1));
     }
 
     [Theory]

@@ -21,11 +21,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
     private const int StrangersShare = Capacity / 8;
 
     private readonly Lock _lock = new();
-    private readonly LinkedList<SwimEvidence> _kept = new();
-
-    // The pieces about members that never answered a probe. One packet can make up dozens of those (R18.4).
-    // What sockets tell is among them, as it may be about such members.
-    private readonly Queue<LinkedListNode<SwimEvidence>> _strangers = new();
+    private readonly EvidenceRing _kept = new(Capacity, StrangersShare);
 
     // Repeated evidence would displace the rest.
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
@@ -60,7 +56,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
     {
         lock (_lock)
         {
-            return [.. _kept];
+            return _kept.Read();
         }
     }
 
@@ -133,34 +129,7 @@ internal sealed class EvidenceLog(TimeProvider clock, Action<SwimEvidence> judge
         }
     }
 
-    /// <summary>Keeps a piece in place of the oldest one, or of the oldest about a stranger if those are too many.</summary>
-    internal void Keep(SwimEvidence piece)
-    {
-        if (_kept.Count == Capacity)
-        {
-            var oldest = _strangers.Count > StrangersShare ? _strangers.Peek() : _kept.First!;
-
-            if (_strangers.TryPeek(out var stranger) && stranger == oldest)
-            {
-                _strangers.Dequeue();
-            }
-
-            _kept.Remove(oldest);
-        }
-
-        var kept = _kept.AddLast(piece);
-
-        if (
-            piece.Kind
-                is < EvidenceKind.OwnRefutation
-                    or EvidenceKind.OwnConnectionRefused
-                    or EvidenceKind.OwnSendFailure
-            && !piece.HasAnswered
-        )
-        {
-            _strangers.Enqueue(kept);
-        }
-    }
+    internal void Keep(SwimEvidence piece) => _kept.Add(piece);
 
     private readonly record struct Repeat(long KeptAt, ushort Incarnation, bool IsReported);
 }

@@ -17,17 +17,20 @@ internal sealed class RecentChanges(HostedMember member, Handovers parts) : Feat
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        while (
-            _changes.TryPeek(out var oldest)
-            && (_changes.Count == MaxCount || oldest.Until <= member.Clock.Now)
-        )
+        if (_changes.Count == MaxCount)
         {
             _changes.Dequeue();
         }
 
-        _changes.Enqueue(
-            (occurred.Identity, member.Clock.After(KeptPeriods * member.Options.Config.ProbePeriod))
-        );
+        DueAt = member.Clock.After(KeptPeriods * member.Options.Config.ProbePeriod);
+        _changes.Enqueue((occurred.Identity, DueAt));
+    }
+
+    /// <summary>The latest change has expired.</summary>
+    public override void Tick()
+    {
+        _changes.Clear();
+        _changes.TrimExcess();
     }
 
     /// <summary>Returns as many of the latest changes as fit into one packet of a stream.</summary>

@@ -54,5 +54,5 @@ internal sealed class Namesakes(HostedMember member, string name) : Feature
         other.IsActive
         && !other.Identity.HasSameAddress(snapshot.Identity)
         && other.Identity.Generation >= snapshot.Identity.Generation
-        && snapshot.GetMetadata(other.Identity).Name == name;
+        && snapshot.SummaryOf(other.Identity).Name == name;
 }

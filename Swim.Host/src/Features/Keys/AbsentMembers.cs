@@ -24,7 +24,7 @@ internal sealed class AbsentMembers(TimeSpan retention, TimeProvider clock)
         // A member that was displaced by a new one in a full table is none of ours (R18.4).
         if (occurred.Kind == SwimEventKind.MemberDown && occurred.HasAfter && !occurred.After.HasLeft)
         {
-            var said = snapshot.GetMetadata(occurred.Identity);
+            var said = snapshot.SummaryOf(occurred.Identity);
             _members[address] = new Absence(
                 occurred.Identity,
                 clock.GetTimestamp(),

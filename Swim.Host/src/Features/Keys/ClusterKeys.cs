@@ -51,7 +51,7 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
             .. member
                 .Snapshot.Members.Select(other => other.Identity)
                 .Append(member.Instance.Identity)
-                .Where(one => member.Snapshot.GetMetadata(one).Traits is { LosesKeys: true }),
+                .Where(one => member.Snapshot.SummaryOf(one).Traits is { LosesKeys: true }),
         ];
 
     private bool IsProviderBusy => _providerOverdueAt is not null;

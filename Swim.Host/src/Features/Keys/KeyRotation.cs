@@ -262,7 +262,7 @@ internal sealed class KeyRotation(
 
     private static IEnumerable<(NodeIdentity Member, KeyClaim Claim)> Claims(
         SwimSnapshot<NodeIdentity> snapshot
-    ) => snapshot.Members.Select(member => (member.Identity, snapshot.GetMetadata(member.Identity).Keys));
+    ) => snapshot.Members.Select(member => (member.Identity, snapshot.SummaryOf(member.Identity).Keys));
 
     private static void RequireStep(bool isPossible, string reason)
     {

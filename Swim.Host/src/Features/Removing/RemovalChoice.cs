@@ -41,7 +41,7 @@ internal static class RemovalChoice
 
         var (host, port) = AddressText.Split(text, AddressText.DefaultPort);
         var address = NodeIdentity.TryParse($"{host}:{port}#0", out var parsed) ? parsed : default;
-        return other => other.HasSameAddress(address) || snapshot.GetMetadata(other).Name == text;
+        return other => other.HasSameAddress(address) || snapshot.SummaryOf(other).Name == text;
     }
 
     private static InvalidOperationException StillActive(string member, MemberRecord<NodeIdentity> record) =>

@@ -16,6 +16,8 @@ public sealed class MemberFilter
     /// </summary>
     public IReadOnlyDictionary<string, string> Tags { get; init; } = MemberMetadata.None.Tags;
 
+    internal bool MatchesAll => Names.Count == 0 && Tags.Count == 0;
+
     /// <summary>Returns whether a member with the given name and tags passes the filter.</summary>
     /// <param name="metadata">The member's name and tags.</param>
     public bool Matches(MemberMetadata metadata)

@@ -17,7 +17,8 @@ internal sealed class QueryAsking(HostedMember member) : Feature
         member.Writes.Publish(QueryFormat.EventName, content);
         var (query, snapshot) = (QueryFormat.Decode(content)!, member.Snapshot);
         var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
-        var awaited = all.Where(other => MayMatch(snapshot.GetMetadata(other))).ToHashSet();
+        var awaited = all.Where(other => query.Filter.MatchesAll || MayMatch(snapshot.GetMetadata(other)))
+            .ToHashSet();
         var endsAt = member.Clock.After(awaited.Count == 0 ? TimeSpan.Zero : query.Timeout);
         _pending[_lastDelivered] = new Pending(member.Clock.Now, endsAt, awaited, [], answered);
         _ends.Add((endsAt, _lastDelivered));

@@ -63,7 +63,7 @@ internal sealed class IncarnationSignatures(
     {
         if (occurred.Kind == SwimEventKind.MetadataChanged)
         {
-            var publicKey = snapshot.GetMetadata(occurred.Identity).PublicKey;
+            var publicKey = snapshot.SummaryOf(occurred.Identity).PublicKey;
             Heard(occurred.Identity, publicKey, occurred.After.Incarnation);
         }
         // Renamed, forgotten, or displaced by another one.

@@ -1,0 +1,87 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Stores the pieces of an <see cref="EvidenceLog"/>, and drops the oldest when it is full.
+/// <para>
+/// Most pieces say only that some member has joined or left, and there is one for each member of the cluster. So a piece is kept as its time, its member
+/// and a pattern with the other fields, which it shares with the last piece of its kind if those fields are equal.
+/// </para>
+/// </summary>
+/// <param name="strangersShare">How many pieces about strangers stay when others need room.</param>
+internal sealed class EvidenceRing(int capacity, int strangersShare)
+{
+    // The pieces about members that never answered a probe. One packet can make up dozens of those (R18.4).
+    // What sockets tell is among them, as it may be about such members.
+    private readonly Queue<Piece> _strangers = [];
+    private readonly Queue<Piece> _others = [];
+    private readonly Dictionary<EvidenceKind, SwimEvidence> _patterns = [];
+    private long _added;
+
+    /// <summary>The latest comes last.</summary>
+    public SwimEvidence[] Read() =>
+        [.. _strangers.Concat(_others).OrderBy(piece => piece.Number).Select(piece => piece.Expand())];
+
+    /// <summary>Keeps a piece in place of the oldest one, or of the oldest about a stranger if those are too many.</summary>
+    public void Add(SwimEvidence evidence)
+    {
+        if (_strangers.Count + _others.Count == capacity)
+        {
+            var dropsStranger =
+                _strangers.Count > strangersShare
+                || (_strangers.TryPeek(out var oldest) && oldest.Number < _others.Peek().Number);
+            (dropsStranger ? _strangers : _others).Dequeue();
+        }
+
+        var piece = new Piece(_added++, evidence.Time.UtcTicks, evidence.Member, PatternOf(evidence));
+        (IsAboutStranger(evidence) ? _strangers : _others).Enqueue(piece);
+    }
+
+    private static bool IsAboutStranger(SwimEvidence evidence) =>
+        evidence.Kind
+            is < EvidenceKind.OwnRefutation
+                or EvidenceKind.OwnConnectionRefused
+                or EvidenceKind.OwnSendFailure
+        && !evidence.HasAnswered;
+
+    private SwimEvidence PatternOf(SwimEvidence evidence)
+    {
+        if (evidence.Previous != evidence.Member || evidence.Witnesses.Count + evidence.Silent.Count > 0)
+        {
+            return evidence;
+        }
+
+        var pattern = evidence with
+        {
+            Time = default,
+            Member = default,
+            Previous = default,
+            Witnesses = [],
+            Silent = [],
+        };
+
+        if (_patterns.GetValueOrDefault(evidence.Kind) != pattern)
+        {
+            _patterns[evidence.Kind] = pattern;
+        }
+
+        return _patterns[evidence.Kind];
+    }
+
+    private readonly record struct Piece(
+        long Number,
+        long UtcTicks,
+        NodeIdentity Member,
+        SwimEvidence Pattern
+    )
+    {
+        public SwimEvidence Expand() =>
+            Pattern with
+            {
+                Time = new(UtcTicks, TimeSpan.Zero),
+                Member = Member,
+                Previous = Pattern.Previous == Pattern.Member ? Member : Pattern.Previous,
+            };
+    }
+}
