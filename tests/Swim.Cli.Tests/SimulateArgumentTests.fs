@@ -57,7 +57,7 @@ let private refused =
         "--results kept.jsonl", "--results needs --experiment; type --experiment swim-paper as well"
         "--markdown", "--markdown needs --experiment; type --experiment swim-paper as well"
         "--experiment swim-papr",
-        "--experiment takes one of swim-paper, lifeguard, completeness, not 'swim-papr'; type --experiment swim-paper"
+        "--experiment takes one of swim-paper, lifeguard, completeness, rapid, not 'swim-papr'; type --experiment swim-paper"
         "--experiment lifeguard --nodes 5",
         "--nodes and --experiment cannot be combined, because an experiment has its own scenarios; leave --nodes out"
         "--experiment lifeguard --fraction 2",

@@ -247,7 +247,7 @@ type SimulateArgument =
     | [<Unique>] Plot of FILE: string
     | [<Unique>] Trace of FILE: string
     | [<Unique>] Json
-    | [<Unique>] Experiment of ``swim-paper|lifeguard|completeness``: string
+    | [<Unique>] Experiment of ``swim-paper|lifeguard|completeness|rapid``: string
     | [<Unique>] Fraction of PART: string
     | [<Unique>] Only of TEXT: string
     | [<Unique>] Results of FILE: string

@@ -46,8 +46,17 @@ module Experiment =
             Tables = Completeness.tables
         }
 
+    let private rapid: Experiment =
+        {
+            Name = "rapid"
+            About = "After Rapid (ATC 2018): three of 300 members have a bad network in one direction"
+            Runs = 10
+            Cases = Rapid.cases
+            Tables = Rapid.tables
+        }
+
     /// All experiments.
-    let all: Experiment list = [ swimPaper; lifeguard; completeness ]
+    let all: Experiment list = [ swimPaper; lifeguard; completeness; rapid ]
 
     /// The experiment of that name, if any.
     let tryFind (name: string) : Experiment option = all |> List.tryFind (fun one -> one.Name = name)
