@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Net;
 using BenchmarkDotNet.Running;
 using Swim.Benchmarks.Caches;
+using Swim.Benchmarks.Cluster;
 using Swim.Benchmarks.Footprint;
 using Swim.Benchmarks.Forwarding;
 using Swim.Benchmarks.Limits;
@@ -10,7 +10,6 @@ using Swim.Benchmarks.Peers;
 using Swim.Benchmarks.Presence;
 using Swim.Benchmarks.Schedulers;
 using Swim.Benchmarks.SignalR;
-using Swim.Host;
 
 namespace Swim.Benchmarks;
 
@@ -46,7 +45,7 @@ internal sealed class Modes
         {
             "agent" => Agent(),
             "caches" => CachesMode.RunAsync(_args[1..]),
-            "cluster" => Cluster(),
+            ClusterMode.Name => Cluster(),
             "core" => Core(),
             "footprint" => Footprint(),
             ForwardingMode.Name => Forwarding(),
@@ -107,21 +106,32 @@ internal sealed class Modes
 
     private Task<int> Cluster()
     {
-        var nodes = _options.Number("--nodes", 3, 1000) ?? 200;
-        var seconds = _options.Number("--seconds", 1, SecondsOfDay) ?? 20;
-        var isSmall = _options.Flag("--small");
-        var member = new SwimNodeOptions
+        var mode = new ClusterMode(
+            _options.Number("--nodes", 10, 1000) is { } size ? [size] : [300, 500],
+            Systems(ClusterMode.AllSystems),
+            _options.Number("--rounds", 1, 100) ?? 3,
+            TimeSpan.FromSeconds(_options.Number("--seconds", 1, SecondsOfDay) ?? 15)
+        )
         {
-            BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-            LeaveOnDispose = false,
-            Streams = !_options.Flag("--no-streams"),
-            Keys = _options.Flag("--encrypted") ? [SwimKey.Create()] : [],
+            HasStreams = !_options.Flag(ClusterMode.NoStreams),
+            IsSmall = _options.Flag("--small"),
+            Plot = _options.Text("--plot", "the name of an SVG file"),
         };
+        var isInside = _options.Flag(PrivateNetwork.Option);
+        var isMember = _options.Flag(CommandLoop.Option);
         _options.RefuseOthers();
-        return isSmall && !SmallRuntime.IsThis
-            ? SmallRuntime.RunAsync(_args)
-            : ClusterMode.RunAsync(nodes, TimeSpan.FromSeconds(seconds), member, _isJson);
+        return isMember ? Run(new FleetProgram(mode.HasStreams).Run) : mode.RunAsync(isInside, _isJson);
     }
+
+    private string[] Systems(string[] known) =>
+        _options
+            .Text(
+                "--systems",
+                $"some of {string.Join(',', known)}",
+                list => list.Split(',').All(known.Contains)
+            )
+            ?.Split(',')
+        ?? known;
 
     private Task<int> Agent()
     {
@@ -177,16 +187,7 @@ internal sealed class Modes
 
     private Task<int> Peers()
     {
-        var known = Array.ConvertAll(PeerSystem.All, system => system.Name);
-        var names =
-            _options
-                .Text(
-                    "--systems",
-                    $"some of {string.Join(',', known)}",
-                    list => list.Split(',').All(known.Contains)
-                )
-                ?.Split(',')
-            ?? known;
+        var names = Systems(Array.ConvertAll(PeerSystem.All, system => system.Name));
         var members = _options.Number("--members", 3, 100) ?? 5;
         var loss = _options.Number("--loss", 0, 100) ?? 30;
         var isInside = _options.Flag(PrivateNetwork.Option);

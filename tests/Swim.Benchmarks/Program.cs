@@ -11,9 +11,10 @@ const string Usage = """
                                                       which take seconds each
     ownership [--json]                                who owns a key, at 10 to 1,000 members
     load [--members N] [--json]                       one member that is told of a million others
-    cluster [--nodes N] [--seconds N] [--no-streams] [--encrypted] [--small] [--json]
-                                                      real members on loopback sockets; with --small, in a
-                                                      runtime that is told to keep little garbage
+    cluster [--nodes N] [--systems NAME,...] [--rounds N] [--seconds N] [--no-streams] [--small] [--json] [--plot FILE.svg]
+                                                      300 and 500 encrypted members with tags in one process, beside
+                                                      memberlist, in 35 minutes; it needs Linux. They are idle for --seconds.
+                                                      With --small, Swim's runtime is told to keep little garbage
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
                                                       processor time and memory of `swim agent` in a cluster; Linux only
     jobs --jobs N [--seconds N] [--json]              three members with idle jobs, a row for each 20 s; it counts all

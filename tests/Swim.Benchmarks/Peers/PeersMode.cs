@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Swim.TestKit;
 
 namespace Swim.Benchmarks.Peers;
@@ -34,13 +33,6 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
 
     private async Task PrepareAsync()
     {
-        if (!OperatingSystem.IsLinux())
-        {
-            throw new BenchmarkException(
-                "Run this benchmark on Linux, because it needs a network namespace."
-            );
-        }
-
         if (Has("orleans") && !RedisServer.IsInstalled)
         {
             throw new BenchmarkException(RedisServer.Missing);
@@ -60,14 +52,7 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
 
         if (Has("memberlist"))
         {
-            var build = new ProcessStartInfo(
-                "go",
-                ["build", "-o", PeerSystem.GoProgram, $"{project}/memberlist/main.go"]
-            )
-            {
-                Environment = { ["GO111MODULE"] = "off", ["GOPATH"] = "/usr/share/gocode" },
-            };
-            await Tools.RunAsync(build, "golang-go golang-github-hashicorp-memberlist-dev");
+            await Tools.BuildWithMemberlistAsync("memberlist", PeerSystem.GoProgram);
         }
     }
 

@@ -15,6 +15,13 @@ internal static partial class PrivateNetwork
     /// <summary>Runs this program again inside, and returns its exit code. All members end with that process.</summary>
     public static async Task<int> RunInsideAsync()
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new BenchmarkException(
+                "Run this benchmark on Linux, because it needs a network namespace."
+            );
+        }
+
         string[] namespaces = ["--map-root-user", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"];
         await Tools.RunAsync(
             new("unshare", [.. namespaces, "nft", "list", "ruleset"]),

@@ -29,4 +29,15 @@ internal static class Tools
             throw new BenchmarkException($"There is no {start.FileName} on the PATH.{advice}");
         }
     }
+
+    /// <summary>Builds the Go program in a folder of <c>tests/Swim.Peers</c> against Debian's memberlist.</summary>
+    public static Task BuildWithMemberlistAsync(string folder, string output)
+    {
+        var source = RepositoryFiles.PathOf($"tests/Swim.Peers/{folder}/main.go");
+        var build = new ProcessStartInfo("go", ["build", "-o", output, source])
+        {
+            Environment = { ["GO111MODULE"] = "off", ["GOPATH"] = "/usr/share/gocode" },
+        };
+        return RunAsync(build, "golang-go golang-github-hashicorp-memberlist-dev");
+    }
 }

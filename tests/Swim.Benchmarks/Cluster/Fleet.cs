@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net.NetworkInformation;
+using Swim.TestKit;
+
+namespace Swim.Benchmarks.Cluster;
+
+/// <summary>What a phase has cost each member. The bytes include the headers of IP, TCP and UDP.</summary>
+/// <param name="Seconds">The time from the phase's last action until all members agreed; null if they did not in two minutes.</param>
+internal sealed record PhaseCost(double? Seconds, double BytesPerSecond, double MillisecondsPerSecond);
+
+/// <summary>Many members of one system in one child process, which is alone on the loopback interface.</summary>
+internal sealed class Fleet(string[] command) : IAsyncDisposable
+{
+    public const int FirstPort = 10_000;
+
+    /// <summary>The first members are the seeds. They stay, and count the false Downs.</summary>
+    public const int Seeds = 3;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    private readonly ChildProcess _process = new(command, Limit, showsErrors: true);
+    private readonly Queue<int> _replaceable = [];
+    private int _started;
+
+    public int Count { get; private set; }
+
+    public static long BytesSent =>
+        NetworkInterface.GetAllNetworkInterfaces().Sum(one => one.GetIPStatistics().BytesSent);
+
+    public long ResidentBytes => Read(process => process.WorkingSet64);
+
+    public Task StartAsync()
+    {
+        var port = FirstPort + _started++;
+        Count++;
+
+        if (_started > Seeds)
+        {
+            _replaceable.Enqueue(port);
+        }
+
+        return AskAsync("start", port);
+    }
+
+    /// <summary>Ends the oldest member that is no seed.</summary>
+    /// <param name="verb"><c>leave</c> or <c>crash</c>.</param>
+    public Task EndAsync(string verb)
+    {
+        Count--;
+        return AskAsync(verb, _replaceable.Dequeue());
+    }
+
+    /// <exception cref="BenchmarkException">The process has ended.</exception>
+    public async Task<long> AskAsync(string verb, int port = 0)
+    {
+        await _process.TypeAsync($"{verb} {port}");
+        return long.TryParse(await _process.ReadLineAsync(), CultureInfo.InvariantCulture, out var answer)
+            ? answer
+            : throw new BenchmarkException($"The members have ended at the command {verb}.");
+    }
+
+    /// <summary>Acts, and then waits until no member is counted by a question.</summary>
+    public async Task<PhaseCost> MeasureAsync(Func<Task> act, string question = "incomplete")
+    {
+        var whole = Stopwatch.StartNew();
+        var bytes = BytesSent;
+        var processor = Read(process => process.TotalProcessorTime);
+        await act();
+        var waiting = Stopwatch.StartNew();
+
+        while (await AskAsync(question) > 0 && waiting.Elapsed < Limit)
+        {
+            await Task.Delay(100);
+        }
+
+        var memberSeconds = whole.Elapsed.TotalSeconds * Count;
+        return new(
+            waiting.Elapsed < Limit ? waiting.Elapsed.TotalSeconds : null,
+            (BytesSent - bytes) / memberSeconds,
+            (Read(process => process.TotalProcessorTime) - processor).TotalMilliseconds / memberSeconds
+        );
+    }
+
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
+
+    private T Read<T>(Func<Process, T> figure)
+    {
+        using var process = Process.GetProcessById(_process.Id);
+        return figure(process);
+    }
+}

@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Net;
+using Swim.Host;
+
+namespace Swim.Benchmarks.Cluster;
+
+/// <summary>Runs Swim's members for a <see cref="Fleet"/>. <c>tests/Swim.Peers/fleet/main.go</c> answers the same commands with memberlist.</summary>
+internal sealed class FleetProgram(bool hasStreams)
+{
+    private readonly SwimKey _key = SwimKey.Create();
+    private readonly Dictionary<int, SwimNode> _running = [];
+    private readonly ConcurrentDictionary<int, bool> _gone = [];
+    private SwimNode? _tagged;
+    private int _falseDowns;
+
+    /// <summary>Answers each line of its input, which has a verb and a port, with a number.</summary>
+    public void Run()
+    {
+        while (Console.ReadLine()?.Split(' ') is [var verb, var port])
+        {
+            Console.WriteLine(CarryOut(verb, int.Parse(port, CultureInfo.InvariantCulture)));
+        }
+    }
+
+    private static IPEndPoint EndPointOf(int port) =>
+        new(new IPAddress([127, 1, (byte)(port / 200), (byte)((port % 200) + 1)]), port);
+
+    private static Dictionary<string, string> TagsOf(string version) =>
+        new()
+        {
+            ["version"] = version,
+            ["role"] = "storage",
+            ["zone"] = "eu-central-1a",
+            ["id"] = $"{Guid.NewGuid()}",
+            ["build"] = $"{Guid.NewGuid()}",
+        };
+
+    private static async Task LeaveAsync(SwimNode node)
+    {
+        await node.LeaveAsync();
+        await node.DisposeAsync();
+    }
+
+    private long CarryOut(string verb, int port)
+    {
+        switch (verb)
+        {
+            case "start":
+                Start(port);
+                return 0;
+            case "leave":
+                _ = LeaveAsync(Take(port));
+                return 0;
+            case "crash":
+                Take(port).DisposeAsync().AsTask().Wait();
+                return 0;
+            case "tag":
+                _tagged = _running[port];
+                _ = _tagged.UpdateTagsAsync(TagsOf("2"));
+                return 0;
+            case "incomplete":
+                return _running.Values.Count(node => !IsComplete(node.Snapshot));
+            case "untagged":
+                return _running.Values.Count(node =>
+                    node.GetMetadata(_tagged!.Identity).Tags.GetValueOrDefault("version") != "2"
+                );
+            case "downs":
+                return _falseDowns;
+            case "heap":
+                return GC.GetTotalMemory(forceFullCollection: true);
+            default:
+                throw new BenchmarkException($"There is no command {verb}.");
+        }
+    }
+
+    /// <summary>Swim gossips tags apart from their member, so this also looks for those of the last 20 in the table.</summary>
+    private bool IsComplete(SwimSnapshot<NodeIdentity> snapshot) =>
+        snapshot.Members.Count == _running.Count - 1
+        && snapshot.Members.TakeLast(20).All(other => snapshot.TryGetMetadata(other.Identity, out _));
+
+    private void Start(int port)
+    {
+        var seeds = Enumerable.Range(Fleet.FirstPort, Fleet.Seeds);
+        _running[port] = SwimNode.Start(
+            new()
+            {
+                BindEndPoint = EndPointOf(port),
+                Seeds = [.. seeds.Select(seed => SeedAddress.Parse($"{EndPointOf(seed)}"))],
+                Name = $"node-{port}",
+                Tags = TagsOf("1"),
+                Keys = [_key],
+                Streams = hasStreams,
+                LeaveOnDispose = false,
+            }
+        );
+
+        if (seeds.Contains(port))
+        {
+            _ = CountFalseDownsAsync(_running[port]);
+        }
+    }
+
+    private SwimNode Take(int port)
+    {
+        _gone[port] = true;
+        _running.Remove(port, out var node);
+        return node!;
+    }
+
+    private async Task CountFalseDownsAsync(SwimNode seed)
+    {
+        await foreach (var change in seed.WatchAsync())
+        {
+            if (
+                change.Event is { Kind: SwimEventKind.MemberDown } down
+                && !_gone.ContainsKey(down.Identity.EndPoint.Port)
+            )
+            {
+                Interlocked.Increment(ref _falseDowns);
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using System.Diagnostics;
+
+namespace Swim.Benchmarks.Cluster;
+
+/// <summary>One run of a fleet through the phases of an ordinary day.</summary>
+internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
+{
+    private const int Replacements = 60;
+
+    // A member that only probes sends under 500 bytes a second.
+    private const int QuietBytesPerSecond = 1000;
+
+    // Both systems keep some facts about a departed member for 30 seconds.
+    private static readonly TimeSpan DepartureTime = TimeSpan.FromSeconds(35);
+
+    private readonly Dictionary<string, double?> _figures = [];
+
+    /// <summary>Returns the figures by their names. Less is better in each.</summary>
+    public async Task<Dictionary<string, double?>> RunAsync()
+    {
+        await JoinAsync();
+        var idle = await fleet.MeasureAsync(() => Task.Delay(idleTime));
+        Note("idle: bytes a second", idle.BytesPerSecond);
+        Note("idle: processor, ms a second", idle.MillisecondsPerSecond);
+        Note("idle: resident KB", fleet.ResidentBytes / 1e3 / size);
+        var tag = await fleet.MeasureAsync(
+            () => fleet.AskAsync("tag", Fleet.FirstPort + (size / 2)),
+            "untagged"
+        );
+        Note("a changed tag: all know, s", tag.Seconds);
+        await DeployAsync();
+        var crash = await fleet.MeasureAsync(() => EndAtOnceAsync("crash", Math.Max(1, size / 100)));
+        Note("one in a hundred crash: all know, s", crash.Seconds);
+        await SettleAsync();
+        var shrink = await fleet.MeasureAsync(() => EndAtOnceAsync("leave", size / 2));
+        Note("half leave at once: all know, s", shrink.Seconds);
+        Note("false Downs at the seeds", await fleet.AskAsync("downs"));
+        return _figures;
+    }
+
+    private static async Task RepeatAsync(int count, TimeSpan interval, Func<Task> act)
+    {
+        using var timer = new PeriodicTimer(interval);
+
+        for (var done = 0; done < count; done++)
+        {
+            await (done == 0 ? default : timer.WaitForNextTickAsync());
+            await act();
+        }
+    }
+
+    private void Note(string figure, double? value)
+    {
+        _figures[figure] = value;
+        Console.Error.WriteLine($"  {figure}: {value:0.##}");
+    }
+
+    private async Task JoinAsync()
+    {
+        // The heap with the seeds alone has what the runtime and the library need once.
+        var interval = TimeSpan.FromMilliseconds(100);
+        await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, interval, fleet.StartAsync));
+        var bare = await fleet.AskAsync("heap");
+        var join = await fleet.MeasureAsync(() =>
+            RepeatAsync(size - Fleet.Seeds, interval, fleet.StartAsync)
+        );
+        Note("ten start each second: all know all, s", join.Seconds);
+        await SettleAsync();
+        Note(
+            "live heap for each known member, bytes",
+            (await fleet.AskAsync("heap") - bare) / (size * (size - 1.0))
+        );
+    }
+
+    private async Task DeployAsync()
+    {
+        var before = await fleet.AskAsync("heap");
+        var deploy = await fleet.MeasureAsync(() =>
+            RepeatAsync(Replacements, TimeSpan.FromSeconds(0.5), ReplaceAsync)
+        );
+        Note("two are replaced each second: bytes a second", deploy.BytesPerSecond);
+        Note("two are replaced each second: processor, ms a second", deploy.MillisecondsPerSecond);
+        await Task.Delay(DepartureTime);
+        Note("after 60 replacements: resident KB", fleet.ResidentBytes / 1e3 / size);
+        Note(
+            "live heap for each departed member, bytes",
+            (await fleet.AskAsync("heap") - before) / (double)(size * Replacements)
+        );
+
+        async Task ReplaceAsync()
+        {
+            await fleet.EndAsync("leave");
+            await fleet.StartAsync();
+        }
+    }
+
+    private async Task EndAtOnceAsync(string verb, int count)
+    {
+        for (var ended = 0; ended < count; ended++)
+        {
+            await fleet.EndAsync(verb);
+        }
+    }
+
+    /// <summary>Waits until the gossip has ended, for at most three minutes.</summary>
+    private async Task SettleAsync()
+    {
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < TimeSpan.FromMinutes(3); )
+        {
+            var cost = await fleet.MeasureAsync(() => Task.Delay(TimeSpan.FromSeconds(2)));
+
+            if (cost.BytesPerSecond < QuietBytesPerSecond)
+            {
+                return;
+            }
+        }
+    }
+}
