@@ -130,12 +130,21 @@ stage_trace_mutants() {
     with_npm dotnet fsi tests/Swim.Mutants/host.fsx --traces
 }
 
-# The members of the benchmark `peers` are not in the solution, because they need packages that nothing else does.
+# The members of the benchmarks `peers` and `cluster` are not in the solution, because they need packages that nothing else does.
 stage_peers() {
-    local source=tests/Swim.Peers/memberlist/main.go
+    local source
     step dotnet build tests/Swim.Peers
-    step env GO111MODULE=off GOPATH=/usr/share/gocode go vet "$source"
-    gofmt "$source" | diff "$source" -
+
+    for source in tests/Swim.Peers/*/main.go; do
+        step env GO111MODULE=off GOPATH=/usr/share/gocode go vet "$source"
+        gofmt "$source" | diff "$source" -
+    done
+}
+
+# The long tier runs these tests with 200 members, and with a day of half an hour.
+stage_fleet() {
+    step env SWIM_MEMBERS=2000 dotnet run -c Release --project tests/Swim.Host.Tests -- -showLiveOutput -class '*.LargeFleetTests'
+    step env SWIM_DAY_MINUTES=1440 dotnet run -c Release --project tests/Swim.Features.Tests -- -showLiveOutput -class '*.DepartedMemoryTests'
 }
 
 stage_kubernetes() {

@@ -58,6 +58,8 @@ internal sealed class TestLog : ILoggerFactory, ILogger
 
     public bool IsBroken { get; init; }
 
+    public LogLevel LeastLevel { get; init; }
+
     public List<LogEntry> Entries(int? id = null) =>
         [.. _entries.Where(entry => id is null || entry.Id == id)];
 
@@ -75,7 +77,8 @@ internal sealed class TestLog : ILoggerFactory, ILogger
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
-    public bool IsEnabled(LogLevel logLevel) => IsBroken ? throw new InvalidOperationException() : true;
+    public bool IsEnabled(LogLevel logLevel) =>
+        IsBroken ? throw new InvalidOperationException() : logLevel >= LeastLevel;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

@@ -15,6 +15,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
 
     private readonly PriorityQueue<Action, (long At, long Order)> _agenda = new();
     private long _order;
+    private ILookup<IPEndPoint, VirtualMachine>? _byAddress;
 
     public Random Random { get; } = new(randomSeed);
     public Network Network { get; } = Network.Create(QualityModule.perfect, (ulong)randomSeed);
@@ -33,6 +34,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
 
     /// <summary>Whether each step of the core runs under its checks.</summary>
     public bool ChecksSteps { get; set; }
+
+    /// <summary>Whether processes keep what they log and are told. Among thousands of members that would fill the memory.</summary>
+    public bool KeepsHistory { get; init; } = true;
 
     /// <summary>Sees each datagram that arrives, with its sender and its receiver.</summary>
     public Action<VirtualMachine, VirtualMachine, byte[]>? Tap { get; set; }
@@ -59,6 +63,18 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         Machines.Add(new VirtualMachine(this, Machines.Count + 1) { Options = options });
         return Machines[^1];
     }
+
+    /// <summary>The machines that have this address.</summary>
+    public IEnumerable<VirtualMachine> MachinesAt(IPEndPoint address)
+    {
+        _byAddress ??= Machines
+            .SelectMany(machine => machine.EndPoints, (machine, endPoint) => (machine, endPoint))
+            .ToLookup(one => one.endPoint, one => one.machine);
+        return _byAddress[address];
+    }
+
+    /// <summary>Must be called when the addresses of a machine may have changed.</summary>
+    public void ForgetAddresses() => _byAddress = null;
 
     public VirtualMachine Start(SwimNodeOptions? options = null, params VirtualMachine[] seeds) =>
         Add(options, seeds).Start();

@@ -12,12 +12,29 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     }
 
     public int Number => number;
-    public IPEndPoint EndPoint { get; set; } = IPEndPoint.Parse($"10.0.{number / 256}.{number % 256}:7946");
+    public IPEndPoint EndPoint
+    {
+        get;
+        set => field = Readdressed(value);
+    } = IPEndPoint.Parse($"10.0.{number / 256}.{number % 256}:7946");
     public SeedAddress Seed => SeedAddress.Parse($"{EndPoint}");
-    public required SwimNodeOptions Options { get; set; }
+    public required SwimNodeOptions Options
+    {
+        get;
+        set => field = Readdressed(value);
+    }
 
     /// <summary>Whether it also gets the datagrams for the address that its member advertises.</summary>
-    public bool OwnsAdvertised { get; set; }
+    public bool OwnsAdvertised
+    {
+        get;
+        set => field = Readdressed(value);
+    }
+
+    public IEnumerable<IPEndPoint> EndPoints =>
+        OwnsAdvertised && Options.AdvertiseEndPoint is { } advertised && !advertised.Equals(EndPoint)
+            ? [EndPoint, advertised]
+            : [EndPoint];
 
     /// <summary>What its member chooses from; null if that is bound to <see cref="EndPoint"/>.</summary>
     public OwnAddress[]? Addresses { get; set; }
@@ -108,7 +125,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
 
     /// <summary>The machines that get what this one sends to an address.</summary>
     public IEnumerable<VirtualMachine> MachinesAt(IPEndPoint address) =>
-        IsOnNetwork ? cluster.Machines.Where(other => other.IsOnNetwork && other.Has(address)) : [];
+        IsOnNetwork ? cluster.MachinesAt(address).Where(other => other.IsOnNetwork) : [];
 
     /// <summary>The proxy in front of the member ends. It closes all connections in order, and refuses new ones while <see cref="RejectsTcp"/>.</summary>
     public void KillSidecar()
@@ -192,6 +209,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
             ? $"{number} does not run"
             : $"{number} sees {Member.Snapshot.Members.Count}, accepts [{string.Join(' ', Keys.Accepted)}] of {Keys.Ring.Id}, awaits [{string.Join(' ', Parts.Keys.Awaited)}]. {string.Join(' ', Hints)}";
 
-    private bool Has(IPEndPoint address) =>
-        address.Equals(EndPoint) || (OwnsAdvertised && address.Equals(Options.AdvertiseEndPoint));
+    private T Readdressed<T>(T value)
+    {
+        cluster.ForgetAddresses();
+        return value;
+    }
 }

@@ -19,6 +19,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         (_cluster, _machine, _startedAt) = (cluster, machine, cluster.Ticks);
         _name = machine.Process is null ? $"{machine.Number}" : $"{machine.Number} of {StartedAt:0.0} s";
         Transport = new VirtualTransport(cluster, this);
+        Log = new() { LeastLevel = cluster.KeepsHistory ? LogLevel.Trace : LogLevel.Critical };
         var options = machine.Options with
         {
             BindEndPoint = machine.Addresses is null
@@ -101,7 +102,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         }
     }
 
-    public TestLog Log { get; } = new();
+    public TestLog Log { get; }
     public MemoryStream Recording { get; } = new();
     public List<SwimEvent<NodeIdentity>> Events { get; } = [];
     public List<ClusterEvent> Published { get; } = [];
@@ -219,12 +220,12 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        Events.Add(occurred);
+        Keep(Events, occurred);
         Told?.Invoke(occurred);
         Watched?.Invoke(new WatchedEvent(occurred, snapshot));
     }
 
-    public override void Delivered(SharedItem<NodeIdentity> item) => Items.Add(item);
+    public override void Delivered(SharedItem<NodeIdentity> item) => Keep(Items, item);
 
     public override void Arrived(NodeIdentity source, SwimError refusal) => Opened?.Invoke(source, refusal);
 
@@ -238,7 +239,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
         StreamPurpose purpose
     )
     {
-        Frames.Add(purpose);
+        Keep(Frames, purpose);
         Transport.SendFrame(to, data.ToArray(), over);
     }
 
@@ -248,7 +249,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     public void Begin(Errand errand, Action<object?> ended)
     {
-        Errands.Add(errand);
+        Keep(Errands, errand);
 
         if (errand is CheckPortsClosed check)
         {
@@ -276,6 +277,14 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             {
                 Call(now => Member.Request(now, () => ended(result())));
             }
+        }
+    }
+
+    private void Keep<T>(List<T> history, T entry)
+    {
+        if (_cluster.KeepsHistory)
+        {
+            history.Add(entry);
         }
     }
 

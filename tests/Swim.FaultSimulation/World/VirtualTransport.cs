@@ -5,6 +5,10 @@ namespace Swim.FaultSimulation;
 /// <summary>The sockets of membership in one process: its datagrams, its streams, and its checks of other machines' ports.</summary>
 internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess process)
 {
+    // The headers of IPv4 with UDP, and with TCP and its timestamps.
+    private const int DatagramHeaders = 28;
+    private const int SegmentHeaders = 52;
+
     // The other end of each connection, and when the last frame arrives there.
     private readonly Dictionary<
         StreamConnection,
@@ -13,6 +17,9 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private readonly Dictionary<VirtualProcess, StreamConnection> _opened = [];
     private readonly List<PortCheck> _checks = [];
 
+    /// <summary>What it has sent, with the headers of one packet for each datagram and each frame.</summary>
+    public long BytesSent { get; private set; }
+
     private VirtualMachine Machine => process.Machine;
     private HostedMember Member => process.Member;
     private Network Network => cluster.Network;
@@ -20,6 +27,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     public bool SendDatagram(NodeIdentity to, byte[] bytes)
     {
         Member.Telemetry.Sent(bytes.Length);
+        BytesSent += bytes.Length + DatagramHeaders;
 
         var port = to.EndPoint;
         var checks = _checks.FindAll(check => check.Waiting.Contains(port));
@@ -64,6 +72,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         }
         else
         {
+            BytesSent += bytes.Length + SegmentHeaders;
             over ??= ConnectionTo(receiver.Process);
             var (peer, end, lastAt) = _links[over];
             var at = Math.Max(lastAt, cluster.Ticks + delay.Value);
