@@ -57,18 +57,16 @@ let noteMembers (step: LeaseContext<'Id>) : unit =
         let isStranger (other: 'Id) : bool = isThere other && step.Is(Facts.LacksMetadata, other)
 
         let seen = updated roster.Seen step.FirstCandidates isMember
-
-        let isNewElder (other: 'Id) : bool =
-            step.Is(Facts.Older, other)
-            && isStranger other
-            && not (List.contains other roster.Strangers)
+        let older = strangers |> Array.filter (fun other -> step.Is(Facts.Older, other))
+        let isNew (other: 'Id) : bool = not (Array.contains other roster.OlderStrangers)
 
         step.Roster <-
             { roster with
                 Seen = seen
                 Met = updated roster.Met [||] (fun other -> List.contains other seen)
                 Strangers = updated roster.Strangers strangers isStranger
-                StrangerAt = if Array.exists isNewElder strangers then step.Now else roster.StrangerAt
+                OlderStrangers = older
+                StrangerAt = if Array.exists isNew older then step.Now else roster.StrangerAt
             }
     elif not (roster.Seen.IsEmpty && roster.Strangers.IsEmpty) then
         step.Roster <- { roster with Seen = []; Met = []; Strangers = [] }
@@ -224,9 +222,11 @@ let private noteRivals (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
         step.Pace <- { step.Pace with BlockedAt = step.Now }
 
 let private noteElders (step: LeaseContext<'Id>) (answering: 'Id[]) : unit =
+    let mayGoAlone (other: 'Id) : bool = not (step.Is(Facts.Left, other) || step.Is(Facts.Ended, other))
+
     let silent =
         step.Pace.Elders
-        |> List.filter (fun (other, _) -> not (Array.contains other answering || isGone step other))
+        |> List.filter (fun (other, _) -> mayGoAlone other && not (Array.contains other answering))
 
     let elders = [ for other in answering -> other, step.Now ] @ silent
     step.Pace <- { step.Pace with Elders = List.truncate Electorate.MaxVoters elders }

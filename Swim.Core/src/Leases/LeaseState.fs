@@ -34,7 +34,8 @@ type internal Roster<'Id> =
         Seen: 'Id list
         /// The members that were active during that time, and have not said whether they have the job.
         Strangers: 'Id list
-        /// When the latest of the `Strangers` that are older than this member became active.
+        /// The active members without metadata that are older than this one, and when the latest of them became active.
+        OlderStrangers: 'Id[]
         StrangerAt: AwakeTime
         /// Those of `Seen` that have sent a request or a reply, and so know that this member has the job.
         Met: 'Id list
@@ -231,6 +232,7 @@ module internal LeaseState =
                     Stopping = []
                     Seen = []
                     Strangers = []
+                    OlderStrangers = [||]
                     StrangerAt = AwakeTime.LongAgo
                     Met = []
                     FormerVoters = [||]

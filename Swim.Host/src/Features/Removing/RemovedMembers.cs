@@ -146,13 +146,14 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
 
     /// <summary>
     /// A member that was cut off can have missed the whole life of the removed process, and still wait for an earlier one at its address. Syncs
-    /// carry no Down records, so the removal stands in for that record.
+    /// carry no Down records, so the removal stands in for that record. A generation from the future may be mistyped, and would lock the address out.
     /// </summary>
     private void ReplacePredecessor(MemberRemoval removal)
     {
         if (
             member.Snapshot.TryGetMember(removal.Identity, out var known)
             && known.Identity.Generation < removal.Identity.Generation
+            && removal.Identity.Generation <= member.Clock.Generation
             && member.Snapshot.StandingOf(known.Identity) == Standing.Silent
         )
         {

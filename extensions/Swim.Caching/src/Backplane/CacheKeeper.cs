@@ -183,7 +183,9 @@ internal sealed class CacheKeeper : Extension
         _receiver.Receive(message);
 
         // Where TCP is dropped, no refused connection tells the member that the last other instance has crashed.
-        _isSoleSurvivor |= message is { HasSenderEnded: true, HasSenderSaidFarewell: false };
+        _isSoleSurvivor |=
+            message is { HasSenderEnded: true, HasSenderSaidFarewell: false }
+            && Member.StateOf(message.Sender).Standing is Standing.Active or Standing.Silent;
     }
 
     public override void Finish(Ending ending)

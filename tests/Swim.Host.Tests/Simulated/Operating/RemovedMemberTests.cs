@@ -53,6 +53,18 @@ public sealed class RemovedMemberTests
     }
 
     [Fact]
+    public void A_removal_of_a_generation_from_the_future_replaces_no_record()
+    {
+        var all = FormAndCrashLast(3);
+        var removal = new MemberRemoval(new(all[2].EndPoint, all[2].Identity.Generation * 10), 0);
+
+        all[0].SetState(MemberRemovals.KeyOf(removal.Identity), MemberRemovals.Encode([removal]).ToArray());
+        _cluster.Run(2);
+
+        Assert.Equal(Standing.Silent, all[1].Member.Snapshot.StandingOf(all[2].Identity));
+    }
+
+    [Fact]
     public void A_member_that_is_alive_comes_back_under_its_identity_and_the_removal_is_over()
     {
         var all = _cluster.Form(3);

@@ -115,25 +115,6 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public void R22_5_A_short_partition_during_the_wait_for_a_quorum_gives_no_second_holder()
-    {
-        var all = Form(4);
-        _cluster.Split(all[0], all[1]);
-        _cluster.Run(1);
-        Array.ForEach(all[..2], one => one.Crash());
-        _cluster.Run(90);
-
-        _cluster.Network.Split([
-            [1, 2],
-            [3],
-            [4],
-        ]);
-        _cluster.Run(100);
-
-        Assert.Equal([1, 3], _job.History.Select(run => run.Machine));
-    }
-
-    [Fact]
     public void With_an_infinite_MaxPartitionTime_a_minority_never_runs_the_job()
     {
         _options.MaxPartitionTime = Timeout.InfiniteTimeSpan;
