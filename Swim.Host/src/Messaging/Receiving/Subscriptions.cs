@@ -125,13 +125,13 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     /// <summary>R20.7: for how long it is not certain that the reader has handled all messages of the slowest publisher.</summary>
     public TimeSpan UnconfirmedTime(Subscriber subscriber)
     {
-        if (subscriber.ReadyAt is not { } readyAt || subscriber.HasEnded)
+        if (subscriber.ReadyAt is null || subscriber.HasEnded)
         {
             return TimeSpan.MaxValue;
         }
 
         var oldest = Math.Min(subscriber.Inbox.ConfirmedAt(), subscriber.HandledUntil);
-        return TimeSpan.FromTicks(state.Now - Math.Max(oldest, readyAt));
+        return TimeSpan.FromTicks(state.Now - oldest);
     }
 
     /// <summary>

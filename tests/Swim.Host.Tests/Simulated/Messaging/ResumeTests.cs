@@ -225,6 +225,22 @@ public sealed class ResumeTests : ChannelTest
     }
 
     [Fact]
+    public void R20_7_A_publisher_is_unconfirmed_also_for_the_time_before_the_subscription_was_ready()
+    {
+        var all = Cluster.Form(3);
+        Array.ForEach(all[..2], one => one.Messages.AddPublication(Topic));
+        Cluster.Run(2);
+        all[1].Process.Pause(3);
+        var subscription = all[2].Messages.Subscribe(Topic);
+        Cluster.Run(1);
+        all[0].Process.Pause(4);
+
+        Cluster.Within(3, () => subscription.IsReady);
+
+        Assert.InRange(subscription.UnconfirmedSeconds, 2, 4);
+    }
+
+    [Fact]
     public void R20_7_The_echo_follows_the_gap_for_what_was_skipped()
     {
         var (from, _, subscription) = Pair(Small);
