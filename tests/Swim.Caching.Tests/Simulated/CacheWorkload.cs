@@ -11,6 +11,7 @@ internal sealed class CacheWorkload : Workload
     private readonly CacheHistory _history;
     private readonly Dictionary<VirtualProcess, VirtualCache> _caches = [];
     private readonly Dictionary<VirtualCache, double> _readyAt = [];
+    private readonly Dictionary<VirtualCache, double> _catchesUpAt = [];
     private readonly List<(VirtualCache Writer, Task Ended, double Since)> _waits = [];
 
     public CacheWorkload(FaultRun run)
@@ -65,6 +66,15 @@ internal sealed class CacheWorkload : Workload
             if (cache.IsReady)
             {
                 _readyAt.TryAdd(cache, Now);
+            }
+
+            // R25.4: a strict instance catches up only when it has met a quorum of its seeds.
+            if (
+                cache.IsReady
+                && !(Run.Scenario.IsStrict && cache.Process.Context.View.Reach.HasFlag(Reach.MayBeCutOff))
+            )
+            {
+                _catchesUpAt.TryAdd(cache, Now);
             }
 
             // Keys with low numbers change often, and the others never.
@@ -143,7 +153,7 @@ internal sealed class CacheWorkload : Workload
             entry.Dispose();
 
             // An instance that is still joining has not caught up on the others' removals.
-            var wasReady = _readyAt.GetValueOrDefault(cache, double.MaxValue) <= began - 2;
+            var wasReady = _catchesUpAt.GetValueOrDefault(cache, double.MaxValue) <= began - 2;
             _history.Loaded(cache, key, wasReady ? began : null);
         }
     }

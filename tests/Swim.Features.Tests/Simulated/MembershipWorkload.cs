@@ -81,7 +81,7 @@ internal sealed class MembershipWorkload : Workload
                 break;
             case 8 when !Run.Excuses(Exemptions.RotationApart, !Fleet.IsWhole || Now < 5):
                 Timeline.Tell($"{machine.Process} begins to rotate the keys");
-                machine.Rotate();
+                ConfigureStoppedMachines(machine, machine.Rotate());
                 break;
         }
     }
@@ -128,6 +128,22 @@ internal sealed class MembershipWorkload : Workload
 
     private static int State(VirtualMachine at) =>
         at.Member.Snapshot.TryGetState("state", out var value) ? value.Span[0] : 0;
+
+    /// <summary>R18.3: a rotation does not wait for a member that has left or has never joined, so the operator adds the key to its file.</summary>
+    private void ConfigureStoppedMachines(VirtualMachine rotating, SwimKey key)
+    {
+        foreach (
+            var machine in Cluster.Machines.Where(one =>
+                one.Process is { IsRunning: false } or { IsStopping: true }
+            )
+        )
+        {
+            if (rotating.Member.Snapshot.StandingOf(machine.Identity) is Standing.Left or Standing.Unknown)
+            {
+                machine.KeyFile = [.. machine.KeyFile!.TakeLast(KeyRing.MaxKeys - 1), key];
+            }
+        }
+    }
 
     private void Tag(VirtualMachine machine)
     {
