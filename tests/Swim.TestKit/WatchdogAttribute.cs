@@ -30,12 +30,10 @@ public sealed class WatchdogAttribute : BeforeAfterTestAttribute
 
     private static void EndSuite()
     {
-        // A debugging session and a search through many random seeds may take any time.
-        if (
-            Debugger.IsAttached
-            || Environment.GetEnvironmentVariable("SWIM_SEEDS") is not null
-            || Environment.GetEnvironmentVariable("SWIM_FUZZ_SECONDS") is not null
-        )
+        // A debugging session, a search through many random seeds and a simulation of a chosen size may take any time.
+        string[] sizes = ["SWIM_SEEDS", "SWIM_FUZZ_SECONDS", "SWIM_MEMBERS", "SWIM_DAY_MINUTES"];
+
+        if (Debugger.IsAttached || sizes.Any(name => Environment.GetEnvironmentVariable(name) is not null))
         {
             return;
         }
