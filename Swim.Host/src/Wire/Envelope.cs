@@ -79,16 +79,9 @@ internal static class Envelope
         number.Write(envelope[NonceOffset..]);
     }
 
-    /// <summary>The start of a buffer, which grows if it is too small.</summary>
-    public static Span<byte> Room(ref byte[] buffer, int size)
-    {
-        if (buffer.Length < size)
-        {
-            buffer = new byte[Math.Max(size, 2 * buffer.Length)];
-        }
-
-        return buffer.AsSpan(0, size);
-    }
+    /// <summary>The start of a buffer, or a new array if that is too small. The buffer does not grow, because a member gets few packets of a stream.</summary>
+    public static Span<byte> Room(byte[] buffer, int size) =>
+        size <= buffer.Length ? buffer.AsSpan(0, size) : new byte[size];
 }
 
 /// <summary>Names one encrypted packet of a cluster: no two have the same.</summary>

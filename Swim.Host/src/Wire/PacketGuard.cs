@@ -17,14 +17,17 @@ internal sealed partial class PacketGuard(
     // Far more than a cluster has members: each has a session for datagrams and one for streams.
     private const int MaxSessions = 65_536;
 
+    // It holds a segment of a channel, which may be longer than the packets of membership.
+    private const int MinBufferSize = 2048;
+
     private readonly SendingSession _datagrams = new(clock);
     private readonly SendingSession _streams = new(clock);
     private readonly KnownSessions _known = new(MaxSessions, clock);
     private readonly HeldPackets _held = new(clock);
     private readonly OtherKeys _otherKeys = new(clock);
     private readonly HeardElsewhere _elsewhere = new(clock);
-    private byte[] _outgoing = new byte[2048];
-    private byte[] _incoming = new byte[2048];
+    private readonly byte[] _outgoing = new byte[Math.Max(MinBufferSize, maxPacketSize + Envelope.MaxAdded)];
+    private readonly byte[] _incoming = new byte[Math.Max(MinBufferSize, maxPacketSize + Envelope.MaxAdded)];
     private Credentials _credentials = credentials;
 
     /// <summary>Whether packets have no envelope, as those of foca (R19).</summary>
@@ -55,7 +58,7 @@ internal sealed partial class PacketGuard(
             return Encrypt(Envelope.PacketKind, packet[PacketFrame.Size..], SessionOf(channel), cipher);
         }
 
-        var plain = Envelope.Room(ref _outgoing, Envelope.TagSize + packet.Length);
+        var plain = Envelope.Room(_outgoing, Envelope.TagSize + packet.Length);
         BinaryPrimitives.WriteUInt32BigEndian(plain, _credentials.Tag);
         packet.CopyTo(plain[Envelope.TagSize..]);
         return plain;
@@ -175,7 +178,7 @@ internal sealed partial class PacketGuard(
             return Refuse(SwimError.UnknownKey, Envelope.Key(envelope), envelope.Length, source);
         }
 
-        var opened = Envelope.Room(ref _incoming, PacketFrame.Size + length);
+        var opened = Envelope.Room(_incoming, PacketFrame.Size + length);
         var content = opened[PacketFrame.Size..];
 
         if (!cipher.TryDecrypt(envelope, content))
@@ -371,7 +374,7 @@ internal sealed partial class PacketGuard(
         PacketCipher cipher
     )
     {
-        var envelope = Envelope.Room(ref _outgoing, Envelope.Overhead + content.Length);
+        var envelope = Envelope.Room(_outgoing, Envelope.Overhead + content.Length);
         cipher.Encrypt(kind, session.Take(), content, envelope);
         return envelope;
     }

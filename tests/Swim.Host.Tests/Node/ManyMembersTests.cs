@@ -2,7 +2,7 @@ namespace Swim.Host.Tests.Node;
 
 /// <summary>
 /// R16: hundreds of members with the configuration of a local network. The bounds are six times those for an idle machine
-/// of two cores and optimized code, which <c>Swim.Benchmarks -- cluster --nodes 400</c> measures.
+/// of two cores and optimized code.
 /// </summary>
 [Collection(nameof(Alone))]
 [Trait("Tier", "Long")]

@@ -6,11 +6,11 @@ public sealed class EnvelopePartTests
     private readonly FakeTimeProvider _clock = new();
 
     [Fact]
-    public void A_buffer_grows_to_any_size_at_once()
+    public void A_packet_that_is_longer_than_the_buffer_gets_its_room()
     {
         var buffer = new byte[16];
 
-        Assert.Equal(1000, Envelope.Room(ref buffer, 1000).Length);
+        Assert.Equal(1000, Envelope.Room(buffer, 1000).Length);
     }
 
     [Fact]
