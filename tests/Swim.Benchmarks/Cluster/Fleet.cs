@@ -20,10 +20,8 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private readonly ChildProcess _process = new(command, Limit, showsErrors: true);
-    private readonly Queue<int> _replaceable = [];
+    private readonly List<int> _ports = [];
     private int _started;
-
-    public int Count { get; private set; }
 
     public static long BytesSent =>
         NetworkInterface.GetAllNetworkInterfaces().Sum(one => one.GetIPStatistics().BytesSent);
@@ -32,24 +30,15 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
 
     public Task StartAsync()
     {
-        var port = FirstPort + _started++;
-        Count++;
-
-        if (_started > Seeds)
-        {
-            _replaceable.Enqueue(port);
-        }
-
-        return AskAsync("start", port);
+        _ports.Add(FirstPort + _started++);
+        return AskAsync("start", _ports[^1]);
     }
 
     /// <summary>Ends the oldest member that is no seed.</summary>
     /// <param name="verb"><c>leave</c> or <c>crash</c>.</param>
-    public Task EndAsync(string verb)
-    {
-        Count--;
-        return AskAsync(verb, _replaceable.Dequeue());
-    }
+    public Task EndOldestAsync(string verb) => AskAsync(verb, TakePort(Seeds));
+
+    public Task LeaveYoungestAsync() => AskAsync("leave", TakePort(_ports.Count - 1));
 
     /// <exception cref="BenchmarkException">The process has ended.</exception>
     public async Task<long> AskAsync(string verb, int port = 0)
@@ -74,7 +63,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
             await Task.Delay(100);
         }
 
-        var memberSeconds = whole.Elapsed.TotalSeconds * Count;
+        var memberSeconds = whole.Elapsed.TotalSeconds * _ports.Count;
         return new(
             waiting.Elapsed < Limit ? waiting.Elapsed.TotalSeconds : null,
             (BytesSent - bytes) / memberSeconds,
@@ -83,6 +72,13 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _process.DisposeAsync();
+
+    private int TakePort(int index)
+    {
+        var port = _ports[index];
+        _ports.RemoveAt(index);
+        return port;
+    }
 
     private T Read<T>(Func<Process, T> figure)
     {

@@ -6,12 +6,15 @@ namespace Swim.Benchmarks.Cluster;
 internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
 {
     private const int Replacements = 60;
+    private const int Visitors = 60;
 
     // A member that only probes sends under 500 bytes a second.
     private const int QuietBytesPerSecond = 1000;
 
-    // Both systems keep some facts about a departed member for 30 seconds.
-    private static readonly TimeSpan DepartureTime = TimeSpan.FromSeconds(35);
+    private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(100);
+
+    // After a change, Swim keeps its connections for 30 seconds, and memberlist the members that have left.
+    private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(35);
 
     private readonly Dictionary<string, double?> _figures = [];
 
@@ -28,6 +31,7 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
             "untagged"
         );
         Note("a changed tag: all know, s", tag.Seconds);
+        await VisitAsync();
         await DeployAsync();
         var crash = await fleet.MeasureAsync(() => EndAtOnceAsync("crash", Math.Max(1, size / 100)));
         Note("one in a hundred crash: all know, s", crash.Seconds);
@@ -58,38 +62,45 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
     private async Task JoinAsync()
     {
         // The heap with the seeds alone has what the runtime and the library need once.
-        var interval = TimeSpan.FromMilliseconds(100);
-        await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, interval, fleet.StartAsync));
+        await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, StartInterval, fleet.StartAsync));
         var bare = await fleet.AskAsync("heap");
         var join = await fleet.MeasureAsync(() =>
-            RepeatAsync(size - Fleet.Seeds, interval, fleet.StartAsync)
+            RepeatAsync(size - Fleet.Seeds, StartInterval, fleet.StartAsync)
         );
         Note("ten start each second: all know all, s", join.Seconds);
-        await SettleAsync();
+        await Task.WhenAll(SettleAsync(), Task.Delay(RestTime));
         Note(
             "live heap for each known member, bytes",
             (await fleet.AskAsync("heap") - bare) / (size * (size - 1.0))
         );
     }
 
-    private async Task DeployAsync()
+    /// <summary>Further members come and leave. The same members remain, so the growth of the heap is what they keep of the visitors.</summary>
+    private async Task VisitAsync()
     {
         var before = await fleet.AskAsync("heap");
+        await fleet.MeasureAsync(() => RepeatAsync(Visitors, StartInterval, fleet.StartAsync));
+        await fleet.MeasureAsync(() => RepeatAsync(Visitors, StartInterval, fleet.LeaveYoungestAsync));
+        await Task.Delay(RestTime);
+        Note(
+            "live heap for each departed member, bytes",
+            (await fleet.AskAsync("heap") - before) / (double)(size * Visitors)
+        );
+    }
+
+    private async Task DeployAsync()
+    {
         var deploy = await fleet.MeasureAsync(() =>
             RepeatAsync(Replacements, TimeSpan.FromSeconds(0.5), ReplaceAsync)
         );
         Note("two are replaced each second: bytes a second", deploy.BytesPerSecond);
         Note("two are replaced each second: processor, ms a second", deploy.MillisecondsPerSecond);
-        await Task.Delay(DepartureTime);
+        await SettleAsync();
         Note("after 60 replacements: resident KB", fleet.ResidentBytes / 1e3 / size);
-        Note(
-            "live heap for each departed member, bytes",
-            (await fleet.AskAsync("heap") - before) / (double)(size * Replacements)
-        );
 
         async Task ReplaceAsync()
         {
-            await fleet.EndAsync("leave");
+            await fleet.EndOldestAsync("leave");
             await fleet.StartAsync();
         }
     }
@@ -98,7 +109,7 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
     {
         for (var ended = 0; ended < count; ended++)
         {
-            await fleet.EndAsync(verb);
+            await fleet.EndOldestAsync(verb);
         }
     }
 
