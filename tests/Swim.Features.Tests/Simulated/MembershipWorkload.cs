@@ -132,11 +132,9 @@ internal sealed class MembershipWorkload : Workload
     /// <summary>R18.3: a rotation does not wait for a member that has left or has never joined, so the operator adds the key to its file.</summary>
     private void ConfigureStoppedMachines(VirtualMachine rotating, SwimKey key)
     {
-        foreach (
-            var machine in Cluster.Machines.Where(one =>
-                one.Process is { IsRunning: false } or { IsStopping: true }
-            )
-        )
+        var machines = Fleet.All.Select(process => process.Machine).Distinct();
+
+        foreach (var machine in machines.Where(one => !one.IsRunning || one.Process.IsStopping))
         {
             if (rotating.Member.Snapshot.StandingOf(machine.Identity) is Standing.Left or Standing.Unknown)
             {

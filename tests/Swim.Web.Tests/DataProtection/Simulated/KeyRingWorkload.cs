@@ -62,7 +62,11 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
             }
 
             var isOver = ring.Extension.Started.IsCompletedSuccessfully || !process.IsRunning;
-            var limit = Math.Max(ring.StartedAt, TimeSpan.FromTicks(process.PausedUntil).TotalSeconds) + 5.1;
+
+            // The start of a host runs on the thread pool.
+            var resumedAt = TimeSpan.FromTicks(process.PausedUntil).TotalSeconds;
+            var limit =
+                Math.Max(Math.Max(ring.StartedAt, resumedAt) + 5, process.Scheduler.HeldUpUntil) + 0.1;
             Assert.True(
                 isOver || ring.IsStopping || Now < limit,
                 $"The key ring holds up the start of {ring}."
