@@ -141,9 +141,14 @@ stage_peers() {
     done
 }
 
-# The long tier runs these tests with 200 members, and with a day of half an hour.
+# The long tier runs these tests with 60 members, and with a day of half an hour.
 stage_fleet() {
-    step env SWIM_MEMBERS=2000 dotnet run -c Release --project tests/Swim.Host.Tests -- -showLiveOutput -class '*.LargeFleetTests'
+    local members
+
+    for members in 200 2000; do
+        step env "SWIM_MEMBERS=$members" dotnet run -c Release --project tests/Swim.Host.Tests -- -showLiveOutput -class '*.LargeFleetTests'
+    done
+
     step env SWIM_DAY_MINUTES=1440 dotnet run -c Release --project tests/Swim.Features.Tests -- -showLiveOutput -class '*.DepartedMemoryTests'
 }
 

@@ -3,12 +3,12 @@ using System.Text.Json;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>The changes of an ordinary fleet among 200 whole members, or as many as SWIM_MEMBERS says. It prints a line of JSON for each.</summary>
+/// <summary>The changes of an ordinary fleet among 60 whole members, or as many as SWIM_MEMBERS says. It prints a line of JSON for each.</summary>
 [Trait("Tier", "Long")]
 public sealed class LargeFleetTests
 {
     private static readonly int Size = int.Parse(
-        Environment.GetEnvironmentVariable("SWIM_MEMBERS") ?? "200",
+        Environment.GetEnvironmentVariable("SWIM_MEMBERS") ?? "60",
         CultureInfo.InvariantCulture
     );
 
