@@ -154,6 +154,7 @@ public sealed class AffinityTests : IAsyncLifetime
 
         await _instances[0].StopAsync(Deadline.Token);
         _instances.RemoveAt(0);
+        await Task.WhenAll(_instances.Select(instance => instance.Cluster.SeesAsync(1)));
         var heir = (await client.GetStringAsync("http://127.0.0.1/count", Deadline.Token))[..1];
 
         for (var count = 2; count <= 5; count++)
