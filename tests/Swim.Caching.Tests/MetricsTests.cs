@@ -8,11 +8,8 @@ public sealed class MetricsTests
     {
         await using var first = await Instance.StartAsync();
         await using var second = await Instance.StartAsync(first);
-
-        // Only the first removes, because it may still repeat its catch-up (R21.4), and would then get a removal of the second twice.
         await first.Cache.RemoveAsync(["a1", "a2", "a3"], Deadline.Token);
-        await first.Cache.ChangeAsync("b");
-        await second.AppliesAsync(4);
+        await second.AppliesAsync(3);
 
         // A clearing of an empty memory costs nothing, and is not counted.
         second.Clear();
@@ -25,8 +22,12 @@ public sealed class MetricsTests
             "swim.cache.removals.applied",
             "swim.cache.clearings",
         ];
-        Assert.Equal([4, 0, 0], counters.Select(name => first.Sum(name)));
-        Assert.Equal([0, 4, 1], counters.Select(name => second.Sum(name)));
+        Assert.Equal([3, 0, 0], counters.Select(name => first.Sum(name)));
+
+        // This follows the counts of the first, which may still repeat its catch-up (R21.4), and would then get the removal twice.
+        await second.Cache.ChangeAsync("b");
+        await first.AppliesAsync(1);
+        Assert.Equal([1, 3, 1], counters.Select(name => second.Sum(name)));
         Assert.InRange(second.Sum("swim.cache.removal.delay"), double.Epsilon, Deadline.Longest.TotalSeconds);
         second.Meters.AssertAsDocumented("docs/telemetry.md");
     }
