@@ -21,11 +21,15 @@ public sealed class NewsTests
         ReplayedNode.Of(new MemoryStream(all[2].Process.Recording.ToArray()));
     }
 
-    [Fact]
-    public void R17_9_a_stopping_member_stays_informed_while_all_others_are_replaced()
+    // After 40 seconds its leave is no longer recent, so the others know of it only from its questions.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(40)]
+    public void R17_9_a_stopping_member_stays_informed_while_all_others_are_replaced(int secondsSinceLeave)
     {
         var all = _cluster.Form(2);
-        all[1].Process.Stop(finishSeconds: 20);
+        all[1].Process.Stop(finishSeconds: secondsSinceLeave + 20);
+        _cluster.Run(secondsSinceLeave);
         var serving = all[0];
 
         for (var round = 0; round < 4; round++)
