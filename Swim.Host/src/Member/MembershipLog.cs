@@ -55,7 +55,7 @@ internal sealed class MembershipLog(HostedMember member) : Feature
             }
         }
 
-        // A join can make it as large as the cluster.
+        // A join can make the table as large as the cluster, so its memory is freed once it is empty.
         if (_waiting.Count == 0)
         {
             _waiting.TrimExcess();

@@ -17,7 +17,7 @@ internal sealed partial class PacketGuard(
     // Far more than a cluster has members: each has a session for datagrams and one for streams.
     private const int MaxSessions = 65_536;
 
-    // It holds a segment of a channel, which may be longer than the packets of membership.
+    // A buffer must hold a segment of a channel, which may be longer than the packets of membership.
     private const int MinBufferSize = 2048;
 
     private readonly SendingSession _datagrams = new(clock);

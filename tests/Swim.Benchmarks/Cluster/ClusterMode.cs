@@ -5,7 +5,7 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Cluster;
 
-/// <summary>One figure of the benchmark, as the medians of its rounds. A system that has not run, or not finished a phase, has none.</summary>
+/// <summary>One figure of the benchmark. Each value is the median of the rounds, or null if that system has not run or not finished the phase.</summary>
 internal sealed record FleetRow(int Members, string Figure, double? Swim, double? Memberlist);
 
 /// <summary>Hundreds of members in one process, set up as in production, beside memberlist.</summary>

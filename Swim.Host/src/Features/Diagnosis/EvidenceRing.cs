@@ -13,7 +13,7 @@ namespace Swim.Host;
 internal sealed class EvidenceRing(int capacity, int strangersShare)
 {
     // The pieces about members that never answered a probe. One packet can make up dozens of those (R18.4).
-    // What sockets tell is among them, as it may be about such members.
+    // Refused connections and failed sends are kept here too, because they may concern such members.
     private readonly Queue<Piece> _strangers = [];
     private readonly Queue<Piece> _others = [];
     private readonly Dictionary<EvidenceKind, SwimEvidence> _patterns = [];
