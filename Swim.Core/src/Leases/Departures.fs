@@ -117,6 +117,22 @@ let private forgetOthers (step: LeaseContext<'Id>) (relevant: 'Id list) : unit =
                 Stopping = List.filter isCandidate roster.Stopping
             }
 
+let private noteDoubted (step: LeaseContext<'Id>) : unit =
+    let known = step.Roster.Doubted
+
+    let isDoubted (voter: 'Id) : bool =
+        voter <> step.Self
+        && (step.Is(Facts.Suspected, voter) || not (step.Is(Facts.Active, voter)))
+
+    if not known.IsEmpty || Array.exists isDoubted step.Voters then
+        let doubted =
+            [
+                for voter in Array.filter isDoubted step.Voters ->
+                    struct (voter, AwakeTime.Min(timeIn known voter, step.Now))
+            ]
+
+        step.Roster <- { step.Roster with Doubted = doubted }
+
 /// R25.2: whether membership's word is enough for this member to count another as having left.
 ///
 /// A voter that has left no longer counts, so a member with an outdated electorate could become a quorum of it. A strict member therefore
@@ -129,7 +145,7 @@ let private believesMembership (step: LeaseContext<'Id>) (other: 'Id) : bool =
     | Role.Holding tenure -> tenure.Until.IsAfter step.HolderNow
     | _ -> false
 
-/// Brings the lists of those that are gone in line with the facts.
+/// Brings the lists of those that are gone or doubted in line with the facts.
 let follow (step: LeaseContext<'Id>) : unit =
     if step.Vote.CutShort |> Option.exists (fun promise -> step.Now.HasReached promise.Until) then
         step.Vote <- { step.Vote with CutShort = None }
@@ -149,4 +165,5 @@ let follow (step: LeaseContext<'Id>) : unit =
         if facts.HasFlag Facts.Ended then
             noteEnded step other
 
+    noteDoubted step
     forgetOthers step relevant

@@ -267,7 +267,17 @@ let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitio
         || step.Is(Facts.Removed, elder)
         || step.Now.Since answeredAt >= wait
 
+    // The holder may have been lost some seconds before a partition began. So its last renewal does not tell since when the other voters are silent.
+    let isLongSilent (voter: 'Id) : bool =
+        isGone step voter
+        || (replyOf poll voter).IsSome
+        || step.Is(Facts.Removed, voter)
+        || step.Vote.Heard |> Option.exists (fun (struct (holder, _)) -> holder = voter)
+        || step.HasLasted(step.Pace.WaitingSince, maxPartitionTime)
+        || step.Now.Since(timeIn step.Roster.Doubted voter) >= maxPartitionTime
+
     step.HasLasted(step.Pace.WaitingSince, max polling step.Times.SettleTime)
+    && Array.forall isLongSilent step.Voters
     && List.forall isOutlasted step.Pace.Elders
     && step.Now.Since step.Pace.BlockedAt >= step.Times.SettleTime
     && poll.Asked

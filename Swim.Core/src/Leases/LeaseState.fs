@@ -41,6 +41,8 @@ type internal Roster<'Id> =
         Met: 'Id list
         /// R22.9: the voters before the latest ends that this member has believed, while it has a witness that can refute those.
         FormerVoters: 'Id[]
+        /// The voters that membership suspects or holds Down, each with the time since which it does.
+        Doubted: struct ('Id * AwakeTime) list
         OldestSince: AwakeTime option
         /// When another member last sent a request or a reply.
         NewsAt: AwakeTime
@@ -236,6 +238,7 @@ module internal LeaseState =
                     StrangerAt = AwakeTime.LongAgo
                     Met = []
                     FormerVoters = [||]
+                    Doubted = []
                     OldestSince = None
                     NewsAt = now
                 }

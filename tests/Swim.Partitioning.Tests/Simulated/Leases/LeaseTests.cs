@@ -115,6 +115,26 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    public void R22_5_A_partition_just_after_the_loss_of_the_holder_gets_the_whole_MaxPartitionTime()
+    {
+        var all = Form(5);
+        _cluster.Split(all[0]);
+        _cluster.Run(1);
+        all[0].Crash();
+        _cluster.Run(6);
+
+        _cluster.Network.Split([
+            [1],
+            [2, 3, 4],
+            [5],
+        ]);
+        _cluster.Run(119);
+
+        Assert.DoesNotContain(5, _job.History.Select(run => run.Machine));
+        _cluster.Within(10, () => _job.Runners is [_, _]);
+    }
+
+    [Fact]
     public void With_an_infinite_MaxPartitionTime_a_minority_never_runs_the_job()
     {
         _options.MaxPartitionTime = Timeout.InfiniteTimeSpan;
