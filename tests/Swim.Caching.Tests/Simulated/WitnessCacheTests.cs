@@ -82,6 +82,22 @@ public sealed class WitnessCacheTests : CacheTest
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
+    public void R24_4_An_instance_that_was_written_off_during_an_outage_of_the_database_is_absent_again()
+    {
+        var all = Form(3);
+        _database.IsDown = true;
+        Cluster.Split(all[0].Machine);
+        Read(170);
+        Assert.True(IsTrusting(all[1]));
+
+        _database.Heal();
+        Read(30);
+
+        AssertRemovalTakesEffect(all[0], all[1]);
+    }
+
+    [Fact]
     public void R24_4_A_removal_that_no_renewal_has_counted_takes_effect()
     {
         var all = Form(3);

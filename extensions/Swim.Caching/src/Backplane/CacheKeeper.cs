@@ -240,7 +240,7 @@ internal sealed class CacheKeeper : Extension
         Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor = _isSoleSurvivor && snapshot.Members.All(HasEnded);
 
-        if (_absences.TakeRefuted(Trust.Now))
+        if (_absences.TakeRefuted(snapshot, Trust.Now))
         {
             _catchUp.Require();
         }

@@ -22,7 +22,7 @@ internal sealed class Absences(
     private readonly Dictionary<NodeIdentity, Absence> _absent = [];
 
     // The silent instances that are no longer waited for. If one comes back after all, its removals were missed.
-    private readonly Queue<NodeIdentity> _writtenOff = [];
+    private readonly List<NodeIdentity> _writtenOff = [];
 
     // R24.6: the instances whose signs of an end were believed, the oldest first. The witness may yet show that one of them runs.
     private readonly List<NodeIdentity> _takenForEnded = [];
@@ -77,9 +77,22 @@ internal sealed class Absences(
         }
     }
 
-    /// <summary>R24.6: an instance is absent again if the witness has refuted its end. Returns whether there is such an instance.</summary>
-    public bool TakeRefuted(long now)
+    /// <summary>
+    /// R24.4, R24.6: an instance is absent again if the witness shows that it runs, although it was written off or taken for ended. Returns
+    /// whether there is such an instance.
+    /// </summary>
+    public bool TakeRefuted(SwimSnapshot<NodeIdentity> snapshot, long now)
     {
+        var running = _writtenOff.FindAll(instance =>
+            ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)
+        );
+
+        foreach (var instance in running)
+        {
+            _writtenOff.Remove(instance);
+            Add(instance, hasLeft: false, now);
+        }
+
         var refuted = _takenForEnded.FindAll(ends.IsRefuted);
 
         foreach (var instance in refuted)
@@ -88,7 +101,7 @@ internal sealed class Absences(
             Add(instance, hasLeft: false, now, seemsEnded: true);
         }
 
-        return refuted.Count > 0;
+        return running.Count + refuted.Count > 0;
     }
 
     /// <summary>Ends the absences that are over. Returns true if removals may have been missed until now, and are no longer.</summary>
@@ -117,6 +130,7 @@ internal sealed class Absences(
                     if (!isBack && !absence.HasLeft)
                     {
                         WriteOff(instance);
+                        cover.WatchForReturn(instance);
                     }
                     else if (isBack && snapshot.StandingOf(instance) != Standing.Active)
                     {
@@ -126,19 +140,11 @@ internal sealed class Absences(
             }
         }
 
-        for (var count = _writtenOff.Count; count > 0; count--)
+        foreach (var instance in _writtenOff.FindAll(instance => IsBack(instance, snapshot)))
         {
-            var instance = _writtenOff.Dequeue();
-
-            if (IsBack(instance, snapshot))
-            {
-                _hasEnded = true;
-                returned(instance);
-            }
-            else
-            {
-                _writtenOff.Enqueue(instance);
-            }
+            _writtenOff.Remove(instance);
+            _hasEnded = true;
+            returned(instance);
         }
 
         var isOver = _hasEnded && IsEmpty;
@@ -186,12 +192,8 @@ internal sealed class Absences(
 
     private void WriteOff(NodeIdentity instance)
     {
-        _writtenOff.Enqueue(instance);
-
-        if (_writtenOff.Count > MaxWrittenOff)
-        {
-            _writtenOff.Dequeue();
-        }
+        _writtenOff.Add(instance);
+        _writtenOff.RemoveRange(0, Math.Max(0, _writtenOff.Count - MaxWrittenOff));
     }
 
     private readonly record struct Absence(long Since, bool HasLeft, bool SeemsEnded);

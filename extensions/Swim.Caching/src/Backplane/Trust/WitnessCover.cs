@@ -50,6 +50,9 @@ internal sealed class WitnessCover(
         QuietUntil = UsesCounts && !absences.IsEmpty ? Conclude(_witness.Rows) : null;
     }
 
+    /// <summary>Has the row of an instance followed that is no longer waited for, because a failure of the database may have hidden that it runs.</summary>
+    public void WatchForReturn(NodeIdentity instance) => _witness.WatchForReturn(instance);
+
     /// <summary>
     /// An instance has refused a catch-up, perhaps because it misses one that this instance has never known. With the name of that one, this
     /// instance can watch its row, and need not wait until the absence is over. A strict instance always asks, because the absence must
