@@ -33,7 +33,7 @@ internal sealed class RecentChanges(HostedMember member, Handovers parts) : Feat
         _changes.TrimExcess();
     }
 
-    /// <summary>Returns as many of the latest changes as fit into one packet of a stream.</summary>
+    /// <summary>Returns this member, which the asker may know without its metadata, and as many of the latest changes as fit into one packet of a stream.</summary>
     public HandoverRequest Answer(NodeIdentity asker)
     {
         _askers.RemoveAll(one => one.Member == asker);
@@ -46,7 +46,7 @@ internal sealed class RecentChanges(HostedMember member, Handovers parts) : Feat
         List<MemberRecord<NodeIdentity>> records = [];
         List<SharedItem<NodeIdentity>> items = [];
 
-        foreach (var identity in changed.Distinct())
+        foreach (var identity in changed.Prepend(member.Identity).Distinct())
         {
             if (RecordOf(identity) is not { } record)
             {

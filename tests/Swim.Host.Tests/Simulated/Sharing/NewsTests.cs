@@ -45,6 +45,26 @@ public sealed class NewsTests
         _cluster.Within(2, () => Knows(all[1], serving));
     }
 
+    [Fact]
+    public void R17_9_a_member_that_stops_as_soon_as_it_has_rejoined_gets_the_tags_of_the_members_that_it_meets()
+    {
+        var all = _cluster.Form(2);
+        _cluster.Split(all[1]);
+        var newcomer = _cluster.Start(Defaults, all[0]);
+        newcomer.Tag(("role", "web"));
+        _cluster.Run(20);
+        _cluster.Network.Heal();
+
+        // Gossip can bring a record long before a sync brings the metadata.
+        var member = all[1].Member;
+        member.Instance.ApplyMany([newcomer.Member.Instance.OwnRecord], disseminate: false, member.Runtime);
+        Assert.False(Knows(all[1], newcomer));
+
+        all[1].Process.Stop(finishSeconds: 10);
+
+        _cluster.Within(2, () => Knows(all[1], newcomer));
+    }
+
     private static bool Knows(VirtualMachine stopping, VirtualMachine newcomer) =>
         stopping.Member.IsActive(newcomer.Identity)
         && stopping.Member.Snapshot.HasMetadataOf(newcomer.Identity);
