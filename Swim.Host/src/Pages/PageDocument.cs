@@ -108,13 +108,27 @@ internal static class PageDocument
     private static JsonNode? Copy(JsonNode? node) =>
         node switch
         {
-            JsonObject fields => new JsonObject(
+            JsonObject fields when !RepeatsName(fields) => new JsonObject(
                 fields.Select(one => KeyValuePair.Create(one.Key, Copy(one.Value)))
             ),
             JsonArray items => ArrayOf(items.Select(Copy)),
             JsonValue value when value.TryGetValue(out object? content) && !IsFinite(content) => null,
             _ => node?.DeepClone(),
         };
+
+    /// <summary>Parsed JSON may repeat a name. Such an object can be cloned and written, but throws when its fields are read.</summary>
+    private static bool RepeatsName(JsonObject fields)
+    {
+        try
+        {
+            _ = fields.Count;
+            return false;
+        }
+        catch (ArgumentException)
+        {
+            return true;
+        }
+    }
 
     private static bool IsFinite(object content) =>
         content switch

@@ -37,6 +37,17 @@ public sealed class PageSizeTests
         );
     }
 
+    [Fact]
+    public void A_cell_of_parsed_JSON_may_repeat_a_name()
+    {
+        const string Row = """{"n":{"a":1,"a":2}}""";
+        var row = JsonNode.Parse(Row)!.AsObject();
+
+        var page = PageDocument.Of("load", new PageContent("Load", [new("all", "All", [], [row])]));
+
+        Assert.Equal($"[{Row}]", page["tables"]![0]!["rows"]!.ToJsonString());
+    }
+
     private static JsonObject Table(int rows, int omitted) =>
         new()
         {
