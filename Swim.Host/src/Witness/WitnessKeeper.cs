@@ -313,6 +313,9 @@ internal sealed class WitnessKeeper(
             if (!hasFailed)
             {
                 Log.WitnessIsBack(logger);
+
+                // R24.6: a process that was given up during the failure may have been running all the time.
+                WatchFor(_ended.IsEmpty ? 0 : EndedRows.CloseWatchTime);
             }
         }
     }

@@ -92,7 +92,7 @@ public sealed class WitnessCacheTests : CacheTest
         Assert.True(IsTrusting(all[1]));
 
         _database.Heal();
-        Read(30);
+        Read(6);
 
         AssertRemovalTakesEffect(all[0], all[1]);
     }
@@ -178,6 +178,18 @@ public sealed class WitnessCacheTests : CacheTest
         Read(40);
 
         Assert.All(all, one => Assert.True(one.Backplane.IsMemoryOff));
+    }
+
+    [Fact]
+    public void R24_4_Without_a_MaxPartitionTime_a_renewed_row_makes_no_instance_absent_again()
+    {
+        Options.WaitForAllInstances = true;
+        Options.MaxPartitionTime = TimeSpan.Zero;
+        var all = Form(3);
+        Cluster.Split(all[0].Machine);
+        Read(20);
+
+        Assert.True(IsTrusting(all[1]));
     }
 
     private void Lose(VirtualCache cache)

@@ -83,8 +83,10 @@ internal sealed class Absences(
     /// </summary>
     public bool TakeRefuted(SwimSnapshot<NodeIdentity> snapshot, long now)
     {
+        // With no time to wait, the new absence would end at once, and clear the memory in each step.
+        var waits = ends.IsStrict || options.MaxPartitionTime != TimeSpan.Zero;
         var running = _writtenOff.FindAll(instance =>
-            ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)
+            waits && ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)
         );
 
         foreach (var instance in running)
