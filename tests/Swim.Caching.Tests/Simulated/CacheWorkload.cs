@@ -11,6 +11,9 @@ internal sealed class CacheWorkload : Workload
     private readonly CacheHistory _history;
     private readonly Dictionary<VirtualProcess, VirtualCache> _caches = [];
     private readonly Dictionary<VirtualCache, double> _readyAt = [];
+
+    // The processes that a later one has listed as active. Two crashes together take longer to detect than one.
+    private readonly HashSet<VirtualProcess> _metAfterEnd = [];
     private readonly Dictionary<VirtualCache, double> _catchesUpAt = [];
     private readonly List<(VirtualCache Writer, Task Ended, double Since)> _waits = [];
 
@@ -63,6 +66,13 @@ internal sealed class CacheWorkload : Workload
             var cache in Fleet.Running.Where(one => one.IsAvailable).Select(one => _caches[one]).ToList()
         )
         {
+            _metAfterEnd.UnionWith(
+                Fleet.All.Where(one =>
+                    one.EndedAt < cache.Process.StartedAt
+                    && cache.Snapshot.StandingOf(one.Identity) == Standing.Active
+                )
+            );
+
             if (cache.IsReady)
             {
                 _readyAt.TryAdd(cache, Now);
@@ -250,7 +260,8 @@ internal sealed class CacheWorkload : Workload
         process is { IsStopping: false, EndedAt: { } end }
         && Run.Excuses(
             Exemptions.CacheMissedCrash,
-            Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 10)
+            _metAfterEnd.Contains(process)
+                || Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 10)
         );
 
     /// <summary>An instance that may have ended unseen is feared for <c>MaxPartitionTime</c>. Any other outage costs only until its end.</summary>

@@ -208,7 +208,13 @@ internal sealed class TakeoverTimes(FaultRun run)
         }
 
         // R24.2: half of the voters are no quorum if the other half has won the witness vote before it was lost.
-        var hasLostVote = isTie && silent.Contains(last!) && silentSince < lostAt - 3;
+        var wasFallingBack = Timeline
+            .During(Harm.BrokenTcp, lostAt - 3, lostAt)
+            .Any(one => one.From < lostAt - 3 && one.From > lostAt - 3 - FallbackSeconds);
+        var hasLostVote =
+            isTie
+            && silent.Contains(last!)
+            && (silentSince < lostAt - 3 || run.Excuses(Exemptions.SlowFallback, wasFallingBack));
 
         // The lost ones alone left a majority. The others have ended before a holder could replace those.
         return 2 * silent.Count < voters.Count
