@@ -44,9 +44,10 @@ HasOutlastedElders(waiter) ==
 
 (* Membership suspects a voter no earlier than it falls silent.  One that has answered a poll was part of no quorum. *)
 AreVotersLongSilent(waiter) ==
-    SideOf(waiter) # Running =>
-        \/ now >= cutAt + MaxPartitionTime
-        \/ now >= PromiseTime + MaxPartitionTime
+    LET silent == Running \ SideOf(waiter)
+    IN  (Cardinality(silent) > Cardinality(SideOf(waiter)) \/ \E older \in silent : older < waiter) =>
+            \/ now >= cutAt + MaxPartitionTime
+            \/ now >= PromiseTime + MaxPartitionTime
 
 MayGoAlone(waiter) ==
     /\ now >= MaxPartitionTime

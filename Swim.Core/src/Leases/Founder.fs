@@ -250,6 +250,25 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     noteElders step (Array.filter (isSilent >> not) older)
     noteRivals step poll
 
+/// The holder may have been lost some seconds before a partition began, so its last renewal does not tell since when the other voters are silent.
+/// Those can have a holder if they outnumber the voters that answer, or if one of them is older and continues alone.
+let private hasOutlastedVoters (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitionTime: int64) : bool =
+    let answering, silent =
+        step.Voters
+        |> Array.filter (isGone step >> not)
+        |> Array.partition (fun voter -> (replyOf poll voter).IsSome)
+
+    let isLongSilent (voter: 'Id) : bool =
+        step.Is(Facts.Removed, voter)
+        || step.Vote.Heard |> Option.exists (fun (struct (holder, _)) -> holder = voter)
+        || step.Now.Since(timeIn step.Roster.Doubted voter) >= maxPartitionTime
+
+    let recent = Array.filter (isLongSilent >> not) silent
+    let hasOlder = recent |> Array.exists (fun voter -> step.Is(Facts.Older, voter))
+
+    step.HasLasted(step.Pace.WaitingSince, maxPartitionTime)
+    || (recent.Length <= answering.Length && not hasOlder)
+
 /// Whether this member has waited long enough for a quorum, and no member that it cannot ask may be the holder.
 let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitionTime: int64) : bool =
     // The last renewal may have come a little before the fault began.
@@ -267,17 +286,8 @@ let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitio
         || step.Is(Facts.Removed, elder)
         || step.Now.Since answeredAt >= wait
 
-    // The holder may have been lost some seconds before a partition began. So its last renewal does not tell since when the other voters are silent.
-    let isLongSilent (voter: 'Id) : bool =
-        isGone step voter
-        || (replyOf poll voter).IsSome
-        || step.Is(Facts.Removed, voter)
-        || step.Vote.Heard |> Option.exists (fun (struct (holder, _)) -> holder = voter)
-        || step.HasLasted(step.Pace.WaitingSince, maxPartitionTime)
-        || step.Now.Since(timeIn step.Roster.Doubted voter) >= maxPartitionTime
-
     step.HasLasted(step.Pace.WaitingSince, max polling step.Times.SettleTime)
-    && Array.forall isLongSilent step.Voters
+    && hasOutlastedVoters step poll maxPartitionTime
     && List.forall isOutlasted step.Pace.Elders
     && step.Now.Since step.Pace.BlockedAt >= step.Times.SettleTime
     && poll.Asked

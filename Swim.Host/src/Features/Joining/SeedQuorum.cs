@@ -15,9 +15,12 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
 
     public override void Probed(in SwimProbe probe)
     {
-        if (!_isReached && probe.RoundTrip is not null)
+        var isNew = !_isReached && probe.RoundTrip is not null && _answered.Add(probe.Target);
+
+        // The member may have started after the last lookup. It would then count in place of a seed, although it is a further one.
+        if (isNew && !joiner.IsSeed(probe.Target))
         {
-            _answered.Add(probe.Target);
+            member.Notice(new Finding.SeedsWanted());
         }
 
         LookSoon();

@@ -19,6 +19,15 @@ public sealed class FoundingSimulationTests
         Assert.Null(Create(isStrict: true).Try(scenario).Failure);
     }
 
+    /// <summary>Two instances start a second apart, cut off from two old ones. The seeds of the first did not name the second yet.</summary>
+    [Fact]
+    public void R25_4_A_member_that_has_become_a_seed_counts_for_no_other_seed()
+    {
+        var scenario = Scenario.OfFounding(909_221_599).With([1, 2]) with { IsStrict = true };
+
+        Assert.Null(Create(isStrict: true).Try(scenario).Failure);
+    }
+
     private static Simulator Create(bool isStrict) =>
         new(run => new FoundingWorkload(run)) { Scenarios = Scenario.OfFounding, IsStrict = isStrict };
 }
