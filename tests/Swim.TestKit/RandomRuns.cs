@@ -14,9 +14,16 @@ public static class RandomRuns
     private const int ProgressStep = 250;
     private const int FurtherSeeds = 1_000_000;
 
-    public static void Play(int first, int last, Action<int> run, [CallerMemberName] string test = "")
+    /// <param name="timeShare">The part of SWIM_FUZZ_SECONDS that this call gets, for a theory with many rows.</param>
+    public static void Play(
+        int first,
+        int last,
+        Action<int> run,
+        [CallerMemberName] string test = "",
+        double timeShare = 1
+    )
     {
-        var failures = SeedsOf(first, last)
+        var failures = SeedsOf(first, last, timeShare)
             .Select(randomSeed => Describe(Record.Exception(() => run(randomSeed)), randomSeed, test))
             .OfType<string>()
             .Take(MaxFailures)
@@ -32,14 +39,14 @@ public static class RandomRuns
         [CallerMemberName] string test = ""
     )
     {
-        foreach (var randomSeed in SeedsOf(first, last))
+        foreach (var randomSeed in SeedsOf(first, last, timeShare: 1))
         {
             var failure = Describe(await Record.ExceptionAsync(() => run(randomSeed)), randomSeed, test);
             Assert.True(failure is null, failure);
         }
     }
 
-    private static IEnumerable<int> SeedsOf(int first, int last)
+    private static IEnumerable<int> SeedsOf(int first, int last, double timeShare)
     {
         if (Variable("SWIM_SEED") is { } only)
         {
@@ -48,7 +55,7 @@ public static class RandomRuns
         }
 
         var elapsed = Stopwatch.StartNew();
-        var seconds = Variable("SWIM_FUZZ_SECONDS") ?? 0;
+        var seconds = timeShare * (Variable("SWIM_FUZZ_SECONDS") ?? 0);
         var end = Variable("SWIM_SEEDS") ?? last;
         var offset = Variable("SWIM_SEED_OFFSET") ?? 0;
         var randomSeed = first;

@@ -140,7 +140,9 @@ public sealed class ParserFuzzTests
     {
         var (valid, parse) = Parsers[parser];
         Assert.All(valid, bytes => Assert.NotNull(parse(bytes)));
-        RandomRuns.Play(1, 1, Fuzz);
+
+        // All parsers together take as long as the seven tests of FeatureFuzzTests, which run beside them.
+        RandomRuns.Play(1, 1, Fuzz, timeShare: 7.0 / Parsers.Count);
 
         void Fuzz(int randomSeed)
         {
