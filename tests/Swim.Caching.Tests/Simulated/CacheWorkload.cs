@@ -14,6 +14,7 @@ internal sealed class CacheWorkload : Workload
 
     // The processes that a later one has listed as active. Two crashes together take longer to detect than one.
     private readonly HashSet<VirtualProcess> _metAfterEnd = [];
+    private double? _removedAt;
     private readonly Dictionary<VirtualCache, double> _catchesUpAt = [];
     private readonly List<(VirtualCache Writer, Task Ended, double Since)> _waits = [];
 
@@ -61,6 +62,11 @@ internal sealed class CacheWorkload : Workload
     {
         _waits.RemoveAll(wait => wait.Ended.IsCompleted || !wait.Writer.Process.IsRunning);
         _waits.ForEach(wait => RequireShortWait(wait.Writer, wait.Since));
+
+        if (Now > Run.CalmSince && _removedAt is null && AreMostLost(FindUnseen()) && Fleet.TryRemoveEnded())
+        {
+            _removedAt = Now;
+        }
 
         foreach (
             var cache in Fleet.Running.Where(one => one.IsAvailable).Select(one => _caches[one]).ToList()
@@ -225,6 +231,7 @@ internal sealed class CacheWorkload : Workload
                 Exemptions.CacheStartsApart,
                 !haveMet && silences.Exists(one => JoinsDuring(writer, one) || JoinsDuring(reader, one))
             )
+            || Run.Excuses(Exemptions.SlowFallback, !haveMet && IsJoinSlow(writer, removedAt))
             || (!haveMet && Fleet.MayMissNewcomer(writer.Process, reader.Process, removedAt))
             || Run.Excuses(
                 Exemptions.CacheWitnessUnreached,
@@ -233,6 +240,11 @@ internal sealed class CacheWorkload : Workload
                     && Cluster.Database is not null
             );
     }
+
+    /// <summary>R20.7: the bound counts from the news of a newcomer, which takes up to a second. Only a join without TCP lasts long enough to show that.</summary>
+    private bool IsJoinSlow(VirtualCache writer, double removedAt) =>
+        Timeline.Has(Harm.BrokenTcp, writer.Process.StartedAt, removedAt)
+        && Now < writer.Process.StartedAt + 1 + _options.MaxStaleTime.TotalSeconds;
 
     private bool JoinsDuring(VirtualCache cache, InjectedFault silence) =>
         _readyAt.GetValueOrDefault(cache, Now) >= silence.From - 1;
@@ -264,14 +276,29 @@ internal sealed class CacheWorkload : Workload
                 || Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 10)
         );
 
+    private List<VirtualProcess> FindUnseen() =>
+        Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
+
+    /// <summary>R21.3: the survivors then wait until an operator removes the lost instances.</summary>
+    private bool AreMostLost(List<VirtualProcess> unseen)
+    {
+        var since = unseen.Max(one => one.EndedAt) - PartitionSeconds;
+        return unseen.Count(lost => lost.EndedAt > since) > Fleet.Running.Count;
+    }
+
     /// <summary>An instance that may have ended unseen is feared for <c>MaxPartitionTime</c>. Any other outage costs only until its end.</summary>
     private bool MayDistrust(double since)
     {
-        var unseen = Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
+        var unseen = FindUnseen();
         var fearedSince = since - 30 - PartitionSeconds;
 
         // R25.3
         if (Run.Scenario.IsStrict && unseen.Count > 0 && since < Run.CalmSince + 3)
+        {
+            return true;
+        }
+
+        if (AreMostLost(unseen) && !(since > _removedAt + 3))
         {
             return true;
         }
