@@ -221,7 +221,7 @@ internal sealed class DatagramSocket : IChannelSocket
     {
         if (_uncut.IsEmpty && _connection.IsWriting)
         {
-            _uncut = _port.Messenger.Writer.TakeOutput(_connection);
+            _uncut = _port.Messenger.Writer.TakeOutput(_connection).Seal();
         }
 
         return !_uncut.IsEmpty;

@@ -3,12 +3,18 @@ namespace Swim.Host;
 /// <summary>Numbers the records for a channel, and writes them into the frames of its connection.</summary>
 internal sealed class RecordWriter(Messenger messenger, MessengerState state)
 {
-    /// <summary>The next bytes to write, which are valid until the next call. If there are none, the socket waits for a flush.</summary>
-    public ReadOnlyMemory<byte> TakeOutput(ChannelConnection connection)
+    // A few callers that each wait for their reply fill no frame with so many records.
+    private const int MinBatchRecords = 4;
+
+    // In a frame of this size, the call to the system costs little beside the records.
+    private const int LargeBatchSize = ChannelFrames.BatchSize / 4;
+
+    /// <summary>The next frame to write, which is valid until the next call. If there is none, the socket waits for a flush.</summary>
+    public OutgoingFrame TakeOutput(ChannelConnection connection)
     {
         if (connection.Stage != ConnectionStage.Closed && connection.Handshake.TryDequeue(out var greeting))
         {
-            return greeting;
+            return new OutgoingFrame(greeting, cipher: null);
         }
 
         if (
@@ -21,11 +27,14 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
 
         if (connection is { Stage: ConnectionStage.Open, Channel: { } channel })
         {
-            WriteRecords(channel, connection.Frames);
+            var records = WriteRecords(channel, connection.Frames);
 
-            if (connection.Frames.PendingSize > 0)
+            if (connection.Frames.PendingSize is > 0 and var size)
             {
-                return connection.Frames.EndFrame();
+                return connection.Frames.EndFrame() with
+                {
+                    IsSmallBatch = records >= MinBatchRecords && size < LargeBatchSize,
+                };
             }
         }
 
@@ -75,7 +84,8 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
         }
     }
 
-    private void WriteRecords(PeerChannel channel, ChannelFrames frames)
+    /// <summary>Returns how many numbered records it has written.</summary>
+    private int WriteRecords(PeerChannel channel, ChannelFrames frames)
     {
         if (channel.IsStatusDue || (channel.Outbox.HasUnsent && channel.UnreportedBytes > 0))
         {
@@ -86,9 +96,14 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
             channel.NoteStatusSent();
         }
 
+        var records = 0;
+
         while (channel.Outbox.HasUnsent && frames.PendingSize < ChannelFrames.BatchSize)
         {
             frames.Write(channel.Outbox.TakeUnsent());
+            records++;
         }
+
+        return records;
     }
 }

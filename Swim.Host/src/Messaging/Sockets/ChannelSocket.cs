@@ -5,7 +5,8 @@ namespace Swim.Host;
 
 /// <summary>
 /// Moves bytes between a <see cref="ChannelConnection"/> and its TCP socket, on the member's <see cref="SocketThread"/>. A write begins as
-/// soon as there is a record, so batches form only while that thread is busy. Any fault closes the connection.
+/// soon as there is a record, so batches form only while that thread is busy. After a small batch the next write waits for a moment, because
+/// a thread that keeps pace with a fast sender would spend most of its time in calls to the system. Any fault closes the connection.
 /// </summary>
 internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 {
@@ -198,7 +199,14 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     {
         for (var frames = 0; frames < MaxFramesInRow; frames++)
         {
-            _unwritten = _unwritten.IsEmpty ? TakeOutput() : _unwritten;
+            var isSmallBatch = false;
+
+            if (_unwritten.IsEmpty)
+            {
+                var frame = TakeOutput();
+                _unwritten = frame.Seal();
+                isSmallBatch = frame.IsSmallBatch;
+            }
 
             if (_unwritten.IsEmpty)
             {
@@ -221,12 +229,18 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             {
                 return;
             }
+
+            if (isSmallBatch)
+            {
+                _thread.PostAfterPause(_write);
+                return;
+            }
         }
 
         Flush();
     }
 
-    private ReadOnlyMemory<byte> TakeOutput()
+    private OutgoingFrame TakeOutput()
     {
         using var scope = _driver.Enter();
         return scope.Messenger.Writer.TakeOutput(_connection);

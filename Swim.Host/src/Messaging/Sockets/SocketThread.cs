@@ -39,8 +39,10 @@ internal sealed class SocketThread : ISerialQueue
     private const int OpenWakeMilliseconds = 1000;
 
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMicroseconds(50);
+    private static readonly TimeSpan Pause = TimeSpan.FromMicroseconds(100);
 
     private readonly ConcurrentQueue<Action> _posted = [];
+    private readonly Queue<Action> _paused = [];
     private readonly ManualResetEventSlim _event = new();
     private readonly Dictionary<Socket, IServedSocket> _served = [];
     private readonly List<Socket> _reading = [];
@@ -82,6 +84,9 @@ internal sealed class SocketThread : ISerialQueue
         }
     }
 
+    /// <summary>Runs work after 100 microseconds, or sooner if other work comes. Only this thread's own work may call it.</summary>
+    public void PostAfterPause(Action work) => _paused.Enqueue(work);
+
     public ITimer CreateTimer(TimeProvider clock, Action ring) =>
         ThreadStarter.Shared.CreateTimer(clock, Post, ring);
 
@@ -111,9 +116,10 @@ internal sealed class SocketThread : ISerialQueue
                 busyAt = Environment.TickCount64;
             }
 
+            EndPause();
             ServeSockets();
 
-            if (HasWork)
+            if (HasWork || _paused.Count > 0)
             {
                 continue;
             }
@@ -150,12 +156,35 @@ internal sealed class SocketThread : ISerialQueue
         OpenWake();
 
         // A message often causes a write a moment later, such as a reply. Waking this thread for it would take longer than that moment.
-        for (var began = TimeProvider.System.GetTimestamp(); ExpectsReply && !HasWork; Thread.Yield())
+        if (ExpectsReply)
         {
-            ExpectsReply = TimeProvider.System.GetElapsedTime(began) < ReplyWait;
+            ExpectsReply = false;
+            AwaitWork(ReplyWait);
+        }
+    }
+
+    private void EndPause()
+    {
+        if (_paused.Count > 0)
+        {
+            AwaitWork(Pause);
         }
 
-        ExpectsReply = false;
+        while (_paused.TryDequeue(out var work))
+        {
+            _posted.Enqueue(work);
+        }
+    }
+
+    /// <summary>It yields the core and does not sleep, because the shortest sleep is a millisecond.</summary>
+    private void AwaitWork(TimeSpan limit)
+    {
+        var began = TimeProvider.System.GetTimestamp();
+
+        while (!HasWork && TimeProvider.System.GetElapsedTime(began) < limit)
+        {
+            Thread.Yield();
+        }
     }
 
     private void Sleep()

@@ -12,11 +12,14 @@ internal sealed class ChannelCipher : IDisposable
     // Far below what AES-GCM allows for one key. The connection is then replaced, which loses nothing.
     private const long MaxBytes = 64L << 30;
 
+    // Frames are encrypted outside the messenger's lock, so another thread may close the connection meanwhile.
+    private readonly Lock _sendingLock = new();
     private readonly AesGcm _sending;
     private readonly AesGcm _receiving;
     private ulong _framesSent;
     private ulong _framesReceived;
     private long _bytesSent;
+    private bool _isDisposed;
 
     public ChannelCipher(SwimKey key, ChannelGreeting own, ChannelGreeting other)
     {
@@ -29,6 +32,8 @@ internal sealed class ChannelCipher : IDisposable
     /// <summary>Encrypts a frame in place. Its last <see cref="Envelope.ProofSize"/> bytes are room for the authentication tag.</summary>
     public void Encrypt(Span<byte> frame)
     {
+        using var scope = _sendingLock.EnterScope();
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         Span<byte> nonce = stackalloc byte[Envelope.NonceSize];
         BinaryPrimitives.WriteUInt64BigEndian(nonce[sizeof(uint)..], _framesSent++);
         var content = frame[..^Envelope.ProofSize];
@@ -61,6 +66,8 @@ internal sealed class ChannelCipher : IDisposable
 
     public void Dispose()
     {
+        using var scope = _sendingLock.EnterScope();
+        _isDisposed = true;
         _sending.Dispose();
         _receiving.Dispose();
     }

@@ -89,14 +89,13 @@ internal sealed class ChannelFrames : IDisposable
     }
 
     /// <summary>Ends the frame that is being built. Its bytes are valid until the next <see cref="Write"/>.</summary>
-    public ReadOnlyMemory<byte> EndFrame()
+    public OutgoingFrame EndFrame()
     {
         var size = PendingSize + (Cipher is null ? 0 : Envelope.ProofSize);
         BinaryPrimitives.WriteInt32BigEndian(_output, size);
-        Cipher?.Encrypt(_output.AsSpan(PrefixSize, size));
         _outputEnd = PrefixSize;
         _smallWrites = size < SmallSize / 2 ? _smallWrites + 1 : 0;
-        return _output.AsMemory(0, PrefixSize + size);
+        return new OutgoingFrame(_output.AsMemory(0, PrefixSize + size), Cipher);
     }
 
     /// <summary>A whole frame in its own array. It leaves the output buffer alone, because the socket may still be sending that.</summary>

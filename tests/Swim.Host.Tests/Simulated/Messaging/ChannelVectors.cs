@@ -64,4 +64,17 @@ public sealed class ChannelVectors
         Assert.Equal(greeting, ChannelGreeting.Read(greeting.ToBytes()));
         Assert.Equal(stored!["offer"], MemberOffer.Parse(stored["offer"])!.ToTag());
     }
+
+    [Fact]
+    public void R20_2_A_frame_whose_connection_closes_before_its_encryption_gives_no_bytes()
+    {
+        var greeting = ChannelGreeting.Create(default, Key, Opener, Acceptor);
+        var frames = new ChannelFrames { Cipher = new ChannelCipher(Key, greeting, greeting) };
+        frames.Write(Records[0].Bytes);
+        var frame = frames.EndFrame();
+
+        frames.Dispose();
+
+        Assert.Throws<ObjectDisposedException>(() => frame.Seal());
+    }
 }
