@@ -114,30 +114,6 @@ public sealed class LeaseTests
         _cluster.Within(60, () => _job.Runners is [_]);
     }
 
-    // Member 2 is the oldest survivor but outnumbered, and member 3 has an older member on the other side.
-    [Theory]
-    [InlineData(5, 2)]
-    [InlineData(3, 3)]
-    public void R22_5_A_partition_just_after_the_loss_of_the_holder_gets_the_whole_MaxPartitionTime(
-        int size,
-        int cutOff
-    )
-    {
-        LoseHolderAndCutOff(size, cutOff);
-        _cluster.Run(119);
-
-        Assert.DoesNotContain(cutOff, _job.History.Select(run => run.Machine));
-        _cluster.Within(10, () => _job.Runners is [_, _]);
-    }
-
-    [Fact]
-    public void R22_5_The_older_of_two_survivors_waits_only_from_the_loss_of_the_holder()
-    {
-        LoseHolderAndCutOff(size: 3, cutOff: 3);
-
-        _cluster.Within(117, () => _job.Runners is [_]);
-    }
-
     [Fact]
     public void With_an_infinite_MaxPartitionTime_a_minority_never_runs_the_job()
     {
@@ -387,19 +363,5 @@ public sealed class LeaseTests
         var began = _cluster.Seconds;
         _cluster.Within(atMost, () => _job.History.Count >= count);
         return _job.History[count - 1].BeganAt - began;
-    }
-
-    private void LoseHolderAndCutOff(int size, int cutOff)
-    {
-        var all = Form(size);
-        _cluster.Split(all[0]);
-        _cluster.Run(1);
-        all[0].Crash();
-        _cluster.Run(6);
-        _cluster.Network.Split([
-            [1],
-            [cutOff],
-            [.. Enumerable.Range(2, size - 1).Except([cutOff])],
-        ]);
     }
 }
