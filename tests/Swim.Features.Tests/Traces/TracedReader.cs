@@ -206,7 +206,7 @@ internal sealed class TracedReader
             value = Value,
             absent = _senders.Numbers(_absences.Instances.Contains),
             writtenOff = _senders.Numbers(
-                Private.Read<Queue<NodeIdentity>>(_absences, "_writtenOff").Contains
+                Private.Read<List<NodeIdentity>>(_absences, "_writtenOff").Contains
             ),
             owesClearing = Private.Read<bool>(_absences, "_hasEnded"),
             isDue = _catchUp.IsDue,
