@@ -196,6 +196,11 @@ internal sealed class Fleet(FaultRun run)
         }
 
         run.Timeline.Tell("an operator removes the processes that have ended");
+
+        // Only a strict member accepts the removal of a process that it has never known.
+        ended.RemoveAll(one =>
+            !run.Scenario.IsStrict && asked.Member.Snapshot.StandingOf(one.Identity) != Standing.Silent
+        );
         ended.ForEach(one => asked.Remove(one.Identity));
         return true;
     }

@@ -34,6 +34,16 @@ public sealed class AffinityTests : IAsyncLifetime
         }
 
         await Task.WhenAll(_instances.Select(instance => instance.Cluster.SeesAsync(2)));
+
+        // The two instances that have joined the first can learn of each other long before gossip brings their tokens.
+        await Deadline.UntilAsync(() => _instances.All(KnowsAllTokens), () => "all know the tokens");
+
+        bool KnowsAllTokens(Shard viewer) =>
+            _instances.All(other =>
+                viewer
+                    .Cluster.GetMetadata(other.Cluster.Identity)
+                    .Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
+            );
     }
 
     public ValueTask DisposeAsync() => _shards.DisposeAsync();
