@@ -110,7 +110,7 @@ internal sealed class Modes
             _options.Number("--nodes", 10, 1000) is { } size ? [size] : [300, 500],
             Systems(ClusterMode.AllSystems),
             _options.Number("--rounds", 1, 100) ?? 3,
-            TimeSpan.FromSeconds(_options.Number("--seconds", 1, SecondsOfDay) ?? 15)
+            TimeSpan.FromSeconds(_options.Number("--seconds", 1, SecondsOfDay) ?? ClusterMode.IdleSeconds)
         )
         {
             HasStreams = !_options.Flag(ClusterMode.NoStreams),

@@ -14,6 +14,9 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
     public const string Name = "cluster";
     public const string NoStreams = "--no-streams";
 
+    /// <summary>Among 257 to 512 members, each member of memberlist exchanges its whole table once in this time. A shorter phase can miss that cost.</summary>
+    public const int IdleSeconds = 150;
+
     public static readonly string[] AllSystems = ["swim", "memberlist"];
 
     public bool HasStreams { get; init; }

@@ -21,11 +21,15 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
     /// <summary>Returns the figures by their names. Less is better in each.</summary>
     public async Task<Dictionary<string, double?>> RunAsync()
     {
+        // The heap with the seeds alone has what the runtime and the library need once.
+        await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, StartInterval, fleet.StartAsync));
+        var bare = await fleet.AskAsync("heap");
         await JoinAsync();
-        var idle = await fleet.MeasureAsync(() => Task.Delay(idleTime));
-        Note("idle: bytes a second", idle.BytesPerSecond);
-        Note("idle: processor, ms a second", idle.MillisecondsPerSecond);
-        Note("idle: resident KB", fleet.ResidentBytes / 1e3 / size);
+        await Task.WhenAll(IdleAsync(), Task.Delay(RestTime));
+        Note(
+            "live heap for each known member, bytes",
+            (await fleet.AskAsync("heap") - bare) / (size * (size - 1.0))
+        );
         var tag = await fleet.MeasureAsync(
             () => fleet.AskAsync("tag", Fleet.FirstPort + (size / 2)),
             "untagged"
@@ -61,18 +65,19 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
 
     private async Task JoinAsync()
     {
-        // The heap with the seeds alone has what the runtime and the library need once.
-        await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, StartInterval, fleet.StartAsync));
-        var bare = await fleet.AskAsync("heap");
         var join = await fleet.MeasureAsync(() =>
             RepeatAsync(size - Fleet.Seeds, StartInterval, fleet.StartAsync)
         );
         Note("ten start each second: all know all, s", join.Seconds);
-        await Task.WhenAll(SettleAsync(), Task.Delay(RestTime));
-        Note(
-            "live heap for each known member, bytes",
-            (await fleet.AskAsync("heap") - bare) / (size * (size - 1.0))
-        );
+        await SettleAsync();
+    }
+
+    private async Task IdleAsync()
+    {
+        var idle = await fleet.MeasureAsync(() => Task.Delay(idleTime));
+        Note("idle: bytes a second", idle.BytesPerSecond);
+        Note("idle: processor, ms a second", idle.MillisecondsPerSecond);
+        Note("idle: resident KB", fleet.ResidentBytes / 1e3 / size);
     }
 
     /// <summary>Further members come and leave. The same members remain, so the growth of the heap is what they keep of the visitors.</summary>
