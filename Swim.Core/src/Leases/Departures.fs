@@ -124,7 +124,10 @@ let private noteDoubted (step: LeaseContext<'Id>) : unit =
         voter <> step.Self
         && (step.Is(Facts.Suspected, voter) || not (step.Is(Facts.Active, voter)))
 
-    if not known.IsEmpty || Array.exists isDoubted step.Voters then
+    let isNoted (voter: 'Id) : bool = isDoubted voter = isIn known voter
+    let isVoter (struct (marked: 'Id, _: AwakeTime)) : bool = Array.contains marked step.Voters
+
+    if not (Array.forall isNoted step.Voters && List.forall isVoter known) then
         let doubted =
             [
                 for voter in Array.filter isDoubted step.Voters ->
