@@ -41,6 +41,9 @@ internal sealed class Absences(
     public NodeIdentity[] AwaitingRemoval =>
         ends.IsStrict ? [.. Instances.Where(IsSilent).OrderBy(one => one.Generation)] : [];
 
+    /// <summary>With no time to wait, a new absence would end at once and clear the memory in each step, so the witness need not show a return.</summary>
+    private bool Waits => ends.IsStrict || options.MaxPartitionTime != TimeSpan.Zero;
+
     /// <param name="hasLeft">Whether it has left the cluster.</param>
     /// <param name="seemsEnded">Whether it shows the signs of an end, which are not believed yet.</param>
     public void Add(NodeIdentity instance, bool hasLeft, long now, bool seemsEnded = false) =>
@@ -83,10 +86,8 @@ internal sealed class Absences(
     /// </summary>
     public bool TakeRefuted(SwimSnapshot<NodeIdentity> snapshot, long now)
     {
-        // With no time to wait, the new absence would end at once, and clear the memory in each step.
-        var waits = ends.IsStrict || options.MaxPartitionTime != TimeSpan.Zero;
         var running = _writtenOff.FindAll(instance =>
-            waits && ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)
+            Waits && ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)
         );
 
         foreach (var instance in running)
@@ -131,8 +132,7 @@ internal sealed class Absences(
 
                     if (!isBack && !absence.HasLeft)
                     {
-                        WriteOff(instance);
-                        cover.WatchForReturn(instance);
+                        WriteOff(instance, cover);
                     }
                     else if (isBack && snapshot.StandingOf(instance) != Standing.Active)
                     {
@@ -163,6 +163,12 @@ internal sealed class Absences(
             _ => false,
         };
 
+    private static void AddBounded(List<NodeIdentity> instances, NodeIdentity instance)
+    {
+        instances.Add(instance);
+        instances.RemoveRange(0, Math.Max(0, instances.Count - MaxWrittenOff));
+    }
+
     private bool IsOver(Absence absence, bool isMinority, WitnessCover cover, long now)
     {
         var silence = TimeSpan.FromTicks(now - Math.Max(absence.Since, _runningAt));
@@ -187,15 +193,18 @@ internal sealed class Absences(
     {
         if (ends.CanBeRefuted)
         {
-            _takenForEnded.Add(instance);
-            _takenForEnded.RemoveRange(0, Math.Max(0, _takenForEnded.Count - MaxWrittenOff));
+            AddBounded(_takenForEnded, instance);
         }
     }
 
-    private void WriteOff(NodeIdentity instance)
+    private void WriteOff(NodeIdentity instance, WitnessCover cover)
     {
-        _writtenOff.Add(instance);
-        _writtenOff.RemoveRange(0, Math.Max(0, _writtenOff.Count - MaxWrittenOff));
+        AddBounded(_writtenOff, instance);
+
+        if (Waits)
+        {
+            cover.WatchForReturn(instance);
+        }
     }
 
     private readonly record struct Absence(long Since, bool HasLeft, bool SeemsEnded);
