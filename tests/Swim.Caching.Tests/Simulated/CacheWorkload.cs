@@ -63,7 +63,7 @@ internal sealed class CacheWorkload : Workload
         _waits.RemoveAll(wait => wait.Ended.IsCompleted || !wait.Writer.Process.IsRunning);
         _waits.ForEach(wait => RequireShortWait(wait.Writer, wait.Since));
 
-        if (Now > Run.CalmSince && _removedAt is null && AreMostLost(FindUnseen()) && Fleet.TryRemoveEnded())
+        if (Now > Run.CalmSince && _removedAt is null && NeedsOperator() && Fleet.TryRemoveEnded())
         {
             _removedAt = Now;
         }
@@ -270,14 +270,18 @@ internal sealed class CacheWorkload : Workload
     /// <summary>Only an open connection shows a crash, and an instance that starts before the crash is detected never has one.</summary>
     private bool IsMissedByNewcomer(VirtualProcess process) =>
         process is { IsStopping: false, EndedAt: { } end }
-        && Run.Excuses(
-            Exemptions.CacheMissedCrash,
+        && (
             _metAfterEnd.Contains(process)
-                || Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 10)
+            || Fleet.All.Exists(other => other.StartedAt > end - 3 && other.StartedAt < end + 10)
         );
 
     private List<VirtualProcess> FindUnseen() =>
-        Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
+        Fleet.All.FindAll(one =>
+            Fleet.HasEndedUnseen(one) || Run.Excuses(Exemptions.CacheMissedCrash, IsMissedByNewcomer(one))
+        );
+
+    private bool NeedsOperator() =>
+        AreMostLost(Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one)));
 
     /// <summary>R21.3: the survivors then wait until an operator removes the lost instances.</summary>
     private bool AreMostLost(List<VirtualProcess> unseen)
