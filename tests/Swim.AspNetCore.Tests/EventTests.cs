@@ -129,7 +129,7 @@ public sealed class EventTests
 
         using var events = await EventReader.OpenAsync(server);
         await events.NextAsync();
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var before = ManagedHeap.MeasureLiveBytes();
 
         for (var round = 0; round < 20; round++)
         {
@@ -147,7 +147,7 @@ public sealed class EventTests
         const long Most = Count * 4096L;
         long grown = 0;
         await Deadline.UntilAsync(
-            () => (grown = GC.GetTotalMemory(forceFullCollection: true) - before) <= Most,
+            () => (grown = ManagedHeap.MeasureLiveBytes() - before) <= Most,
             () => $"at most {Most} bytes more than before, not {grown}"
         );
     }

@@ -4,6 +4,7 @@ using System.Net.NetworkInformation;
 using System.Text.Json;
 using Swim.Host;
 using Swim.Partitioning;
+using Swim.TestKit;
 
 namespace Swim.Benchmarks;
 
@@ -21,7 +22,7 @@ internal static class JobsMode
         options = options with { Seeds = [SeedAddress.Parse(first.LocalEndPoint.ToString())] };
         await using var second = SwimNode.Start(options);
         await using var third = SwimNode.Start(options);
-        var bare = GC.GetTotalMemory(forceFullCollection: true);
+        var bare = ManagedHeap.MeasureLiveBytes();
         var started = Stopwatch.StartNew();
         var allRun = StartAll([first, second, third], jobs);
 
@@ -49,7 +50,7 @@ internal static class JobsMode
                     2
                 ),
                 liveMegabytesPerMember = Math.Round(
-                    (GC.GetTotalMemory(forceFullCollection: true) - bare) / 1e6 / Members,
+                    (ManagedHeap.MeasureLiveBytes() - bare) / 1e6 / Members,
                     1
                 ),
             };

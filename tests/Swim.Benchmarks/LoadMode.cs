@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Swim.TestKit;
 
 namespace Swim.Benchmarks;
 
@@ -26,11 +27,11 @@ internal static class LoadMode
         var self = new NodeIdentity(new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 7946), 1);
         var config = SwimConfig.Lan() with { MaxMembers = members };
         var instance = new SwimInstance<NodeIdentity>(self, config, NodeIdentityCodec.Instance, 1);
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var before = ManagedHeap.MeasureLiveBytes();
         var clock = Stopwatch.StartNew();
         instance.ApplyMany(records, disseminate: false, new AccumulatingRuntime<NodeIdentity>());
         clock.Stop();
-        var kept = GC.GetTotalMemory(forceFullCollection: true) - before;
+        var kept = ManagedHeap.MeasureLiveBytes() - before;
         GC.KeepAlive(records);
 
         var result = new

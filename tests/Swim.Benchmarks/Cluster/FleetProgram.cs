@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using Swim.Host;
+using Swim.TestKit;
 
 namespace Swim.Benchmarks.Cluster;
 
@@ -68,7 +69,7 @@ internal sealed class FleetProgram(bool hasStreams)
             case "downs":
                 return _falseDowns;
             case "heap":
-                return GC.GetTotalMemory(forceFullCollection: true);
+                return ManagedHeap.MeasureLiveBytes();
             default:
                 throw new BenchmarkException($"There is no command {verb}.");
         }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
+using Swim.TestKit;
 using Swim.Web;
 
 namespace Swim.Benchmarks.Presence;
@@ -93,7 +94,7 @@ internal sealed class PresenceServer(WebApplication app)
             presence is null ? 0 : await presence.CountAsync(),
             _leaves,
             Math.Max(0, _resets),
-            GC.GetTotalMemory(command.Collects)
+            command.Collects ? ManagedHeap.MeasureLiveBytes() : 0
         );
     }
 

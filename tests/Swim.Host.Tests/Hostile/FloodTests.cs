@@ -247,10 +247,10 @@ public sealed class FloodTests : NodeTests
         }
 
         var before = nodes.Select(node => node.Identity).ToArray();
-        var memory = GC.GetTotalMemory(forceFullCollection: true);
+        var memory = ManagedHeap.MeasureLiveBytes();
         var sent = await attack();
         await AssertWholeAsync(nodes);
-        var grown = GC.GetTotalMemory(forceFullCollection: true) - memory;
+        var grown = ManagedHeap.MeasureLiveBytes() - memory;
         var statistics = nodes[0].Statistics;
 
         TestContext.Current.TestOutputHelper?.WriteLine(

@@ -22,7 +22,7 @@ internal static class IdleMembers
     public static async Task MeasureAsync(int count, Report report)
     {
         var key = Convert.ToBase64String(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32));
-        var memoryBefore = GC.GetTotalMemory(forceFullCollection: true);
+        var memoryBefore = ManagedHeap.MeasureLiveBytes();
         List<IHost> hosts = [];
 
         for (var number = 1; number <= count; number++)
@@ -63,7 +63,7 @@ internal static class IdleMembers
                     .GetIPGlobalProperties()
                     .GetActiveTcpConnections()
                     .Count(one => one.State == TcpState.Established) / count,
-                heapKilobytes = (GC.GetTotalMemory(forceFullCollection: true) - memoryBefore) / 1024 / count,
+                heapKilobytes = (ManagedHeap.MeasureLiveBytes() - memoryBefore) / 1024 / count,
                 threads = Process.GetCurrentProcess().Threads.Count / count,
                 isWhole = hosts.TrueForAll(SeesAll),
             }
