@@ -13,7 +13,7 @@ const string Usage = """
     load [--members N] [--json]                       one member that is told of a million others
     cluster [--nodes N] [--systems NAME,...] [--rounds N] [--seconds N] [--no-streams] [--small] [--json] [--plot FILE.svg]
                                                       300 and 500 encrypted members with tags in one process, beside
-                                                      memberlist, in 70 minutes; it needs Linux. They are idle for --seconds.
+                                                      memberlist, in an hour; it needs Linux. They are idle for --seconds.
                                                       With --small, Swim's runtime is told to keep little garbage
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
                                                       processor time and memory of `swim agent` in a cluster; Linux only

@@ -80,7 +80,7 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
     private static double? MedianOf(List<Dictionary<string, double?>> rounds, string figure)
     {
         var median = Report.Quantile(
-            [.. rounds.Select(round => round[figure] ?? double.PositiveInfinity)],
+            [.. rounds.Select(round => round.GetValueOrDefault(figure) ?? double.PositiveInfinity)],
             0.5
         );
         return median is double.PositiveInfinity ? null : median;
@@ -102,9 +102,11 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
 
         return
         [
-            .. rounds[Systems[0]]
-                [0]
-                .Keys.Select(figure => new FleetRow(
+            .. rounds
+                .Values.SelectMany(ofSystem => ofSystem)
+                .SelectMany(round => round.Keys)
+                .Distinct()
+                .Select(figure => new FleetRow(
                     size,
                     figure,
                     MedianOf(rounds["swim"], figure),

@@ -18,13 +18,21 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
 
     private readonly Dictionary<string, double?> _figures = [];
 
-    /// <summary>Returns the figures by their names. Less is better in each.</summary>
+    /// <summary>Returns the figures by their names. Less is better in each. Those of phases that did not run are missing.</summary>
     public async Task<Dictionary<string, double?>> RunAsync()
     {
         // The heap with the seeds alone has what the runtime and the library need once.
         await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, StartInterval, fleet.StartAsync));
         var bare = await fleet.AskAsync("heap");
-        await JoinAsync();
+
+        // A fleet that overloads the processors does not recover, and each further phase would run until its limit.
+        if (!await TryJoinAsync())
+        {
+            await Console.Error.WriteLineAsync("  The members have not agreed, so this round ends here.");
+            return _figures;
+        }
+
+        await SettleAsync();
         await Task.WhenAll(IdleAsync(), Task.Delay(RestTime));
         Note(
             "live heap for each known member, bytes",
@@ -63,13 +71,13 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
         Console.Error.WriteLine($"  {figure}: {value:0.##}");
     }
 
-    private async Task JoinAsync()
+    private async Task<bool> TryJoinAsync()
     {
         var join = await fleet.MeasureAsync(() =>
             RepeatAsync(size - Fleet.Seeds, StartInterval, fleet.StartAsync)
         );
         Note("ten start each second: all know all, s", join.Seconds);
-        await SettleAsync();
+        return join.Seconds is not null;
     }
 
     private async Task IdleAsync()
