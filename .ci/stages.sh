@@ -141,7 +141,7 @@ stage_peers() {
     done
 }
 
-# The long tier runs these tests with 60 members, and with a day of half an hour.
+# The long tier runs these tests with 60 members, and with a day of one hour.
 stage_fleet() {
     local members
 

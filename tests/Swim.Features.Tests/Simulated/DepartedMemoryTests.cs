@@ -5,14 +5,15 @@ namespace Swim.Features.Tests;
 
 /// <summary>
 /// One instance with all features runs for two days, while the other two are replaced again and again. A day is the time for which a departed member
-/// is remembered. It lasts half an hour here, unless SWIM_DAY_MINUTES says otherwise.
+/// is remembered. It lasts an hour here, unless SWIM_DAY_MINUTES says otherwise. The state of the leases differs by over ten kilobytes
+/// between two moments, and more restarts make that difference count less.
 /// </summary>
 [Trait("Tier", "Long")]
 public sealed class DepartedMemoryTests
 {
     private static readonly TimeSpan Day = TimeSpan.FromMinutes(
         int.Parse(
-            Environment.GetEnvironmentVariable("SWIM_DAY_MINUTES") ?? "30",
+            Environment.GetEnvironmentVariable("SWIM_DAY_MINUTES") ?? "60",
             CultureInfo.InvariantCulture
         )
     );
