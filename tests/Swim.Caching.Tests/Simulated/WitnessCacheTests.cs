@@ -69,8 +69,12 @@ public sealed class WitnessCacheTests : CacheTest
         Read(30);
         Assert.All(all, one => Assert.True(IsTrusting(one)));
 
-        // Without a witness the majority would have given up waiting by now. A short outage of the database does not make it.
+        // Without a witness the majority would give up waiting in this time, and clear its memory.
+        Array.ForEach(all[1..], Fill);
         Read(170);
+        Assert.All(all[1..], one => Assert.True(one.Has(Price), ClearingsOf(one)));
+
+        // A short outage of the database does not make it give up either.
         _database.IsDown = true;
         Read(15);
         _database.Heal();
