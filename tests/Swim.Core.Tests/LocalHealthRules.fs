@@ -275,6 +275,32 @@ let private linkTests =
             Expect.equal (rounds |> List.findIndex (List.isEmpty >> not)) 7 "after three probes of the first"
             Expect.isEmpty (Seen.backlog core) "no suspicion"
 
+        testCase "R14.5 an answer that waits for the broadcast handler counts when the period ends"
+        <| fun () ->
+            let core = withPeers [ 2; 3 ]
+
+            let periodsAnsweredBy answer =
+                [
+                    for _ in 1..7 do
+                        yield! linkEvents (endPeriod core) |> List.map fst
+                        Given.indirectStage core |> ignore
+                        let sender, message = answer core.State.Probe
+                        let broadcast = ReadOnlyMemory [| 1uy |]
+
+                        core.Step(PacketReceived(Given.packet sender 0us Given.me message [] [ broadcast ]))
+                        |> ignore
+                ]
+
+            let forwarded =
+                periodsAnsweredBy (fun probe ->
+                    probe.Helpers.Head, Message.forwardedAck probe.Target.Value.Identity probe.Number)
+
+            let direct =
+                periodsAnsweredBy (fun probe -> probe.Target.Value.Identity, Message.ack probe.Number)
+
+            Expect.equal forwarded (List.replicate 2 SwimEventKind.LinkImpaired) "by helpers"
+            Expect.equal direct (List.replicate 2 SwimEventKind.LinkRestored) "directly"
+
         testCase "R14.5 a direct answer restores the link"
         <| fun () ->
             let core = withPeers [ 2; 3; 4 ]

@@ -167,7 +167,7 @@ module internal HealthChecks =
                 MemberTable.findActive seen.Rules.Identities record.Identity seen.Before.Members
 
             position >= 0
-            && probe.Answer = answer
+            && TimerChecks.answerBeforeEvent seen = answer
             && ValueOption.exists
                 (fun (target: MemberRecord<'Id>) -> Observation.same seen target.Identity record.Identity)
                 probe.Target

@@ -133,6 +133,18 @@ module internal TimerChecks =
                && probe.Helpers |> List.exists (same seen header.Source)
            | _ -> false
 
+    /// R7.4, R9.6: how the probe was answered when the step's own event is handled. An answer that has waited for the
+    /// broadcast handler is taken before that event.
+    let answerBeforeEvent (seen: Observation<'Id>) : ProbeAnswer =
+        let probe = seen.Before.Probe
+
+        match probe.Target, seen.Before.PendingReply with
+        | ValueSome target, ValueSome header when isAnswer seen header target ->
+            if header.Kind = MessageKind.Ack then ProbeAnswer.Direct
+            elif probe.Answered then probe.Answer
+            else ProbeAnswer.Indirect
+        | _ -> probe.Answer
+
     /// R7.4, R12.10: a probe succeeds only by its target's Ack, or by a helper that forwards it.
     let onlyAnswersAnswer (seen: Observation<'Id>) =
         let probe = seen.Before.Probe
