@@ -63,7 +63,7 @@ internal sealed class CacheWorkload : Workload
         _waits.RemoveAll(wait => wait.Ended.IsCompleted || !wait.Writer.Process.IsRunning);
         _waits.ForEach(wait => RequireShortWait(wait.Writer, wait.Since));
 
-        if (Now > Run.CalmSince && _removedAt is null && NeedsOperator() && Fleet.TryRemoveEnded())
+        if (Now > Run.CalmSince && _removedAt is null && AreMostLost(FindUnseen()) && Fleet.TryRemoveEnded())
         {
             _removedAt = Now;
         }
@@ -276,12 +276,7 @@ internal sealed class CacheWorkload : Workload
         );
 
     private List<VirtualProcess> FindUnseen() =>
-        Fleet.All.FindAll(one =>
-            Fleet.HasEndedUnseen(one) || Run.Excuses(Exemptions.CacheMissedCrash, IsMissedByNewcomer(one))
-        );
-
-    private bool NeedsOperator() =>
-        AreMostLost(Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one)));
+        Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
 
     /// <summary>R21.3: the survivors then wait until an operator removes the lost instances.</summary>
     private bool AreMostLost(List<VirtualProcess> unseen)
@@ -293,7 +288,10 @@ internal sealed class CacheWorkload : Workload
     /// <summary>An instance that may have ended unseen is feared for <c>MaxPartitionTime</c>. Any other outage costs only until its end.</summary>
     private bool MayDistrust(double since)
     {
-        var unseen = FindUnseen();
+        var unseen = FindUnseen()
+            .FindAll(one =>
+                Fleet.HasEndedUnseen(one) || Run.Excuses(Exemptions.CacheMissedCrash, applies: true)
+            );
         var fearedSince = since - 30 - PartitionSeconds;
 
         // R25.3

@@ -126,8 +126,10 @@ func leave(list *memberlist.Memberlist) {
 	list.Shutdown()
 }
 
+// liveHeap collects twice, because the objects in a sync.Pool survive the first collection.
 func liveHeap() int64 {
 	var statistics runtime.MemStats
+	runtime.GC()
 	runtime.GC()
 	runtime.ReadMemStats(&statistics)
 	return int64(statistics.HeapAlloc)

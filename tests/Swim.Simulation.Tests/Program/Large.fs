@@ -7,6 +7,7 @@ open System.Diagnostics
 open Swim
 open Swim.Core
 open Swim.Simulation
+open Swim.TestKit
 
 type Options =
     {
@@ -77,7 +78,7 @@ let run (options: Options) : int =
             printfn $"{line world clock.Elapsed (known ()) all}"
 
     printfn $"{line world clock.Elapsed (known ()) all}"
-    let live = GC.GetTotalMemory true
+    let live = ManagedHeap.MeasureLiveBytes()
     printfn $"{live / (1L <<< 20):N0} MB in use, {float live / float (known ()):F0} bytes for each record."
 
     if known () = all then
