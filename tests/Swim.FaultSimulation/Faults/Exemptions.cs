@@ -186,7 +186,7 @@ internal static class Exemptions
     );
     public static readonly Exemption LimitLostOwner = new(
         "docs/rate-limits.md",
-        "The owner crashes, or is declared down."
+        "The owner crashes, is declared down, or stops just as"
     );
     public static readonly Exemption LimitSplit = new("docs/rate-limits.md", "The network is split.");
 

@@ -22,4 +22,9 @@ public sealed class LimitSimulationTests
     [Trait("Tier", "Slow")]
     public void R27_4_An_instance_that_a_firewall_made_look_crashed_is_an_owner_again_when_it_is_heard() =>
         Assert.Null(Simulator.Try(Scenario.Of(1958).With([1, 2, 3])).Failure);
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R27_4_An_owner_that_stops_as_TCP_is_dropped_costs_at_most_one_further_limit() =>
+        Assert.Null(Simulator.Try(Scenario.Of(739962051).With([1, 2, 3])).Failure);
 }

@@ -193,7 +193,9 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         var changesAtOnce = changes.Count(time => changes.Count(other => Math.Abs(other - time) < 2) > 1);
         var outages = Timeline.During(Harm.Outage, since, to).ToList();
         var shares = outages.Count > 0 || Timeline.Has(Harm.BrokenTcp, since, to) ? limit + running.Count : 0;
-        var lostOwners = outages.Count(one => one.Harm.HasFlag(Harm.Crash));
+        var lostOwners =
+            outages.Count(one => one.Harm.HasFlag(Harm.Crash))
+            + running.Count(one => one.StoppingSince >= since && HasStoppedBeforeFallback(one));
         var sides = outages
             .Where(one => one.Harm.HasFlag(Harm.Silence) && one.Seconds > 4)
             .Sum(one => one.Victims.Count == 0 ? running.Count - 1 : 1);
@@ -224,6 +226,11 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
                 Math.Max(from, Math.Max(owner.StartedAt, stopping.StoppingSince ?? 0))
             );
     }
+
+    /// <summary>A channel needs up to six seconds to fall back on datagrams, and an owner that stops meanwhile cannot hand its counts over.</summary>
+    private bool HasStoppedBeforeFallback(VirtualProcess process) =>
+        process.StoppingSince is { } stop
+        && Timeline.During(Harm.BrokenTcp, stop, stop).Any(one => one.From > stop - 6);
 
     private int Spend(LimitRule rule, string key)
     {
