@@ -14,6 +14,11 @@ public sealed class CacheSimulationTests
     public void No_read_is_too_old_and_no_entry_is_dropped_without_a_reason_under_many_faults() =>
         Simulator.Play(11, 100);
 
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R20_8_A_tool_that_stops_before_its_join_is_complete_leaves_no_old_value_at_those_it_has_met() =>
+        Assert.Null(Simulator.Try(Scenario.Of(738961954).With([1, 2, 3, 4])).Failure);
+
     [Theory]
     [InlineData(0, 11, false, "which was removed")]
     [InlineData(0, 9, false, null)]

@@ -46,6 +46,31 @@ public sealed class WaitingMessageTests : ChannelTest
     }
 
     [Fact]
+    public void R20_8_A_publish_that_still_waits_for_the_join_leaves_a_gap_before_the_farewell()
+    {
+        var subscriber = Cluster.Form(1)[0];
+        var subscription = subscriber.Messages.Subscribe(Topic);
+        Cluster.Run(2);
+        var unreachableSeed = Cluster.Add();
+        unreachableSeed.HasRoute = false;
+        var newcomer = Cluster.Start(Defaults, unreachableSeed);
+        var publish = newcomer.Messages.Publish(Topic, Payload(1));
+        Cluster.Run(0.1);
+
+        // A member can have the offers of others before its join is complete.
+        var metadata = subscriber.Member.Snapshot.GetMetadata(subscriber.Identity);
+        newcomer.Messages.Call(messenger =>
+            messenger.Update(new PeerFacts(subscriber.Identity, Standing.Active, metadata))
+        );
+        Cluster.Run(0.1);
+        newcomer.Messages.Call(messenger => messenger.Stopping.Stop(TimeSpan.FromSeconds(2), () => { }));
+        Cluster.Run(0.1);
+
+        Assert.IsType<ObjectDisposedException>(publish.Failure);
+        Assert.Equal("Gap(1) Farewell", subscription.Story);
+    }
+
+    [Fact]
     public void A_waiting_publish_ends_when_the_offer_of_its_subscriber_loses_the_topic()
     {
         var (from, to, subscription) = Pair(Patient);

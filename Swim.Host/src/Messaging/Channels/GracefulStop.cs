@@ -19,6 +19,12 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 
         foreach (var transmission in messenger.Transmissions.Unrouted)
         {
+            // A publish that still waits for the join fails, so the farewell must not say that nothing is missing.
+            if (transmission.Kind == RecordKind.Published)
+            {
+                messenger.Publications.SkipAll(transmission.Name);
+            }
+
             messenger.Transmissions.End(transmission, StoppedError());
         }
 

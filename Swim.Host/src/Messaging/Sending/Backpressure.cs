@@ -20,7 +20,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             return;
         }
 
-        lane ??= channel.Lanes[name] = new Lane(channel, name);
+        lane = LaneOf(channel, name);
         var isSkipped =
             lane.IsStalled || state.Now < lane.SkippedUntil || channel.Presence != Presence.Present;
 
@@ -38,13 +38,20 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
         else if (isPublish)
         {
-            lane.Miss(lane.Waiters.Last, 1);
-            state.Telemetry.Dropped(name);
+            Skip(channel, name);
         }
         else
         {
             messenger.Transmissions.End(transmission, TooMuchWaits());
         }
+    }
+
+    /// <summary>A gap takes the place of a publish in the order of a channel.</summary>
+    public void Skip(PeerChannel channel, string topic)
+    {
+        var lane = LaneOf(channel, topic);
+        lane.Miss(lane.Waiters.Last, 1);
+        state.Telemetry.Dropped(topic);
     }
 
     /// <summary>Lets waiters into a channel while it has room. The lanes take turns, so that a busy name starves no other.</summary>
@@ -222,6 +229,9 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
 
     public SwimMessageException TooMuchWaits() =>
         MessageErrors.Limit(nameof(state.Options.MaxWaitingBytes), state.Options.MaxWaitingBytes);
+
+    private static Lane LaneOf(PeerChannel channel, string name) =>
+        channel.Lanes.GetValueOrDefault(name) ?? (channel.Lanes[name] = new Lane(channel, name));
 
     /// <summary>R20.12: the call of a feature does not wait for the outbox, because the application can keep that full without end.</summary>
     private bool HasRoom(PeerChannel channel, string name, Transmission? transmission)

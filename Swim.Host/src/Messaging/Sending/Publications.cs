@@ -51,11 +51,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
     public void Publish(Transmission transmission)
     {
-        var publication = _publications[transmission.Name];
-        publication.PublishedAt = state.Now;
-        publication.Count++;
-
-        foreach (var channel in publication.Subscribers)
+        foreach (var channel in CountMessage(transmission.Name).Subscribers)
         {
             messenger.Backpressure.Offer(channel, transmission);
         }
@@ -66,6 +62,15 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         {
             transmission.Deadline = state.Clock.After(state.Options.MaxPublishWait);
             state.WakeAt(transmission.Deadline);
+        }
+    }
+
+    /// <summary>Gives each subscriber a gap for a publish that will never go out.</summary>
+    public void SkipAll(string topic)
+    {
+        foreach (var channel in CountMessage(topic).Subscribers)
+        {
+            messenger.Backpressure.Skip(channel, topic);
         }
     }
 
@@ -96,6 +101,14 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         {
             EndFeed(channel, topic);
         }
+    }
+
+    private Publication CountMessage(string topic)
+    {
+        var publication = _publications[topic];
+        publication.PublishedAt = state.Now;
+        publication.Count++;
+        return publication;
     }
 
     /// <summary>
