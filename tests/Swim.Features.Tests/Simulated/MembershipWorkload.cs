@@ -170,7 +170,9 @@ internal sealed class MembershipWorkload : Workload
             20,
             () =>
                 all.TrueForAll(one =>
-                    one.MembersLines is { } lines && MembersFile.Parse(lines).Members.Count == all.Count - 1
+                    one.MembersLines is { } lines
+                    && MembersFile.Parse(lines).Members.Count
+                        == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
                 ),
             "A members file is out of date"
         );

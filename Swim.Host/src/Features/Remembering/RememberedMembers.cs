@@ -7,7 +7,7 @@ internal sealed record SaveFile(string Path, string[] Lines) : Errand<object>(Ou
 internal sealed class RememberedMembers(HostedMember member, string path, MembersFile? saved) : Feature
 {
     // Enough that one of them still runs after a restart, and few enough to ask all at once.
-    private const int MaxMembers = 32;
+    public const int MaxMembers = 32;
 
     // Changes need not be on the disk at once.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
