@@ -25,7 +25,7 @@ internal sealed class MessageHistory
 
     /// <summary>Sends a message with the next number, and returns that. A publish has no receiver.</summary>
     public int Add(
-        NodeIdentity sender,
+        Func<NodeIdentity> sender,
         string name,
         NodeIdentity? receiver,
         long ticks,
@@ -33,8 +33,17 @@ internal sealed class MessageHistory
         Func<byte[], Transmission> send
     )
     {
-        _entries.Add(new(_entries.Count, sender, name, receiver, ticks, send(Payload(_entries.Count, size))));
-        return _entries.Count - 1;
+        var number = _entries.Count;
+        var transmission = send(Payload(number, size));
+        _entries.Add(new(number, sender(), name, receiver, ticks, transmission));
+
+        // A message that waits for the join goes out under the identity that its sender has then.
+        if (transmission.Unrouted is not null)
+        {
+            transmission.Ended += () => _entries[number] = _entries[number] with { Sender = sender() };
+        }
+
+        return number;
     }
 
     /// <param name="receiver">The process of the subscription.</param>

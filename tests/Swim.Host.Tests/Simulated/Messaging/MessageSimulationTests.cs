@@ -32,7 +32,10 @@ public sealed class MessageSimulationTests
         var member = new NodeIdentity(IPEndPoint.Parse("10.0.0.1:1"), 1);
         var accepted = new Transmission(RecordKind.Published, default, "topic", 0, []);
         accepted.End(null, default);
-        Enumerable.Range(0, 3).ToList().ForEach(_ => history.Add(member, "topic", null, 1, 4, _ => accepted));
+        Enumerable
+            .Range(0, 3)
+            .ToList()
+            .ForEach(_ => history.Add(() => member, "topic", null, 1, 4, _ => accepted));
         var read = story
             .Split(' ')
             .Select(word =>

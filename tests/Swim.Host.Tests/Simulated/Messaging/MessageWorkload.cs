@@ -174,7 +174,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
         {
             case 0:
                 _history.Add(
-                    from.Identity,
+                    () => from.Identity,
                     Direct,
                     to,
                     Cluster.Ticks,
@@ -199,7 +199,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
 
     private int Publish(Service from, int size) =>
         _history.Add(
-            from.Identity,
+            () => from.Identity,
             Topic,
             null,
             Cluster.Ticks,
