@@ -6,6 +6,7 @@ namespace Swim.Caching.Tests.Simulated;
 internal sealed class CacheWorkload : Workload
 {
     private const double PartitionSeconds = 50;
+    private const double FearSeconds = 30 + PartitionSeconds;
 
     private readonly ClusterCacheOptions _options;
     private readonly CacheHistory _history;
@@ -292,7 +293,7 @@ internal sealed class CacheWorkload : Workload
             .FindAll(one =>
                 Fleet.HasEndedUnseen(one) || Run.Excuses(Exemptions.CacheMissedCrash, applies: true)
             );
-        var fearedSince = since - 30 - PartitionSeconds;
+        var fearedSince = since - FearSeconds;
 
         // R25.3
         if (Run.Scenario.IsStrict && unseen.Count > 0 && since < Run.CalmSince + 3)
@@ -313,16 +314,26 @@ internal sealed class CacheWorkload : Workload
                 && Timeline.During(Harm.BrokenTcp, since - 12, Now).Any(one => one.Until < Now)
             )
             || unseen.Exists(lost =>
-                lost.EndedAt > fearedSince
+                FindEndOfFear(lost) > since
                 || Fleet.All.Exists(heir =>
                     heir.StartedAt > since - 3 && heir.Identity.HasSameAddress(lost.Identity)
                 )
             )
             || Timeline
                 .During(Harm.Outage, fearedSince, Now)
-                .Any(one =>
-                    one.Kind == ProcessFaults.Rediscovered
-                    || unseen.Exists(lost => lost.EndedAt > one.From - 30 - PartitionSeconds)
-                );
+                .Any(one => one.Kind == ProcessFaults.Rediscovered);
+    }
+
+    /// <summary>R24.4: each outage that begins while a lost instance is still absent can make <c>MaxPartitionTime</c> count anew.</summary>
+    private double FindEndOfFear(VirtualProcess lost)
+    {
+        var end = lost.EndedAt!.Value + FearSeconds;
+
+        foreach (var outage in Timeline.During(Harm.Outage, lost.EndedAt.Value, Now))
+        {
+            end = outage.From < end ? Math.Max(end, outage.RecoveredAt + FearSeconds) : end;
+        }
+
+        return end;
     }
 }
