@@ -9,6 +9,7 @@ internal sealed class Fleet(FaultRun run)
     private const string SeedName = "instances";
     private const double DetectionSeconds = 8;
     private const double NewsSeconds = 2;
+    private const double HeartbeatSeconds = 1;
 
     private readonly List<VirtualMachine> _listed = [];
     private readonly HashSet<VirtualProcess> _stoppedUnready = [];
@@ -110,6 +111,13 @@ internal sealed class Fleet(FaultRun run)
         }
     }
 
+    /// <summary>R18.2: a member closes its encrypted connections when it notices that its clock has jumped, at its next heartbeat at the latest.</summary>
+    private bool HasJustClosedConnections(double time) =>
+        _firstKeys is not null
+        && run.Timeline.During(Harm.WrongClock, time - HeartbeatSeconds, time)
+            .SelectMany(one => new[] { one.From, one.Until })
+            .Any(jump => jump > time - HeartbeatSeconds && jump <= time);
+
     private void StopNow(VirtualProcess process, double finishSeconds)
     {
         run.Timeline.Tell($"{process} stops, with {finishSeconds} s for its last requests");
@@ -178,7 +186,8 @@ internal sealed class Fleet(FaultRun run)
                 until
             )
             || run.Timeline.During(Harm.BrokenTcp, from - DetectionSeconds, until)
-                .Any(one => one.From > from - DetectionSeconds);
+                .Any(one => one.From > from - DetectionSeconds)
+            || (!process.IsStopping && HasJustClosedConnections(end));
     }
 
     /// <summary>An operator removes each process that has ended, as strict instances may need (R25.3). Returns false if one is still active.</summary>
