@@ -271,6 +271,22 @@ public sealed class CacheTrustTests : CacheTest
     }
 
     [Fact]
+    public void R21_3_A_forward_jump_of_the_clock_does_not_end_an_absence()
+    {
+        var caches = Form(3);
+        Cluster.Split(caches[2].Machine);
+        Cluster.Run(15);
+        Array.ForEach(caches, cache => cache.Machine.ClockError = TimeSpan.FromHours(1));
+        Cluster.Run(5);
+        Fill(caches[0]);
+
+        caches[2].Memory.Remove(Price);
+        Cluster.Run(10);
+
+        Assert.False(caches[0].Has(Price));
+    }
+
+    [Fact]
     public void Removals_that_wait_unread_in_the_queue_do_not_count_as_confirmed()
     {
         var caches = Form(2);

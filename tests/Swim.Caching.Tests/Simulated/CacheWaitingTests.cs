@@ -39,6 +39,20 @@ public sealed class CacheWaitingTests : CacheTest
     }
 
     [Fact]
+    public void R21_5_A_forward_jump_of_the_clock_does_not_end_the_wait()
+    {
+        var caches = Form(3);
+        Cluster.Split(caches[2].Machine);
+        var waiting = caches[0].RemoveAndWait(Price);
+        Cluster.Run(1);
+        caches[0].Machine.ClockError = TimeSpan.FromMinutes(1);
+
+        Cluster.Within(11, () => waiting.IsCompleted);
+
+        Assert.False(caches[2].Has(Price));
+    }
+
+    [Fact]
     public void An_instance_that_is_cut_off_reads_its_memory_only_while_the_others_wait_for_it()
     {
         var caches = Form(3);

@@ -64,7 +64,12 @@ internal sealed class CacheWorkload : Workload
         _waits.RemoveAll(wait => wait.Ended.IsCompleted || !wait.Writer.Process.IsRunning);
         _waits.ForEach(wait => RequireShortWait(wait.Writer, wait.Since));
 
-        if (Now > Run.CalmSince && _removedAt is null && AreMostLost(FindUnseen()) && Fleet.TryRemoveEnded())
+        if (
+            Now > Run.CalmSince
+            && _removedAt is null
+            && AreMostLost(FindUnseen(), Fleet.Running.Count)
+            && Fleet.TryRemoveEnded()
+        )
         {
             _removedAt = Now;
         }
@@ -220,10 +225,6 @@ internal sealed class CacheWorkload : Workload
         var isLong = Timeline.LongestStretch(Harm.Silence, removedAt, Now, gap: 3) > PartitionSeconds;
         return Run.Excuses(Exemptions.CacheLongPartition, isLong && !isWitnessed && !Run.Scenario.IsStrict)
             || Run.Excuses(
-                Exemptions.CacheClockJump,
-                silences.Count > 0 && Timeline.Has(Harm.WrongClock, silences[0].From, Now)
-            )
-            || Run.Excuses(
                 Exemptions.ForgedEnd,
                 !Run.Scenario.IsStrict
                     && silences.Exists(one => one.Harm.HasFlag(Harm.ForgedEnd) && !Run.WitnessRefutes(one))
@@ -280,10 +281,10 @@ internal sealed class CacheWorkload : Workload
         Fleet.All.FindAll(one => Fleet.HasEndedUnseen(one) || IsMissedByNewcomer(one));
 
     /// <summary>R21.3: the survivors then wait until an operator removes the lost instances.</summary>
-    private bool AreMostLost(List<VirtualProcess> unseen)
+    private bool AreMostLost(List<VirtualProcess> unseen, int survivors)
     {
         var since = unseen.Max(one => one.EndedAt) - PartitionSeconds;
-        return unseen.Count(lost => lost.EndedAt > since) > Fleet.Running.Count;
+        return unseen.Count(lost => lost.EndedAt > since) > survivors;
     }
 
     /// <summary>An instance that may have ended unseen is feared for <c>MaxPartitionTime</c>. Any other outage costs only until its end.</summary>
@@ -301,7 +302,10 @@ internal sealed class CacheWorkload : Workload
             return true;
         }
 
-        if (AreMostLost(unseen) && !(since > _removedAt + 3))
+        // A new instance counts once the others have met it.
+        var survivors = Fleet.Running.Count(one => one.StartedAt < since - 3);
+
+        if (AreMostLost(unseen, survivors) && !(since > _removedAt + 3))
         {
             return true;
         }

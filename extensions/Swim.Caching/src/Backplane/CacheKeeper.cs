@@ -76,7 +76,7 @@ internal sealed class CacheKeeper : Extension
         _relay = new RemovalRelay(effects, _instances, Trust, options);
         _events = new EventTransport(effects, _instances, Memory, _absences, options, logger);
         Sender = new RemovalSender(effects, Memory, _events, logger);
-        _waits = new InstanceWaits(effects, _instances, Sender, Trust, options, logger);
+        _waits = new InstanceWaits(effects, _instances, Sender, options, logger);
         _receiver = new RemovalReceiver(effects, Memory, _absences, _catchUp, _relay, _events, _waits);
         _report = new TrustReport(effects, Memory, _absences, options, WhyUnconfirmed, logger);
     }
@@ -240,7 +240,7 @@ internal sealed class CacheKeeper : Extension
         Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor = _isSoleSurvivor && snapshot.Members.All(HasEnded);
 
-        if (_absences.TakeRefuted(snapshot, Trust.Now))
+        if (_absences.TakeRefuted(snapshot, Now.Ticks))
         {
             _catchUp.Require();
         }
@@ -252,7 +252,7 @@ internal sealed class CacheKeeper : Extension
                 snapshot,
                 () => _instances.Others.Count + _events.PeerCount + 1,
                 _cover,
-                Trust.Now
+                Now.Ticks
             )
         )
         {

@@ -8,7 +8,6 @@ internal sealed class InstanceWaits(
     IExtensionEffects effects,
     CacheInstances instances,
     RemovalSender sender,
-    Trust trust,
     ClusterCacheOptions options,
     ILogger logger
 )
@@ -20,7 +19,8 @@ internal sealed class InstanceWaits(
     private readonly Dictionary<NodeIdentity, long> _lostAt = [];
     private long _quietUntil;
 
-    private long Now => trust.Now;
+    // A forward jump of the time of day need not be a sleep, so it must not shorten a wait for the clocks of others.
+    private long Now => effects.Now.Ticks;
 
     public Task<bool> BeginAsync()
     {

@@ -3,6 +3,7 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
+/// <remarks>Its times are those of the monotonic clock, because a jump of the time of day must not end an absence early.</remarks>
 /// <param name="options">The options of the cache.</param>
 /// <param name="ends">Judges the signs that an instance has ended.</param>
 /// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
