@@ -310,6 +310,9 @@ internal sealed class CacheWorkload : Workload
             return true;
         }
 
+        // R24.6: the end of the former process counts only once the witness has answered or failed.
+        var returnSeconds = Timeline.Has(Harm.DatabaseOutage, since - 8, since) ? 8 : 3;
+
         // A new process at the address of a silent one counts as its return, and TCP that passes again shows a crash late.
         return Timeline.Has(Harm.Outage, since - 12, Now)
             || (Fleet.All[^1].StartedAt > since - 3 && Timeline.Has(Harm.Crash, fearedSince, Now))
@@ -320,7 +323,7 @@ internal sealed class CacheWorkload : Workload
             || unseen.Exists(lost =>
                 FindEndOfFear(lost) > since
                 || Fleet.All.Exists(heir =>
-                    heir.StartedAt > since - 3 && heir.Identity.HasSameAddress(lost.Identity)
+                    heir.StartedAt > since - returnSeconds && heir.Identity.HasSameAddress(lost.Identity)
                 )
             )
             || Timeline

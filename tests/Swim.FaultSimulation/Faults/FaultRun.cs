@@ -182,7 +182,7 @@ internal sealed class FaultRun
             {
                 injected.RecoveredAt = injected.Until;
             }
-            else if (isOver && Fleet.IsWhole && !Fleet.HasStoppingInstanceApart)
+            else if (isOver && Fleet.IsWhole && !Fleet.HasStoppingInstanceApart && !IsUnrefuted(injected))
             {
                 injected.RecoveredAt = Cluster.Seconds;
             }
@@ -190,6 +190,13 @@ internal sealed class FaultRun
 
         Cluster.After(WatchSeconds, WatchRecovery);
     }
+
+    /// <summary>Only a packet refutes a forged end, and another fault can hold those back before any member looks Down.</summary>
+    private bool IsUnrefuted(InjectedFault fault) =>
+        fault.Harm.HasFlag(Harm.ForgedEnd)
+        && Timeline
+            .During(Harm.Silence, fault.Until, fault.Until)
+            .Any(other => other.Until >= Cluster.Seconds);
 
     private void NoteIfRediscovered(VirtualProcess observer, NodeIdentity member)
     {
