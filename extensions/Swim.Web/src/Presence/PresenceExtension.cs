@@ -111,11 +111,7 @@ internal sealed class PresenceExtension : Extension
             Start.Advance();
         }
 
-        if (!View.IsJoining)
-        {
-            PublishBatches(evenIfEmpty: isPeriodOver);
-        }
-
+        PublishBatches(evenIfEmpty: isPeriodOver);
         Peers.EndSomeEntries();
 
         if (!_isFinishing)
@@ -138,6 +134,11 @@ internal sealed class PresenceExtension : Extension
 
     private void PublishBatches(bool evenIfEmpty)
     {
+        if (View.IsJoining)
+        {
+            return;
+        }
+
         for (
             var items = 0;
             items < PresenceLimits.TickItems && (Own.HasChanges || (evenIfEmpty && items == 0));
@@ -171,6 +172,8 @@ internal sealed class PresenceExtension : Extension
                 Peers.Receive(message.Sender, frame);
                 break;
             case LeaverRequest request:
+                // R28.6: the caller may have copied the slots before it got any batch, and only a further batch shows what it has missed since.
+                PublishBatches(evenIfEmpty: request.After == default);
                 message.Reply(PresenceCodec.Write(Table.LeaversAfter(request.After)));
                 break;
             case CloseRequest request:

@@ -14,6 +14,11 @@ public sealed class PresenceSimulationTests
     [Fact, Trait("Tier", "Long")]
     public void Instances_show_the_users_who_are_there_under_many_faults() => Simulator.Play(5, 80);
 
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R28_6_A_copy_that_has_missed_a_batch_before_its_subscription_was_ready_is_repaired_at_the_start() =>
+        Assert.Null(Simulator.Try(Scenario.Of(747360027).With([1, 2, 3, 4, 5])).Failure);
+
     [Theory]
     [InlineData(5, "Joined", 1, null)]
     [InlineData(5, "Joined", 2, "in place of")]
