@@ -148,9 +148,14 @@ public sealed class CacheWaitingTests : CacheTest
         var caches = Form(2);
         Cluster.Run(5);
         Cluster.Split(caches[1].Machine);
-        Cluster.Run(Options.MaxPartitionTime.TotalSeconds + 60);
+        Cluster.Run(Options.MaxStaleTime.TotalSeconds);
+        var end = Cluster.Seconds + Options.MaxPartitionTime.TotalSeconds + 60;
 
-        Assert.All(caches, cache => Assert.True(cache.Backplane.IsMemoryOff));
+        while (Cluster.Seconds < end)
+        {
+            Cluster.Run(0.1);
+            Assert.All(caches, cache => Assert.True(cache.Backplane.IsMemoryOff));
+        }
     }
 
     [Fact]

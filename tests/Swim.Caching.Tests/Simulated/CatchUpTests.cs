@@ -53,11 +53,15 @@ public sealed class CatchUpTests : CacheTest
         AssertNoClearings();
     }
 
-    [Fact]
-    public void A_newcomer_gets_the_removals_of_an_instance_that_has_left_and_finishes_its_requests()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_newcomer_gets_the_removals_of_an_instance_that_has_left_and_finishes_its_requests(
+        bool getsNews
+    )
     {
         var caches = Form(3);
-        caches[2].Stop(finishSeconds: 25);
+        StopSlowly(caches[2], getsNews);
         Read(2);
         var newcomer = Start();
         Fill(newcomer);
@@ -70,11 +74,15 @@ public sealed class CatchUpTests : CacheTest
         Assert.All(Caches.Except([caches[2]]), cache => Assert.Empty(cache.Clearings));
     }
 
-    [Fact]
-    public void An_instance_that_has_left_expires_its_entries_because_newcomers_do_not_send_to_it()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_instance_that_has_left_expires_its_entries_because_newcomers_do_not_send_to_it(
+        bool getsNews
+    )
     {
         var caches = Form(2);
-        caches[1].Stop(finishSeconds: 25);
+        StopSlowly(caches[1], getsNews);
         Cluster.Run(2);
         Start().Memory.Remove(Price);
         Cluster.Run(10);
@@ -83,11 +91,13 @@ public sealed class CatchUpTests : CacheTest
         Assert.Empty(caches[1].Log.Entries(3));
     }
 
-    [Fact]
-    public void A_newcomer_clears_its_memory_if_such_an_instance_crashes()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_newcomer_clears_its_memory_if_such_an_instance_crashes(bool getsNews)
     {
         var caches = Form(3);
-        caches[2].Stop(finishSeconds: 25);
+        StopSlowly(caches[2], getsNews);
         Read(2);
         var newcomer = Start();
         Read(5);
@@ -195,5 +205,13 @@ public sealed class CatchUpTests : CacheTest
         Read(11);
 
         Assert.Equal("Unconfirmed", ClearingsOf(newcomer));
+    }
+
+    /// <summary>R17.9: an instance that cannot open a stream gets no news, so it keeps its channels and learns of no newcomer.</summary>
+    private void StopSlowly(VirtualCache cache, bool getsNews)
+    {
+        cache.Stop(finishSeconds: 25);
+        Cluster.Run(0.1);
+        cache.Process.LacksDescriptors = !getsNews;
     }
 }
