@@ -65,10 +65,10 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Gives each subscriber a gap for a publish that will never go out.</summary>
+    /// <summary>Gives each other member that subscribes a gap for a publish that will never go out.</summary>
     public void SkipAll(string topic)
     {
-        foreach (var channel in CountMessage(topic).Subscribers)
+        foreach (var channel in CountMessage(topic).Subscribers.Where(one => !one.IsLocal))
         {
             messenger.Backpressure.Skip(channel, topic);
         }

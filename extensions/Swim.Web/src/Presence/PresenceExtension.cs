@@ -111,7 +111,11 @@ internal sealed class PresenceExtension : Extension
             Start.Advance();
         }
 
-        PublishBatches(evenIfEmpty: isPeriodOver);
+        if (!View.IsJoining)
+        {
+            PublishBatches(evenIfEmpty: isPeriodOver);
+        }
+
         Peers.EndSomeEntries();
 
         if (!_isFinishing)
@@ -134,11 +138,6 @@ internal sealed class PresenceExtension : Extension
 
     private void PublishBatches(bool evenIfEmpty)
     {
-        if (View.IsJoining)
-        {
-            return;
-        }
-
         for (
             var items = 0;
             items < PresenceLimits.TickItems && (Own.HasChanges || (evenIfEmpty && items == 0));
@@ -172,8 +171,6 @@ internal sealed class PresenceExtension : Extension
                 Peers.Receive(message.Sender, frame);
                 break;
             case LeaverRequest request:
-                // R28.6: the caller may have copied the slots before it got any batch, and only a further batch shows what it has missed since.
-                PublishBatches(evenIfEmpty: request.After == default);
                 message.Reply(PresenceCodec.Write(Table.LeaversAfter(request.After)));
                 break;
             case CloseRequest request:
