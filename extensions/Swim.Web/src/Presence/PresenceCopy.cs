@@ -73,7 +73,7 @@ internal sealed class PresenceCopy(PresenceTable table)
     }
 
     /// <summary>The entries stay until a page replaces them, so a repair makes no user leave who is still there.</summary>
-    private void Restart()
+    public void Restart()
     {
         _version = null;
         Needs = 0;

@@ -87,6 +87,17 @@ internal sealed class PresencePeers
         }
     }
 
+    /// <summary>Asks each instance for its pages again.</summary>
+    public void RestartCopies()
+    {
+        foreach (var peer in _copies.Identities.ToArray())
+        {
+            var copy = _copies.Find(peer)!;
+            copy.Restart();
+            Ask(peer, copy);
+        }
+    }
+
     public void End(NodeIdentity peer) => _copies.Remove(peer);
 
     public void EndSomeEntries()

@@ -21,6 +21,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     private (long Pages, long At)? _progress;
     private int _leaverPages;
     private int? _unanswered;
+    private bool _getsAllBatches;
 
     /// <summary>Any thread may read it.</summary>
     public bool IsReady => _wait.IsOver;
@@ -35,6 +36,13 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
             return;
         }
 
+        // A page can come before its writer knows the subscription, and then the batches in between are missing.
+        if (_wait.KnowsPeers && !_getsAllBatches)
+        {
+            _getsAllBatches = true;
+            peers.RestartCopies();
+        }
+
         var now = effects.Now.Ticks;
 
         if (_progress?.Pages != peers.Pages + _leaverPages)
@@ -43,7 +51,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
         }
 
         var stalled = TimeSpan.FromTicks(now - _progress!.Value.At);
-        var hasCopies = _wait.KnowsPeers && peers.Incomplete == 0;
+        var hasCopies = _getsAllBatches && peers.Incomplete == 0;
 
         if (_unanswered is null && (hasCopies || (stalled >= MaxStallOfCopies && !effects.View.IsJoining)))
         {
