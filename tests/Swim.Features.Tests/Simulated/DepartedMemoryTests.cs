@@ -52,12 +52,21 @@ public sealed class DepartedMemoryTests
         RunDay();
 
         var after = LiveHeap.Of(survivor.Parts, survivor.Context);
-        var growth = (after.Bytes - before.Bytes) / RestartsInDay;
+        var growth = (CountDue(after) - CountDue(before)) / RestartsInDay;
         var report =
             $"The heap has grown from {before.Bytes} to {after.Bytes} bytes. Each restart has added {growth}:\n{Describe(before, after)}";
         TestContext.Current.TestOutputHelper?.WriteLine(report);
         Assert.True(growth < 1000, report);
     }
+
+    /// <summary>Encrypted sessions are forgotten after a fixed time and not with their members, so a day that is shorter than that time leaves them out.</summary>
+    private static long CountDue(LiveHeap heap) =>
+        heap
+            .BytesByHolder.Where(one =>
+                Day >= 2 * KnownSessions.QuietTime
+                || !one.Key.StartsWith(nameof(KnownSessions), StringComparison.Ordinal)
+            )
+            .Sum(one => one.Value);
 
     private static string Describe(LiveHeap before, LiveHeap after) =>
         string.Join(
