@@ -28,6 +28,14 @@ internal sealed class HubPeer(NodeIdentity identity)
 
     /// <summary>Since when the messenger has not listed the peer as a receiver; null while it does.</summary>
     public long? UnlistedSince { get; set; }
+
+    /// <summary>A peer that no list will have. It keeps no frame for an outage, because nothing would send or report that frame later.</summary>
+    public static HubPeer ForOneUse(NodeIdentity identity)
+    {
+        var peer = new HubPeer(identity);
+        peer.Outage.Close(_ => { });
+        return peer;
+    }
 }
 
 /// <summary>The notice to a silent peer that its copy of this instance's routes is void. Any thread may read it.</summary>

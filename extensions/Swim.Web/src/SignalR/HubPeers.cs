@@ -63,5 +63,18 @@ internal sealed class HubPeers(ITopic topic, TimeProvider clock)
 
     /// <summary>The peers that are not down and may have connections for a route.</summary>
     public HubPeer[] With(ulong route) =>
-        AreTablesTrusted ? Array.FindAll(Present, peer => peer.Routes.MayContain(route)) : Present;
+        AreTablesTrusted
+            ? Array.FindAll(Present, peer => peer.Routes.MayContain(route))
+            : Array.FindAll(WithNewcomers(), peer => !peer.Outage.IsActive);
+
+    /// <summary>
+    /// All peers, and the instances that only the messenger lists so far. Whatever keeps the copies from being confirmed can also keep the
+    /// introduction of a newcomer from being handled.
+    /// </summary>
+    public HubPeer[] WithNewcomers()
+    {
+        var known = _all;
+        var newcomers = topic.Receivers.Except(known.Select(peer => peer.Identity));
+        return [.. known, .. newcomers.Select(HubPeer.ForOneUse)];
+    }
 }

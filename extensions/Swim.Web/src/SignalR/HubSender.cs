@@ -148,7 +148,7 @@ internal sealed class HubSender(
 
     private List<Target> TargetsOf(Delivery address, bool isTrusted)
     {
-        var all = peers.All;
+        var all = isTrusted ? peers.All : peers.WithNewcomers();
         var names = address.Names;
         List<Target> targets = [];
 

@@ -231,6 +231,24 @@ public sealed class HubTests
         Assert.Equal(warnings, newcomer.Machine.Logged(210));
     }
 
+    [Fact]
+    public void An_instance_that_is_late_with_an_introduction_reaches_the_clients_of_the_newcomer()
+    {
+        var (sender, _) = StartTwo();
+        sender.Process.Scheduler.StallsWorkers = true;
+        var newcomer = new VirtualHub(_cluster.Add(null, sender.Machine));
+        var client = new VirtualClient(newcomer, "early");
+        var connecting = newcomer.Manager.OnConnectedAsync(client);
+        _cluster.Within(15, () => connecting.IsCompleted);
+        Assert.False(sender.Knows(newcomer));
+
+        Send(sender, "hello");
+        var joining = sender.Manager.AddToGroupAsync(client.ConnectionId, "red", None);
+
+        _cluster.Within(1, () => client.Texts is ["hello"] && joining.IsCompleted);
+        Assert.True(client.IsIn("red"));
+    }
+
     private double Join(VirtualClient client, string group)
     {
         var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, group, None);
