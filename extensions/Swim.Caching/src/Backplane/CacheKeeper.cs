@@ -66,6 +66,7 @@ internal sealed class CacheKeeper : Extension
         Memory = new TrustedMemory(effects, options, logger);
         _instances = new CacheInstances(effects);
         _absences = new Absences(
+            effects,
             options,
             ProcessEnds.Of(Member),
             AbsenceEnded,
@@ -240,21 +241,14 @@ internal sealed class CacheKeeper : Extension
         Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor = _isSoleSurvivor && snapshot.Members.All(HasEnded);
 
-        if (_absences.TakeRefuted(snapshot, Now.Ticks))
+        if (_absences.TakeRefuted(snapshot))
         {
             _catchUp.Require();
         }
 
         _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
 
-        if (
-            _absences.Review(
-                snapshot,
-                () => _instances.Others.Count + _events.PeerCount + 1,
-                _cover,
-                Now.Ticks
-            )
-        )
+        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, _cover))
         {
             _catchUp.Require();
             Memory.Recover(_lastReturn);

@@ -66,7 +66,7 @@ internal sealed class RemovalReceiver(
         }
         else if (call.Payload.Span is [(byte)CacheMessageKind.WhoIsAbsent])
         {
-            call.Reply(CacheMessages.WriteAbsent(absences.Silent(effects.Now.Ticks)));
+            call.Reply(CacheMessages.WriteAbsent(absences.Silent()));
         }
         else if (CacheMessages.ReadCatchUp(call.Payload.Span) is { } request)
         {
@@ -164,7 +164,7 @@ internal sealed class RemovalReceiver(
         // One that is active has only lost its channel, which begins again.
         if (!absences.IsBack(instance, snapshot))
         {
-            absences.Add(instance, standing == Standing.Left, effects.Now.Ticks, seemsEnded);
+            absences.Add(instance, standing == Standing.Left, seemsEnded);
         }
     }
 }

@@ -253,7 +253,7 @@ internal sealed class EventTransport(
         else if (_peers.Remove(member) && standing != Standing.Active && !SendsMessages(metadata))
         {
             // Events have no farewell, so it may have taken its last removals with it.
-            absences.Add(member, standing == Standing.Left, effects.Now.Ticks);
+            absences.Add(member, standing == Standing.Left);
         }
     }
 }

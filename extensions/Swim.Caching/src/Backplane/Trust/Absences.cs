@@ -3,12 +3,13 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
-/// <remarks>Its times are those of the monotonic clock, because a jump of the time of day must not end an absence early.</remarks>
+/// <param name="effects">Has the clock.</param>
 /// <param name="options">The options of the cache.</param>
 /// <param name="ends">Judges the signs that an instance has ended.</param>
 /// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
 /// <param name="returned">Is called with each instance that is back after that.</param>
 internal sealed class Absences(
+    IExtensionEffects effects,
     ClusterCacheOptions options,
     ProcessEnds ends,
     Action<NodeIdentity> ended,
@@ -45,17 +46,20 @@ internal sealed class Absences(
     /// <summary>With no time to wait, a new absence would end at once and clear the memory in each step, so the witness need not show a return.</summary>
     private bool Waits => ends.IsStrict || options.MaxPartitionTime != TimeSpan.Zero;
 
+    /// <summary>The monotonic time, because a jump of the time of day must not end an absence early.</summary>
+    private long Now => effects.Now.Ticks;
+
     /// <param name="hasLeft">Whether it has left the cluster.</param>
     /// <param name="seemsEnded">Whether it shows the signs of an end, which are not believed yet.</param>
-    public void Add(NodeIdentity instance, bool hasLeft, long now, bool seemsEnded = false) =>
-        _absent.TryAdd(instance, new Absence(now, hasLeft, seemsEnded));
+    public void Add(NodeIdentity instance, bool hasLeft, bool seemsEnded = false) =>
+        _absent.TryAdd(instance, new Absence(Now, hasLeft, seemsEnded));
 
-    /// <summary>R24.4: another instance misses this one since that time.</summary>
-    public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, long since)
+    /// <summary>R24.4: another instance has missed this one for that long.</summary>
+    public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, TimeSpan age)
     {
         if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance) && !ends.IsRemoved(instance))
         {
-            Add(instance, hasLeft: false, since);
+            _absent.TryAdd(instance, new Absence(Now - age.Ticks, HasLeft: false, SeemsEnded: false));
         }
     }
 
@@ -65,10 +69,10 @@ internal sealed class Absences(
         _absent.TryGetValue(instance, out var absence) && !absence.HasLeft;
 
     /// <summary>The absent instances that have not left, and for how long each has been absent.</summary>
-    public IEnumerable<(NodeIdentity, TimeSpan)> Silent(long now) =>
+    public IEnumerable<(NodeIdentity, TimeSpan)> Silent() =>
         _absent
             .Where(one => !one.Value.HasLeft)
-            .Select(one => (one.Key, TimeSpan.FromTicks(now - one.Value.Since)));
+            .Select(one => (one.Key, TimeSpan.FromTicks(Now - one.Value.Since)));
 
     /// <summary>The instance has ended, and its mark has dealt with what is missing of it.</summary>
     public void Remove(NodeIdentity instance, bool hasSaidFarewell)
@@ -85,7 +89,7 @@ internal sealed class Absences(
     /// R24.4, R24.6: an instance is absent again if the witness shows that it runs, although it was written off or taken for ended. Returns
     /// whether there is such an instance.
     /// </summary>
-    public bool TakeRefuted(SwimSnapshot<NodeIdentity> snapshot, long now)
+    public bool TakeRefuted(SwimSnapshot<NodeIdentity> snapshot)
     {
         var running = _writtenOff.FindAll(instance =>
             Waits && ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)
@@ -94,7 +98,7 @@ internal sealed class Absences(
         foreach (var instance in running)
         {
             _writtenOff.Remove(instance);
-            Add(instance, hasLeft: false, now);
+            Add(instance, hasLeft: false);
         }
 
         var refuted = _takenForEnded.FindAll(ends.IsRefuted);
@@ -102,7 +106,7 @@ internal sealed class Absences(
         foreach (var instance in refuted)
         {
             _takenForEnded.Remove(instance);
-            Add(instance, hasLeft: false, now, seemsEnded: true);
+            Add(instance, hasLeft: false, seemsEnded: true);
         }
 
         return running.Count + refuted.Count > 0;
@@ -112,18 +116,18 @@ internal sealed class Absences(
     /// <param name="snapshot">What the member knows.</param>
     /// <param name="present">The number of instances that this one reaches, including itself.</param>
     /// <param name="cover">What the witness shows.</param>
-    public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, WitnessCover cover, long now)
+    public bool Review(SwimSnapshot<NodeIdentity> snapshot, Func<int> present, WitnessCover cover)
     {
         if (_absent.Count > 0)
         {
-            _runningAt = cover.IsAnyRunning ? now : _runningAt;
+            _runningAt = cover.IsAnyRunning ? Now : _runningAt;
             var isMinority = present() < _absent.Values.Count(absence => !absence.HasLeft);
 
             foreach (var (instance, absence) in _absent)
             {
                 var isBack = IsBack(instance, snapshot) || (absence.SeemsEnded && ends.BelievesEnd(instance));
 
-                if (isBack || ends.IsRemoved(instance) || IsOver(absence, isMinority, cover, now))
+                if (isBack || ends.IsRemoved(instance) || IsOver(absence, isMinority, cover))
                 {
                     _absent.Remove(instance);
                     ended(instance);
@@ -170,13 +174,13 @@ internal sealed class Absences(
         instances.RemoveRange(0, Math.Max(0, instances.Count - MaxWrittenOff));
     }
 
-    private bool IsOver(Absence absence, bool isMinority, WitnessCover cover, long now)
+    private bool IsOver(Absence absence, bool isMinority, WitnessCover cover)
     {
-        var silence = TimeSpan.FromTicks(now - Math.Max(absence.Since, _runningAt));
+        var silence = TimeSpan.FromTicks(Now - Math.Max(absence.Since, _runningAt));
 
         if (absence.HasLeft)
         {
-            return now - absence.Since >= Leaving.UsualTime.Ticks;
+            return Now - absence.Since >= Leaving.UsualTime.Ticks;
         }
 
         // R25.3: time alone ends no absence, but a row that has long expired does.

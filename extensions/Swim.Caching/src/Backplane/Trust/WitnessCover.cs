@@ -79,7 +79,7 @@ internal sealed class WitnessCover(
             {
                 if (instance != snapshot.Identity)
                 {
-                    absences.Adopt(instance, snapshot, effects.Now.Ticks - age.Ticks);
+                    absences.Adopt(instance, snapshot, age);
                 }
             }
         }
