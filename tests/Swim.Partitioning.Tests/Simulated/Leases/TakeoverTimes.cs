@@ -47,9 +47,17 @@ internal sealed class TakeoverTimes(FaultRun run)
         var isInTime =
             now <= UsualDeadline(since, last, silent)
             || run.Excuses(Exemptions.EndBesideSilence, isAfterEnd)
+            || run.Excuses(Exemptions.ThreadShortage, LacksThreadToRelease(last))
             || (now <= givesUpAt + SilenceSeconds && MayWaitForPartitionTime(tenure, silent));
         return !isInTime;
     }
+
+    /// <summary>R20.15: a holder that stops releases its lease only when it has a thread to learn that its run has ended.</summary>
+    private bool LacksThreadToRelease(VirtualProcess? holder) =>
+        holder is { IsStopping: true }
+        && Timeline
+            .During(Harm.Starvation, run.Cluster.Seconds - HandoverSeconds, run.Cluster.Seconds)
+            .Any(one => one.Kind == MachineFaults.NoThreads && one.Victims.Contains(holder));
 
     /// <summary>
     /// R22.3: a silent voter has lost its vote by this time. A holder that is not disturbed replaces it when another instance starts or stops. Otherwise
