@@ -138,6 +138,7 @@ ReleaseEnded(s, e) ==
 MayMoveTo(s, e, successor) ==
     /\ s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0
     /\ successor \in Fit(s, e) \cap s.electorate.new.voters
+    /\ \A side \in Sides(s) : successor \in side.voters \/ (side.voters \ Gone(s)) \subseteq Answering(s)
     /\ HolderHasQuorum([s EXCEPT !.wonWitnessVotes = {}], Answering(s))
 
 (* R22.6 *)

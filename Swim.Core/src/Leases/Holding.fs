@@ -148,8 +148,18 @@ let beginTenure (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
 
     hold step tenure
 
+/// R22.13: during a joint change, a successor that is not on the old list needs all voters of that list (R22.2).
 let private canTakeOver (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =
-    isFit step tenure other && Array.contains other step.State.Electorate.Value.Voters.Members
+    let electorate = step.State.Electorate.Value
+
+    let mayWin (old: LeaseVoters<'Id>) : bool =
+        Array.contains other old.Members
+        || old.Members
+           |> Array.forall (fun voter -> isGone step voter || isAnswering step tenure voter)
+
+    isFit step tenure other
+    && Array.contains other electorate.Voters.Members
+    && Option.forall mayWin electorate.Previous
 
 /// Names the next member by age as the successor, if there is one.
 let handOver (step: LeaseContext<'Id>) : unit =

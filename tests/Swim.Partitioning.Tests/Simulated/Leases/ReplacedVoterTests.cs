@@ -30,6 +30,22 @@ public sealed class ReplacedVoterTests : LeasedCluster
     }
 
     [Fact]
+    public void R22_13_A_lease_moves_to_a_newcomer_only_when_that_needs_no_silent_voter()
+    {
+        var all = Form(2);
+        all[1].Lose();
+        var newcomer = Cluster.Add(null, all[0]);
+        newcomer.Job = Job;
+        newcomer.Start();
+        var lease = all[0].Process.Job!.Lease;
+        Cluster.Run(60);
+
+        Assert.Contains(newcomer.Identity, lease.Staying);
+        Assert.False(lease.MayMoveTo(newcomer.Identity));
+        Cluster.Within(90, () => lease.MayMoveTo(newcomer.Identity));
+    }
+
+    [Fact]
     public void R22_3_A_deployment_that_begins_five_seconds_after_a_follower_is_lost_stops_no_job()
     {
         Form(3)[2].Lose();

@@ -20,6 +20,7 @@ internal sealed class WorkerWorkload : Workload
             CancelSeconds = _ => 2 * Random.NextDouble(),
             Conflict = (earlier, later) => _conflicts.Add((earlier, later)),
         };
+        _workers.Log.OnLog = entry => Timeline.TellDetail($"  {entry.Message}");
         _watches = _workers.Keys.ToDictionary(
             key => key,
             key => new HolderWatch(run, times, $"the worker of {key}")

@@ -43,10 +43,20 @@ public sealed class WorkersAfterLossTests
         _cluster.Run(240);
 
         AssertEvenShares(all[..2]);
-        Assert.DoesNotContain(
-            _workers.History.GroupBy(run => run.Occasion.Key).SelectMany(runs => runs.Zip(runs.Skip(1))),
-            pair => pair.First.Process == pair.Second.Process
-        );
+        AssertNoFutileMove();
+    }
+
+    [Fact]
+    public void The_replacement_of_one_of_two_machines_gets_its_share_without_a_futile_move()
+    {
+        var all = _workers.Form(2);
+        all[1].Lose();
+        _cluster.Run(15);
+        var replacement = _workers.Add(all[0]);
+        _cluster.Run(300);
+
+        AssertEvenShares([all[0], replacement]);
+        AssertNoFutileMove();
     }
 
     [Theory]
@@ -67,6 +77,12 @@ public sealed class WorkersAfterLossTests
 
         AssertEvenShares(all[..2]);
     }
+
+    private void AssertNoFutileMove() =>
+        Assert.DoesNotContain(
+            _workers.History.GroupBy(run => run.Occasion.Key).SelectMany(runs => runs.Zip(runs.Skip(1))),
+            pair => pair.First.Process == pair.Second.Process
+        );
 
     private void AssertEvenShares(VirtualMachine[] machines) =>
         Assert.All(
