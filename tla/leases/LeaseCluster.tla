@@ -137,7 +137,7 @@ Work(m) ==
     \/ members[m].role = "holding" /\ Happen(m, "Reported", Version(members[m].tenure.number, members[m].progress.count + 1))
 
 Quit(m) ==
-    \/ \E s \in {BeforeClaims(members[m], views[m])} : Fit(s, views[m]) \cap s.electorate.new.voters # {} /\ Happen(m, "Yield", 0)
+    \/ \E s \in {BeforeClaims(members[m], views[m])} : Successors(s, views[m]) # {} /\ Happen(m, "Yield", 0)
     \/ \E other \in members[m].tenure.peers : Happen(m, "Move", other)
     \/ Happen(m, IF members[m].jobs = 0 THEN "JobAdded" ELSE "JobRemoved", 0)
 

@@ -134,11 +134,15 @@ ReleaseEnded(s, e) ==
     IF s.role # "ending" \/ s.runs > 0 THEN s
     ELSE Release([s EXCEPT !.role = "waiting", !.tenure = NoTenure, !.released = Greater(@, s.tenure.number)], e, s.tenure.number)
 
+(* R22.13: the voters that can take the lease over.  One that is not on a list needs all voters of that list. *)
+Successors(s, e) ==
+    {voter \in Fit(s, e) \cap s.electorate.new.voters :
+        \A side \in Sides(s) : voter \in side.voters \/ (side.voters \ Gone(s)) \subseteq Answering(s)}
+
 (* R22.13: a move is a release between runs. *)
 MayMoveTo(s, e, successor) ==
     /\ s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0
-    /\ successor \in Fit(s, e) \cap s.electorate.new.voters
-    /\ \A side \in Sides(s) : successor \in side.voters \/ (side.voters \ Gone(s)) \subseteq Answering(s)
+    /\ successor \in Successors(s, e)
     /\ HolderHasQuorum([s EXCEPT !.wonWitnessVotes = {}], Answering(s))
 
 (* R22.6 *)
