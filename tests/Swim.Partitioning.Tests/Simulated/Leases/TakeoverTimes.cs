@@ -93,9 +93,7 @@ internal sealed class TakeoverTimes(FaultRun run)
                 : since + HandoverSeconds,
         ];
         deadlines.AddRange(silent.Select(one => one.EndedAt!.Value + SilenceSeconds));
-        deadlines.AddRange(
-            Timeline.During(Harm.Crash, since - CrashSeconds, now).Select(crash => crash.From + CrashSeconds)
-        );
+        deadlines.AddRange(Timeline.During(Harm.Crash, since - CrashSeconds, now).Select(DeadlineAfterCrash));
         deadlines.AddRange(
             Timeline
                 .During(Harm.Silence, since - SilenceSeconds, now)
@@ -122,6 +120,14 @@ internal sealed class TakeoverTimes(FaultRun run)
         var delay = FallbackSeconds + (last?.IsStopping == true ? SettleSeconds : 0);
         return run.Excuses(Exemptions.SlowFallback, isSlow) ? deadline + delay : deadline;
     }
+
+    /// <summary>R24.6: if the database fails before it has confirmed a crash, the crash is believed only when the witness counts as failed.</summary>
+    private double DeadlineAfterCrash(InjectedFault crash) =>
+        Timeline
+            .During(Harm.DatabaseOutage, crash.From, crash.From + CrashSeconds)
+            .Select(outage => outage.From)
+            .Append(crash.From)
+            .Max() + CrashSeconds;
 
     /// <summary>Whether a fault silences fewer than half of the instances in both directions, and nothing else disturbs the rest.</summary>
     private bool LeavesMajority(InjectedFault fault) =>
