@@ -5,7 +5,7 @@ internal sealed partial class PacketGuard
 {
     /// <summary>
     /// A member says something of a packet of ours, in a notice that any sender can write. If it lacks our key while we have only
-    /// the keys of our configuration, we use the one that it names.
+    /// the keys of our configuration, we use the one that it names, or else try our next one.
     /// </summary>
     private SwimError HandleNotice(ReadOnlySpan<byte> envelope, NodeIdentity source)
     {
@@ -14,20 +14,24 @@ internal sealed partial class PacketGuard
             return SwimError.Decode;
         }
 
-        if (
+        var maySwitch =
             notice.Reason != SwimError.None
             && source.Port != 0
-            && _credentials.Keys.Ring.Id == KeyRingId.Configured
-            && _credentials.Find(_credentials.Tag, notice.Used) is { } cipher
-        )
+            && _credentials.Keys.Ring.Id == KeyRingId.Configured;
+
+        if (maySwitch && _credentials.Find(_credentials.Tag, notice.Used) is { } named)
         {
-            _otherKeys.Need(source, cipher, _credentials);
-        }
-        else
-        {
-            member.TakeNotice(notice, source);
+            _otherKeys.Need(source, named, _credentials);
+            return SwimError.None;
         }
 
+        // A notice names only the key that its sender uses. During a rotation that member accepts an earlier key too.
+        if (maySwitch && notice.Used != 0 && _credentials.FindAfter(notice.Refused) is { } next)
+        {
+            _otherKeys.Need(source, next, _credentials);
+        }
+
+        member.TakeNotice(notice, source);
         return SwimError.None;
     }
 

@@ -64,6 +64,28 @@ public sealed class KeyChangeTests
     }
 
     [Fact]
+    public void R18_3_A_process_that_crashed_in_one_rotation_can_return_during_the_next()
+    {
+        var all = _cluster.Form(2, Defaults, one => one.KeyFile = [_old]);
+        var second = all[0].Rotate();
+        _cluster.Run(5);
+        all[1].Crash();
+        _cluster.Run(40);
+        var late = _cluster.Add(all[0].Options, all[0]);
+        late.KeyFile = [second];
+        late.Start();
+        _cluster.Run(5);
+        var third = all[0].Rotate();
+        _cluster.Run(30);
+        Assert.Equal([third, second], all[0].Keys.Accepted);
+        Assert.Equal([_old, second], all[1].KeyFile);
+
+        all[1].Start();
+
+        _cluster.Within(10, () => _cluster.IsWhole);
+    }
+
+    [Fact]
     public void A_member_that_joined_during_one_rotation_can_lead_the_next()
     {
         var first = Form(1)[0];
