@@ -40,9 +40,15 @@ internal sealed class PresenceCopy(PresenceTable table)
         return false;
     }
 
-    /// <summary>Returns whether it was the page that the copy needed. One that follows a lost batch is not, and the next batch shows the loss.</summary>
+    /// <summary>Returns whether it was the page that the copy needed. A further page that follows a lost batch is not, and the next batch shows the loss.</summary>
     public bool Apply(SlotPage page)
     {
+        // The copy may have begun again with the answer to an earlier request, after which batches are missing.
+        if (page.From == 0 && page.Version > _version)
+        {
+            Restart();
+        }
+
         if (page.From != Needs || page.Version != (_version ?? page.Version))
         {
             return false;

@@ -12,6 +12,20 @@ public sealed class PresenceCopyTests
         RandomRuns.Play(1, 6, Play);
 
     [Fact]
+    public void R28_3_A_first_page_with_a_higher_version_repairs_a_complete_copy()
+    {
+        var table = NewTable();
+        var copy = new PresenceCopy(table);
+        copy.Apply(new SlotPage(Version: 1, From: 0, []));
+        var slot = new SlotContent(0, Connections: 1, Group: "", User: "ann", Data: null, Timestamp: 0);
+
+        copy.Apply(new SlotPage(Version: 2, From: 0, [slot]));
+
+        Assert.Single(Connected(table));
+        Assert.Null(copy.Needs);
+    }
+
+    [Fact]
     public void R28_5_Entries_with_the_same_timestamp_give_the_same_data_in_any_order()
     {
         Assert.Equal(("b", "b"), (DataAfter("a", "b"), DataAfter("b", "a")));
