@@ -51,6 +51,7 @@ internal sealed class AssembledMember
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local, Joiner is not null));
+        Member.Guard.KeysOfAbsent = Keys.Rotation.KeysOfAbsent;
         Lifetimes = new StateLifetimes(Member);
         Handovers = new(Member, world.StopClock, Lifetimes, Joiner is null ? null : () => Joiner.Seeds);
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);

@@ -49,9 +49,5 @@ internal sealed class Credentials(IReadOnlyList<string> names, KeyState keys, Sw
         return null;
     }
 
-    /// <summary>The cipher that would send with the accepted key after this one; null if there is no such key.</summary>
-    public PacketCipher? FindAfter(uint key) =>
-        _ciphers.Where(one => one.Tag == Tag).SkipWhile(one => one.Key != key).ElementAtOrDefault(1);
-
     public void Dispose() => Array.ForEach(_ciphers, cipher => cipher.Dispose());
 }

@@ -3,9 +3,12 @@ namespace Swim.Host;
 /// <content>What members say of each other's packets.</content>
 internal sealed partial class PacketGuard
 {
+    /// <summary>Gives the keys that a member at this address accepted when it went Down, or none.</summary>
+    public Func<NodeIdentity, IReadOnlyList<uint>> KeysOfAbsent { get; set; } = _ => [];
+
     /// <summary>
     /// A member says something of a packet of ours, in a notice that any sender can write. If it lacks our key while we have only
-    /// the keys of our configuration, we use the one that it names, or else try our next one.
+    /// the keys of our configuration, we use the one that it names.
     /// </summary>
     private SwimError HandleNotice(ReadOnlySpan<byte> envelope, NodeIdentity source)
     {
@@ -14,24 +17,20 @@ internal sealed partial class PacketGuard
             return SwimError.Decode;
         }
 
-        var maySwitch =
+        if (
             notice.Reason != SwimError.None
             && source.Port != 0
-            && _credentials.Keys.Ring.Id == KeyRingId.Configured;
-
-        if (maySwitch && _credentials.Find(_credentials.Tag, notice.Used) is { } named)
+            && _credentials.Keys.Ring.Id == KeyRingId.Configured
+            && _credentials.Find(_credentials.Tag, notice.Used) is { } cipher
+        )
         {
-            _otherKeys.Need(source, named, _credentials);
-            return SwimError.None;
+            _otherKeys.Need(source, cipher, _credentials);
+        }
+        else
+        {
+            member.TakeNotice(notice, source);
         }
 
-        // A notice names only the key that its sender uses. During a rotation that member accepts an earlier key too.
-        if (maySwitch && notice.Used != 0 && _credentials.FindAfter(notice.Refused) is { } next)
-        {
-            _otherKeys.Need(source, next, _credentials);
-        }
-
-        member.TakeNotice(notice, source);
         return SwimError.None;
     }
 
@@ -41,11 +40,25 @@ internal sealed partial class PacketGuard
         if (source.Port != 0 && length > PacketNotice.Size)
         {
             // Another cluster learns nothing of our keys.
-            var used = reason == SwimError.ForeignCluster ? 0 : _credentials.Sending?.Key ?? 0;
+            var used = reason == SwimError.ForeignCluster ? 0 : KeyToName(source);
             Tell(new PacketNotice(reason, key, used), source);
         }
 
         return reason;
+    }
+
+    /// <summary>R18.3: a member for which a rotation waits lacks the key that we send with, but it may have another that we still accept.</summary>
+    private uint KeyToName(NodeIdentity source)
+    {
+        if (_credentials.Sending is not { } sending)
+        {
+            return 0;
+        }
+
+        var theirs = KeysOfAbsent(source);
+        return theirs.Count == 0
+            ? sending.Key
+            : _credentials.Keys.Claim.Accepted.FirstOrDefault(theirs.Contains, sending.Key);
     }
 
     /// <summary>

@@ -17,6 +17,10 @@ internal sealed class AbsentMembers(TimeSpan retention, TimeProvider clock)
             .Values.Where(absent => IsRecent(absent) && !absent.CanFollow(own))
             .Select(absent => absent.Identity);
 
+    /// <summary>The keys that the absent member at this address accepted; none if there is no such member.</summary>
+    public IReadOnlyList<uint> KeysAt(NodeIdentity address) =>
+        _members.GetValueOrDefault((address.AddressBits, address.Port))?.Keys.Accepted ?? [];
+
     public void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         var address = (occurred.Identity.AddressBits, occurred.Identity.Port);

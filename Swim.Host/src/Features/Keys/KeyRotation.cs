@@ -54,6 +54,9 @@ internal sealed class KeyRotation(
         ];
     }
 
+    /// <inheritdoc cref="AbsentMembers.KeysAt"/>
+    public IReadOnlyList<uint> KeysOfAbsent(NodeIdentity address) => _absent.KeysAt(address);
+
     /// <summary>The members that this one waits for.</summary>
     public IEnumerable<NodeIdentity> Awaited(SwimSnapshot<NodeIdentity> snapshot)
     {
