@@ -23,8 +23,8 @@ internal sealed class HubPeer(NodeIdentity identity)
     /// <summary>When the latest introduction ended.</summary>
     public long IntroducedAt { get; set; }
 
-    /// <summary>The instances that the peer named in its reply to that introduction.</summary>
-    public IReadOnlyList<string> Named { get; set; } = [];
+    /// <summary>The instances that the peer named in its reply to that introduction; null without a reply.</summary>
+    public IReadOnlyList<string>? Named { get; set; }
 
     /// <summary>Since when the messenger has not listed the peer as a receiver; null while it does.</summary>
     public long? UnlistedSince { get; set; }

@@ -26,6 +26,7 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
         Joining,
         Subscribing,
         Introducing,
+        AwaitingOffers,
         IntroducingFurther,
         Over,
     }
@@ -45,8 +46,15 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
         {
             Step.Joining => effects.View.Phase is MemberPhase.Joined or MemberPhase.Left,
             Step.Subscribing => effects.Topic.IsReady,
+            Step.AwaitingOffers => !MayMissNewcomer,
             _ => !Array.Exists(_asked, peer => peer.IsIntroducing),
         };
+
+    /// <summary>A peer that has not answered may have been the only one to know another newcomer, which only its offer then shows.</summary>
+    private bool MayMissNewcomer =>
+        Array.Exists(_asked, peer => peer.Named is null)
+        && effects.View.Snapshot is { HasLeft: false } snapshot
+        && snapshot.Members.Any(member => !snapshot.HasMetadataOf(member.Identity));
 
     /// <summary>Completes when it <see cref="IsReady"/>.  Any thread may call it.</summary>
     public Task WaitAsync() => _wait.WaitAsync();
@@ -92,7 +100,8 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
         _asked = _step switch
         {
             Step.Introducing => finder.All,
-            Step.IntroducingFurther => AddNamed(),
+            Step.AwaitingOffers => _asked,
+            Step.IntroducingFurther => AddFurther(),
             _ => [],
         };
 
@@ -104,22 +113,18 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
 
     /// <summary>
     /// Two instances that start together may not know each other from gossip yet. A peer handles their introductions one after the other,
-    /// so its second reply names the first newcomer.
+    /// so its second reply names the first newcomer. Returns the peers that have come since the first introductions began.
     /// </summary>
-    private HubPeer[] AddNamed()
+    private HubPeer[] AddFurther()
     {
-        List<HubPeer> added = [];
-
-        foreach (var text in _asked.SelectMany(peer => peer.Named))
+        foreach (var text in _asked.SelectMany(peer => peer.Named ?? []))
         {
-            var isNew = NodeIdentity.TryParse(text, out var identity) && finder.Find(identity) is null;
-
-            if (isNew && finder.Add(identity) is { } peer)
+            if (NodeIdentity.TryParse(text, out var identity) && finder.Find(identity) is null)
             {
-                added.Add(peer);
+                finder.Add(identity);
             }
         }
 
-        return [.. added];
+        return [.. finder.All.Except(_asked)];
     }
 }

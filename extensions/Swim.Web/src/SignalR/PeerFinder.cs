@@ -183,7 +183,7 @@ internal sealed class PeerFinder(
         void Ended(CallEnd end)
         {
             var reply = end.Reply is { } bytes ? HubFrameCodec.Read(bytes) as KnownInstances : null;
-            peer.Named = [.. reply?.Identities.Take(MaxNamed) ?? []];
+            peer.Named = reply?.Identities.Take(MaxNamed).ToList();
             peer.IsIntroducing = false;
             peer.IntroducedAt = Now;
             AskForTableIfDue(peer);

@@ -12,6 +12,11 @@ public sealed class HubSimulationTests
     [Fact, Trait("Tier", "Long")]
     public void Clients_get_their_messages_once_and_in_order_under_many_faults() => Simulator.Play(5, 80);
 
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void Two_newcomers_reach_each_other_although_their_only_common_peer_stops() =>
+        Assert.Null(Simulator.Try(Scenario.OfOrdinaryDay(833569471).With([1, 2, 3])).Failure);
+
     [Theory]
     [InlineData("0 1", null)]
     [InlineData("0 0 1", "got message 0")]
