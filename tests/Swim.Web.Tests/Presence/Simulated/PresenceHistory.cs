@@ -26,8 +26,8 @@ internal sealed class PresenceHistory(Func<double> now)
     /// <summary>Whether an exception of the manual allows an instance to be behind now.</summary>
     public Func<object, bool> MayLag { get; init; } = _ => false;
 
-    /// <summary>Whether an exception allows the instances to keep users even beyond the time for a lost instance.</summary>
-    public Func<bool> MayKeepUsers { get; init; } = () => false;
+    /// <summary>Whether an exception allows an instance to keep users even beyond the time for a lost instance.</summary>
+    public Func<object, bool> MayKeepUsers { get; init; } = _ => false;
 
     public Stay Begin(object instance, string group, string user, string? data)
     {
@@ -97,7 +97,7 @@ internal sealed class PresenceHistory(Func<double> now)
         }
 
         var isLongGone = stays.TrueForAll(stay => stay.EndedAt < now() - LossSeconds);
-        return isLongGone && !MayKeepUsers() ? "It keeps a user who is long gone" : null;
+        return isLongGone && !MayKeepUsers(instance) ? "It keeps a user who is long gone" : null;
     }
 
     private string? BrokenWithoutFault(SwimPresentUser? shown, string user, List<Stay> stays)

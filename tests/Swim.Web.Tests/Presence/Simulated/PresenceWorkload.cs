@@ -28,7 +28,7 @@ internal sealed class PresenceWorkload : Workload
     public PresenceWorkload(FaultRun run)
         : base(run)
     {
-        _history = new PresenceHistory(() => Now) { MayLag = MayLag, MayKeepUsers = () => HasJustHealed };
+        _history = new PresenceHistory(() => Now) { MayLag = MayLag, MayKeepUsers = MayKeepUsers };
 
         // The users who never move are on both sides of a frame and of a tick.
         _crowdSize = Random.Draw([0, 0, 100, 200, 200, 1100]);
@@ -139,6 +139,19 @@ internal sealed class PresenceWorkload : Workload
             }
         }
     }
+
+    /// <summary>R28.7: an instance does not count its own pause, so the time for a lost instance can begin at the end of that pause.</summary>
+    private bool MayKeepUsers(object instance) =>
+        HasJustHealed
+        || Run.Excuses(
+            Exemptions.PresenceOutage,
+            Timeline
+                .During(Harm.Silence, Now - RecoverySeconds, Now)
+                .Any(one =>
+                    one.Kind == ProcessFaults.Pause
+                    && one.Victims.Contains(((VirtualPresence)instance).Process)
+                )
+        );
 
     private bool MayLag(object instance)
     {
