@@ -172,7 +172,7 @@ internal sealed class MembershipWorkload : Workload
                 all.TrueForAll(one =>
                     one.MembersLines is { } lines
                     && MembersFile.Parse(lines).Members.Count
-                        == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
+                        == Math.Min(one.Member.Snapshot.Members.Count, RememberedMembers.MaxMembers)
                 ),
             "A members file is out of date"
         );
