@@ -282,6 +282,28 @@ public abstract class BackplaneContract(ThreeServers servers) : HubFarm
         Assert.Equal("Invocation canceled by the server.", error.Message);
     }
 
+    /// <summary>The tests share their servers. A fence that is still on its way to an instance without a client could reach one of the next test.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        var clients = await Task.WhenAll(servers.Servers.Select(server => ConnectAsync(server)));
+
+        foreach (var server in servers.Servers)
+        {
+            await server.Clients.All.SendAsync("Text", "end", Deadline.Token);
+
+            foreach (var client in clients)
+            {
+                while (await client.NextAsync() is var text and not "end")
+                {
+                    Assert.Equal("fence", text);
+                }
+            }
+        }
+
+        await base.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
+
     private static Task<T> AskAsync<T>(HubServer server, string connectionId, string question) =>
         server.Clients.Client(connectionId).InvokeAsync<T>("Ask", question, Deadline.Token);
 
