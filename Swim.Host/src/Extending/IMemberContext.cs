@@ -14,7 +14,10 @@ internal interface IMemberContext
     /// <summary>What is known now.</summary>
     MemberView View { get; }
 
-    /// <summary>Completes when the member has started. It fails if the member never will.</summary>
+    /// <summary>
+    /// Completes when the member has started. It fails if the member never will. Its continuations run on the real thread pool, so logic
+    /// that runs in the virtual cluster must not wait for it.
+    /// </summary>
     Task Started { get; }
 
     /// <summary>The timestamp of that start, by <see cref="Clock"/>.</summary>

@@ -14,6 +14,8 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public static readonly SwimNodeOptions Defaults = new() { BindEndPoint = new(IPAddress.Any, 0) };
 
     private readonly PriorityQueue<Action, (long At, long Order)> _agenda = new();
+    private readonly int _thread = Environment.CurrentManagedThreadId;
+    private volatile string? _foreignCall;
     private long _order;
     private ILookup<IPEndPoint, VirtualMachine>? _byAddress;
 
@@ -122,7 +124,21 @@ internal sealed class VirtualCluster(int randomSeed = 1)
 
     public T Draw<T>(IReadOnlyList<T> choices) => choices[Random.Next(choices.Count)];
 
-    public void At(long ticks, Action action) => _agenda.Enqueue(action, (Math.Max(ticks, Ticks), _order++));
+    /// <summary>
+    /// Only the thread that has made the cluster may call this. Code that continues on the real thread pool would damage the agenda, and
+    /// no random seed would replay it. An exception on that thread would go unnoticed, so <see cref="Run"/> reports the call.
+    /// </summary>
+    public void At(long ticks, Action action)
+    {
+        if (Environment.CurrentManagedThreadId == _thread)
+        {
+            _agenda.Enqueue(action, (Math.Max(ticks, Ticks), _order++));
+        }
+        else
+        {
+            _foreignCall = $"Another thread has used the virtual cluster:\n{Environment.StackTrace}";
+        }
+    }
 
     public void After(double seconds, Action action) => At(Ticks + TicksOf(seconds), action);
 
@@ -144,6 +160,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
 
         SynchronizationContext.SetSynchronizationContext(context);
         Ticks = end;
+        Assert.True(_foreignCall is null, _foreignCall);
     }
 
     /// <summary>Ends the run with the exception of a feature that has failed, because a driver catches what its logic throws.</summary>

@@ -38,7 +38,8 @@ public sealed class ExampleTests
 
         TestHost Create(byte load, ISwimCluster? seed) =>
             TestHost.Create(
-                swim => swim.AddExtension((_, member) => driver = LoadBoard.Attach(member, () => load)),
+                swim =>
+                    swim.AddExtension((_, member) => driver = LoadBoard.AttachWithPage(member, () => load)),
                 seed
             );
 

@@ -36,10 +36,14 @@ internal sealed class LoadBoard : Extension
     /// <summary>The sum of the loads of the other instances. Any thread may read it.</summary>
     public int Total { get; private set; }
 
-    /// <summary>Adds the feature to a member. An application's builder calls this from <c>AddExtension</c>.</summary>
-    public static ExtensionDriver<LoadBoard> Attach(IMemberContext member, Func<byte> ownLoad)
+    /// <summary>Adds the logic to a member, in a host or in the virtual cluster.</summary>
+    public static ExtensionDriver<LoadBoard> Attach(IMemberContext member, Func<byte> ownLoad) =>
+        member.Attach(effects => new LoadBoard(effects, ownLoad), new TopicUse("swim:load"));
+
+    /// <summary>Adds the logic and the page. An application's builder calls this from <c>AddExtension</c>.</summary>
+    public static ExtensionDriver<LoadBoard> AttachWithPage(IMemberContext member, Func<byte> ownLoad)
     {
-        var driver = member.Attach(effects => new LoadBoard(effects, ownLoad), new TopicUse("swim:load"));
+        var driver = Attach(member, ownLoad);
         driver.When(
             member.Started,
             _ => member.FindCluster()?.GetPages().GetOrAdd("load", () => new LoadPage(ownLoad))
