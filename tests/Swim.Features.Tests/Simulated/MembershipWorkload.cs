@@ -166,13 +166,16 @@ internal sealed class MembershipWorkload : Workload
             () => all.TrueForAll(one => _workers[one.Process].Active is not null == (one == oldest)),
             "The job without a lease does not run at the oldest member alone"
         );
+
+        // A newcomer may list an instance that is long gone once more, and must first find it silent.
+        Cluster.Within(60, () => Fleet.IsWhole, "The instances do not form one cluster");
         Cluster.Within(
             20,
             () =>
                 all.TrueForAll(one =>
                     one.MembersLines is { } lines
                     && MembersFile.Parse(lines).Members.Count
-                        == Math.Min(one.Member.Snapshot.Members.Count, RememberedMembers.MaxMembers)
+                        == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
                 ),
             "A members file is out of date"
         );

@@ -14,6 +14,9 @@ internal sealed class TakeoverTimes(FaultRun run)
 
     private const double HandoverSeconds = 1.5;
 
+    // The manual says that a database that fails just after a crash delays the takeover by up to this time.
+    private const double WitnessFailureSeconds = 5;
+
     // A channel needs this long to continue over datagrams.
     private const double FallbackSeconds = 7;
 
@@ -125,7 +128,7 @@ internal sealed class TakeoverTimes(FaultRun run)
     private double DeadlineAfterCrash(InjectedFault crash) =>
         Timeline
             .During(Harm.DatabaseOutage, crash.From, crash.From + CrashSeconds)
-            .Select(outage => outage.From)
+            .Select(outage => Math.Min(outage.From, crash.From + WitnessFailureSeconds))
             .Append(crash.From)
             .Max() + CrashSeconds;
 
