@@ -64,12 +64,20 @@ internal sealed class WitnessKeeper(
     private string? _trouble;
     private bool _isBusy;
     private bool _isStopped;
+    private bool _hasTakenPart;
 
     private string Cluster => Member.Options!.ClusterName;
 
     private bool HasFailed => Now.Ticks >= _failsAt || Now.Ticks >= _staleAt;
 
-    private bool IsWatching => Now.Ticks < _watchUntil || _staleAt is not null;
+    private bool IsWatching => !IsBystander && (Now.Ticks < _watchUntil || _staleAt is not null);
+
+    /// <summary>
+    /// R24.1: whether this process has left before it joined, and has removed nothing. It cannot have a lease, but the others may never
+    /// have heard of it. They would take it for a rival (R24.3) as long as it renews its row. It deletes the row, because an expired one
+    /// would say that it changes no data.
+    /// </summary>
+    private bool IsBystander => !_hasTakenPart && View.Phase == MemberPhase.Left && witness.Removals == 0;
 
     private string Symptom =>
         Now.Ticks >= _staleAt && !(Now.Ticks >= _failsAt)
@@ -123,6 +131,7 @@ internal sealed class WitnessKeeper(
         }
 
         _requests.DropOld(Now.Ticks);
+        _hasTakenPart |= View.Phase is MemberPhase.Syncing or MemberPhase.Joined;
 
         // A statement may hang without end, and the last read must not speak for all that time.
         if ((!IsWatching || HasFailed) && _rows.Conclusions is not null)
@@ -130,7 +139,12 @@ internal sealed class WitnessKeeper(
             _rows.Forget();
         }
 
-        if (!_isBusy)
+        if (IsBystander && _registered is null)
+        {
+            _failsAt = null;
+            _staleAt = null;
+        }
+        else if (!_isBusy)
         {
             BeginNext();
         }
@@ -179,7 +193,7 @@ internal sealed class WitnessKeeper(
         // offered is replaced too, but not while this member still asks for a vote, which may be that one.
         var hasOldVote = _vote is not null && _vote != _offered && _requests.Next is null;
 
-        if (_registered is { } earlier && (earlier != self || hasOldVote))
+        if (_registered is { } earlier && (earlier != self || hasOldVote || IsBystander))
         {
             _vote = null;
             Run(table.DeleteAsync(earlier), _ => _registered = null);

@@ -50,6 +50,29 @@ public sealed class WitnessCacheTests : CacheTest
     }
 
     [Fact]
+    public void R24_1_A_process_that_has_left_before_it_joined_has_no_row_until_its_first_removal()
+    {
+        var reader = MemberWitness.Of(Cluster.Start().Process.Context);
+        var bystander = Cluster.Start(seeds: Cluster.Add());
+        Cluster.Split(bystander);
+        Assert.True(HasRow());
+
+        bystander.Process.Leave();
+        Cluster.Run(10);
+        Assert.False(HasRow());
+
+        MemberWitness.Of(bystander.Process.Context).CountRemoval();
+        Assert.True(HasRow());
+
+        bool HasRow()
+        {
+            reader.Watch();
+            Cluster.Run(3);
+            return reader.LastRead!.ContainsKey(bystander.Identity);
+        }
+    }
+
+    [Fact]
     public void R24_4_The_instance_that_replaces_a_lost_one_trusts_its_memory_too()
     {
         Lose(Form(3)[0]);

@@ -114,6 +114,39 @@ public sealed class WitnessLeaseTests : LeasedCluster
         UntilRun(2, 130);
     }
 
+    [Theory]
+    [InlineData(0.001)]
+    [InlineData(3)]
+    public void R24_1_A_process_that_has_left_before_it_joined_is_no_rival(double leavesAfter)
+    {
+        var bystander = Cluster.Start(seeds: Cluster.Add());
+        Cluster.Split(bystander);
+        Cluster.Run(leavesAfter);
+        bystander.Process.Leave();
+        Cluster.Run(10);
+        var founder = Cluster.Add();
+        founder.Job = Job;
+        founder.Start();
+
+        UntilRun(1, Options.SettleTime.TotalSeconds + 5);
+        Assert.True(bystander.IsRunning);
+        Assert.Null(bystander.Hint(SwimHintKind.WitnessFails));
+    }
+
+    [Fact]
+    public void R24_1_A_process_that_has_acted_alone_stays_a_rival_after_its_leave()
+    {
+        var former = Form(1)[0];
+        former.Process.Leave();
+        var founder = Cluster.Add();
+        founder.Job = Job;
+        founder.Start();
+        Cluster.Run(60);
+
+        Assert.Single(Job.History);
+        Assert.Contains("The witness shows", founder.Process.Job!.Lease.Status.Reason);
+    }
+
     [Fact]
     public void R24_1_A_witness_whose_statements_succeed_too_slowly_counts_as_failed()
     {
