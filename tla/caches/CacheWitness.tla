@@ -2,8 +2,7 @@
 (* An instance trusts its memory although another is absent, because it    *)
 (* reads that one's row at the witness (R24.4).  The absent instance may   *)
 (* lose the database for good, and its statements may be late.  Reads may  *)
-(* stop at any time.  A bystander has no row until its first removal       *)
-(* (R24.1).  All times are ages in ticks.                                  *)
+(* stop at any time.  All times are ages in ticks.                         *)
 EXTENDS Naturals
 
 CONSTANTS
@@ -11,11 +10,10 @@ CONSTANTS
     Lifetime,   \* after which a row that has not changed expires
     MaxSilence, \* the longest time for which an instance that can change data leaves its row unchanged
     Renewals,
-    Safeguards  \* the parts of R24.1 and R24.4 that are on: "secondRenewal", "clearAtExpiry" and "deleteRow"
+    Safeguards  \* the parts of R24.4 that are on: "secondRenewal" and "clearAtExpiry"
 
 VARIABLES
     isLost,     \* whether the absent instance has lost the database
-    isBystander, \* whether it has left before it joined
     removals,
     statement,  \* the renewal that is under way, with the count that it has taken
     row,
@@ -27,19 +25,16 @@ VARIABLES
     isCleared,  \* whether the memory was cleared after the last change that a read has shown
     completeAge \* the memory is complete as of this long ago
 
-vars == <<isLost, isBystander, removals, statement, row, rowAge, missed, seen, stillFor, readAge, isCleared, completeAge>>
-absent == <<isLost, isBystander, removals, statement, row, rowAge>>
+vars == <<isLost, removals, statement, row, rowAge, missed, seen, stillFor, readAge, isCleared, completeAge>>
+absent == <<isLost, removals, statement, row, rowAge>>
 
 Row(n, count) == [renewals |-> n, removals |-> count]
 Never == MaxStale + 1
 Older(age) == IF age >= MaxStale THEN age ELSE age + 1
 Least(ages) == CHOOSE least \in ages : \A other \in ages : least <= other
 
-IsIdle == isBystander /\ removals = 0
-HasRow == ~isBystander \/ row.renewals > 0 \/ "deleteRow" \notin Safeguards
-
 Init ==
-    /\ isLost = FALSE /\ isBystander \in BOOLEAN /\ removals = 0 /\ statement = Row(0, 0) /\ row = Row(0, 0) /\ rowAge = 0
+    /\ isLost = FALSE /\ removals = 0 /\ statement = Row(0, 0) /\ row = Row(0, 0) /\ rowAge = 0
     /\ missed = Never /\ seen = Row(0, 0) /\ stillFor = 0
     /\ readAge = [n \in 0..Renewals |-> IF n = 0 THEN 0 ELSE Never]
     /\ isCleared = TRUE /\ completeAge = 0
@@ -47,19 +42,19 @@ Init ==
 Remove ==
     /\ ~isLost /\ removals = 0
     /\ removals' = 1 /\ missed' = 0
-    /\ UNCHANGED <<isLost, isBystander, statement, row, rowAge, seen, stillFor, readAge, isCleared, completeAge>>
+    /\ UNCHANGED <<isLost, statement, row, rowAge, seen, stillFor, readAge, isCleared, completeAge>>
 
 Count ==
-    /\ ~isLost /\ ~IsIdle /\ statement = row /\ row.renewals < Renewals
+    /\ ~isLost /\ statement = row /\ row.renewals < Renewals
     /\ statement' = Row(row.renewals + 1, removals)
-    /\ UNCHANGED <<isLost, isBystander, removals, row, rowAge, missed, seen, stillFor, readAge, isCleared, completeAge>>
+    /\ UNCHANGED <<isLost, removals, row, rowAge, missed, seen, stillFor, readAge, isCleared, completeAge>>
 
 Store ==
     /\ statement # row
     /\ row' = statement /\ rowAge' = 0
-    /\ UNCHANGED <<isLost, isBystander, removals, statement, missed, seen, stillFor, readAge, isCleared, completeAge>>
+    /\ UNCHANGED <<isLost, removals, statement, missed, seen, stillFor, readAge, isCleared, completeAge>>
 
-Lose == ~isLost /\ isLost' = TRUE /\ UNCHANGED <<isBystander, removals, statement, row, rowAge, missed, seen, stillFor, readAge, isCleared, completeAge>>
+Lose == ~isLost /\ isLost' = TRUE /\ UNCHANGED <<removals, statement, row, rowAge, missed, seen, stillFor, readAge, isCleared, completeAge>>
 
 (* `stillFor` is one above Lifetime once a read has found the row expired. *)
 Read ==
@@ -68,8 +63,7 @@ Read ==
         staysCleared == isCleared /\ row.removals = seen.removals /\ ~(expires /\ "clearAtExpiry" \in Safeguards)
         gap == IF "secondRenewal" \in Safeguards THEN 2 ELSE 1
         quietAges == IF isStill /\ stillFor >= Lifetime THEN {0} ELSE {readAge[n] : n \in {k \in 0..Renewals : k + gap <= row.renewals}}
-    IN  /\ HasRow
-        /\ seen' = row
+    IN  /\ seen' = row
         /\ stillFor' = IF expires THEN Lifetime + 1 ELSE IF isStill THEN stillFor ELSE 0
         /\ readAge' = [readAge EXCEPT ![row.renewals] = 0]
         /\ isCleared' = staysCleared
@@ -83,11 +77,11 @@ Clear ==
 
 Tick ==
     /\ isLost \/ rowAge < MaxSilence
-    /\ rowAge' = IF isLost \/ IsIdle THEN rowAge ELSE rowAge + 1
+    /\ rowAge' = IF isLost THEN rowAge ELSE rowAge + 1
     /\ missed' = Older(missed) /\ completeAge' = Older(completeAge)
     /\ readAge' = [n \in 0..Renewals |-> Older(readAge[n])]
     /\ stillFor' = IF stillFor < Lifetime THEN stillFor + 1 ELSE stillFor
-    /\ UNCHANGED <<isLost, isBystander, removals, statement, row, seen, isCleared>>
+    /\ UNCHANGED <<isLost, removals, statement, row, seen, isCleared>>
 
 Next == Remove \/ Count \/ Store \/ Lose \/ Read \/ (completeAge = MaxStale /\ Clear) \/ Tick
 

@@ -40,15 +40,18 @@ internal sealed partial class PacketGuard
         if (source.Port != 0 && length > PacketNotice.Size)
         {
             // Another cluster learns nothing of our keys.
-            var used = reason == SwimError.ForeignCluster ? 0 : KeyToName(source);
+            var used = reason == SwimError.ForeignCluster ? 0 : KeyToName(source, key);
             Tell(new PacketNotice(reason, key, used), source);
         }
 
         return reason;
     }
 
-    /// <summary>R18.3: a member for which a rotation waits lacks the key that we send with, but it may have another that we still accept.</summary>
-    private uint KeyToName(NodeIdentity source)
+    /// <summary>
+    /// R18.3: a member for which a rotation waits lacks the key that we send with, but it may have another that we still accept. If that
+    /// member never had the refused key, its address has got other keys since, so its former keys say nothing.
+    /// </summary>
+    private uint KeyToName(NodeIdentity source, uint refused)
     {
         if (_credentials.Sending is not { } sending)
         {
@@ -56,9 +59,9 @@ internal sealed partial class PacketGuard
         }
 
         var theirs = KeysOfAbsent(source);
-        return theirs.Count == 0
-            ? sending.Key
-            : _credentials.Keys.Claim.Accepted.FirstOrDefault(theirs.Contains, sending.Key);
+        return theirs.Contains(refused)
+            ? _credentials.Keys.Claim.Accepted.FirstOrDefault(theirs.Contains, sending.Key)
+            : sending.Key;
     }
 
     /// <summary>

@@ -86,6 +86,23 @@ public sealed class KeyChangeTests
     }
 
     [Fact]
+    public void R18_3_A_process_that_restarts_with_other_keys_is_told_the_sending_key()
+    {
+        var second = _cluster.DrawKey();
+        var seed = _cluster.Start(Defaults with { Keys = [second, _old] });
+        var other = _cluster.Start(Defaults with { Keys = [_old] }, seed);
+        _cluster.Within(10, () => _cluster.IsWhole);
+        _cluster.Run(1);
+        other.Crash();
+        _cluster.Within(30, () => _cluster.IsWhole);
+        other.Options = other.Options with { Keys = [_cluster.DrawKey(), second] };
+
+        other.Start();
+
+        _cluster.Within(2, () => _cluster.IsWhole);
+    }
+
+    [Fact]
     public void A_member_that_joined_during_one_rotation_can_lead_the_next()
     {
         var first = Form(1)[0];
