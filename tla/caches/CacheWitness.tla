@@ -10,7 +10,7 @@ CONSTANTS
     Lifetime,   \* after which a row that has not changed expires
     MaxSilence, \* the longest time for which an instance that can change data leaves its row unchanged
     Renewals,
-    Safeguards  \* the parts of R24.4 that are on: "secondRenewal" and "clearAtExpiry"
+    Safeguards  \* the parts of R24.1 and R24.4 that are on: "secondRenewal", "clearAtExpiry" and "keepRow"
 
 VARIABLES
     isLost,     \* whether the absent instance has lost the database
@@ -32,6 +32,9 @@ Row(n, count) == [renewals |-> n, removals |-> count]
 Never == MaxStale + 1
 Older(age) == IF age >= MaxStale THEN age ELSE age + 1
 Least(ages) == CHOOSE least \in ages : \A other \in ages : least <= other
+
+(* R24.1: an instance with a cache keeps its row, because a reader that has never known it cannot miss that row. *)
+HasRow == "keepRow" \in Safeguards \/ row.renewals > 0
 
 Init ==
     /\ isLost = FALSE /\ removals = 0 /\ statement = Row(0, 0) /\ row = Row(0, 0) /\ rowAge = 0
@@ -62,7 +65,7 @@ Read ==
         expires == isStill /\ stillFor = Lifetime
         staysCleared == isCleared /\ row.removals = seen.removals /\ ~(expires /\ "clearAtExpiry" \in Safeguards)
         gap == IF "secondRenewal" \in Safeguards THEN 2 ELSE 1
-        quietAges == IF isStill /\ stillFor >= Lifetime THEN {0} ELSE {readAge[n] : n \in {k \in 0..Renewals : k + gap <= row.renewals}}
+        quietAges == IF ~HasRow \/ (isStill /\ stillFor >= Lifetime) THEN {0} ELSE {readAge[n] : n \in {k \in 0..Renewals : k + gap <= row.renewals}}
     IN  /\ seen' = row
         /\ stillFor' = IF expires THEN Lifetime + 1 ELSE IF isStill THEN stillFor ELSE 0
         /\ readAge' = [readAge EXCEPT ![row.renewals] = 0]

@@ -34,6 +34,7 @@ internal sealed class MemberWitness
     private volatile ExtensionDriver<WitnessKeeper>? _keeper;
     private volatile WitnessVotes _votes = new(null, [], HasFailed: false);
     private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow>? _lastRead;
+    private volatile bool _hasCache;
     private long _removals;
 
     /// <summary>Is raised when the votes or the rows change. That happens under the lock of the witness, so a handler must only post.</summary>
@@ -53,9 +54,19 @@ internal sealed class MemberWitness
     public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows =>
         _lastRead ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
 
+    public bool HasCache => _hasCache;
+
     public long Removals => Volatile.Read(ref _removals);
 
     public static MemberWitness Of(IMemberContext member) => member.GetOrAdd(_ => new MemberWitness());
+
+    /// <summary>Gives the witness to a cache, which will count its removals there.</summary>
+    public static MemberWitness ForCacheOf(IMemberContext member)
+    {
+        var witness = Of(member);
+        witness._hasCache = true;
+        return witness;
+    }
 
     public static bool IsUsedBy(MemberMetadata member) => member.Capabilities.Contains(Capability);
 

@@ -73,11 +73,10 @@ internal sealed class WitnessKeeper(
     private bool IsWatching => !IsBystander && (Now.Ticks < _watchUntil || _staleAt is not null);
 
     /// <summary>
-    /// R24.1: whether this process has left before it joined, and has removed nothing. It cannot have a lease, but the others may never
-    /// have heard of it. They would take it for a rival (R24.3) as long as it renews its row. It deletes the row, because an expired one
-    /// would say that it changes no data.
+    /// R24.1: whether this process has left before it joined, and has no cache. It cannot have a lease, but the others may never have heard
+    /// of it, and would take its row for that of a rival (R24.3). A process with a cache needs the row, because it can still remove entries.
     /// </summary>
-    private bool IsBystander => !_hasTakenPart && View.Phase == MemberPhase.Left && witness.Removals == 0;
+    private bool IsBystander => !_hasTakenPart && View.Phase == MemberPhase.Left && !witness.HasCache;
 
     private string Symptom =>
         Now.Ticks >= _staleAt && !(Now.Ticks >= _failsAt)
@@ -161,14 +160,15 @@ internal sealed class WitnessKeeper(
             IsWatching ? _readAt
             : _ended.IsEmpty ? MemberClock.Never
             : _readAt + EndedRows.ReadPeriod;
-        var first = Math.Min(_renewAt, Math.Min(askAt, readAt));
+        var renewAt = IsBystander ? 0 : _renewAt;
+        var first = Math.Min(renewAt, Math.Min(askAt, readAt));
         var dueAt = Math.Max(first, _retryAt);
 
         if (Now.Ticks < dueAt)
         {
             Effects.WakeAt(dueAt);
         }
-        else if (first == _renewAt)
+        else if (first == renewAt)
         {
             KeepRow();
         }

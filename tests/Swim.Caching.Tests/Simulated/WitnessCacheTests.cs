@@ -50,26 +50,22 @@ public sealed class WitnessCacheTests : CacheTest
     }
 
     [Fact]
-    public void R24_1_A_process_that_has_left_before_it_joined_has_no_row_until_its_first_removal()
+    public void R24_1_The_last_removal_of_an_instance_that_has_left_before_it_joined_is_not_missed()
     {
-        var reader = MemberWitness.Of(Cluster.Start().Process.Context);
-        var bystander = Cluster.Start(seeds: Cluster.Add());
-        Cluster.Split(bystander);
-        Assert.True(HasRow());
+        var all = Form(2);
+        Lose(all[0]);
+        Read(30);
+        var unknown = new VirtualCache(Cluster, Cluster.Add(seeds: all[0].Machine), Options);
+        Read(1);
+        unknown.Process.Leave();
+        Read(4);
+        Fill(all[1]);
 
-        bystander.Process.Leave();
-        Cluster.Run(10);
-        Assert.False(HasRow());
+        unknown.Memory.Remove(Price);
+        unknown.Machine.Crash();
+        Read(15);
 
-        MemberWitness.Of(bystander.Process.Context).CountRemoval();
-        Assert.True(HasRow());
-
-        bool HasRow()
-        {
-            reader.Watch();
-            Cluster.Run(3);
-            return reader.LastRead!.ContainsKey(bystander.Identity);
-        }
+        Assert.False(all[1].Has(Price));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ internal sealed class RemovalSender(
     private const int MaxHeld = 100_000;
 
     private readonly TimeProvider _clock = effects.Member.Clock;
-    private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
+    private readonly MemberWitness _witness = MemberWitness.ForCacheOf(effects.Member);
 
     // The removals from before the start of the host; null from then on.
     private volatile List<Removal>? _held = [];
