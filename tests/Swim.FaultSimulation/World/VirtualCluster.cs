@@ -14,7 +14,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public static readonly SwimNodeOptions Defaults = new() { BindEndPoint = new(IPAddress.Any, 0) };
 
     private readonly PriorityQueue<Action, (long At, long Order)> _agenda = new();
-    private readonly int _thread = Environment.CurrentManagedThreadId;
+    private volatile Thread? _runningThread;
     private volatile string? _foreignCall;
     private long _order;
     private ILookup<IPEndPoint, VirtualMachine>? _byAddress;
@@ -125,12 +125,12 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public T Draw<T>(IReadOnlyList<T> choices) => choices[Random.Next(choices.Count)];
 
     /// <summary>
-    /// Only the thread that has made the cluster may call this. Code that continues on the real thread pool would damage the agenda, and
+    /// No other thread may call this while the cluster runs. Code that continues on the real thread pool would damage the agenda, and
     /// no random seed would replay it. An exception on that thread would go unnoticed, so <see cref="Run"/> reports the call.
     /// </summary>
     public void At(long ticks, Action action)
     {
-        if (Environment.CurrentManagedThreadId == _thread)
+        if (_runningThread is not { } running || running == Thread.CurrentThread)
         {
             _agenda.Enqueue(action, (Math.Max(ticks, Ticks), _order++));
         }
@@ -149,6 +149,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         // Without a context, the code after an await runs where its task completes, and so in virtual time.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
+        _runningThread = Thread.CurrentThread;
 
         for (var atOnce = 0; _agenda.TryPeek(out _, out var next) && next.At <= end; )
         {
@@ -158,6 +159,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
             Happened?.Invoke();
         }
 
+        _runningThread = null;
         SynchronizationContext.SetSynchronizationContext(context);
         Ticks = end;
         Assert.True(_foreignCall is null, _foreignCall);
