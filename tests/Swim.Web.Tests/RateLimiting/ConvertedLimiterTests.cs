@@ -241,12 +241,14 @@ public sealed class ConvertedLimiterTests
         await sites.StartAsync(1);
         var limit = sites.All[0].Services.GetSwimRateLimit("two");
         var idleCreated = 0;
+        var busyCreated = 0;
         var limiter = PartitionedRateLimiter.Create<string, string>(key =>
             limit.GetFixedWindowLimiter(
                 key,
                 _ =>
                 {
                     idleCreated += key == "idle" ? 1 : 0;
+                    busyCreated += key == "busy" ? 1 : 0;
                     return new()
                     {
                         PermitLimit = 1,
@@ -257,7 +259,8 @@ public sealed class ConvertedLimiterTests
             )
         );
         limiter.AttemptAcquire("busy");
-        var waiting = limiter.AcquireAsync("busy", 1, Deadline.Token).AsTask();
+        Task<RateLimitLease> waiting = null!;
+        await Deadline.UntilAsync(TryQueue, () => "a request waits in a partition that is kept");
         await Deadline.UntilAsync(
             () => limiter.GetStatistics("idle") is not null && idleCreated > 2,
             () => "idle partitions have been dropped twice"
@@ -266,6 +269,23 @@ public sealed class ConvertedLimiterTests
 
         await limiter.DisposeAsync();
         Assert.False((await waiting.Within("the wait ends")).IsAcquired);
+
+        // The partitioned limiter can drop the partition just before the request is queued, and its disposal then cannot reach that request.
+        bool TryQueue()
+        {
+            using var cancellation = new CancellationTokenSource();
+            waiting = limiter.AcquireAsync("busy", 1, cancellation.Token).AsTask();
+            var created = busyCreated;
+            limiter.GetStatistics("busy");
+            var isKept = busyCreated == created;
+
+            if (!isKept)
+            {
+                cancellation.Cancel();
+            }
+
+            return isKept;
+        }
     }
 
     [Fact]
