@@ -36,6 +36,17 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
         return new(counted.Instances, candidates);
     }
 
+    /// <summary>
+    /// R22.5: whether the only other member has crashed before it answered a probe. No connection may have been open by then, so its closed port is
+    /// the only sign. If several ports are closed, a firewall around this member is the likelier reason.
+    /// </summary>
+    public bool HasEndedAtStart(NodeIdentity process) =>
+        member.LastAnsweredProbe is null
+        && Snapshot.Members.Count == 0
+        && view.Silences.Count == 1
+        && view.Silences.GetValueOrDefault(process) is { } silence
+        && HasEnded(process, silence);
+
     private Counted Count(MemberFilter filter, long? maxPartitionTime)
     {
         var silent = FindSilent(filter, maxPartitionTime);

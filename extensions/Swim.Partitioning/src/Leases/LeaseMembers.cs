@@ -130,7 +130,7 @@ internal sealed class LeaseMembers
             | If(state.Standing == Standing.Replaced, Facts.Superseded)
             | If(_ends.IsRemoved(process), Facts.Removed)
             | If(LacksMetadata(process), Facts.LacksMetadata)
-            | If(_ends.HasEnded(process, state), Facts.Ended)
+            | If(_ends.HasEnded(process, state) || Census.HasEndedAtStart(process), Facts.Ended)
             | If(state.IsHeard || _ends.IsRunning(process), Facts.Heard)
             | If(state.Fate == Fate.Rejected, Facts.Rejected)
             | If(MemberWitness.IsUsedBy(metadata), Facts.HasWitness)

@@ -38,6 +38,40 @@ public sealed class FoundingTests : LeasedCluster
         Assert.Equal(holder, Assert.Single(Job.History).Machine);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void R22_5_A_member_that_has_never_answered_a_probe_causes_no_wait_if_it_has_ended(
+        bool isMachineLost,
+        bool hasWitness
+    )
+    {
+        Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
+        var survivor = Cluster.Add();
+        var other = Cluster.Add(seeds: survivor);
+
+        foreach (var machine in Cluster.Machines)
+        {
+            machine.Job = Job;
+            machine.Start();
+        }
+
+        Cluster.Run(0.3);
+        Assert.Null(survivor.Process.Context.LastAnsweredProbe);
+
+        if (isMachineLost)
+        {
+            other.Lose();
+        }
+        else
+        {
+            other.Crash();
+        }
+
+        Assert.InRange(UntilRun(1, 150), isMachineLost ? 120 : 0, isMachineLost ? 150 : 20);
+    }
+
     [Fact]
     public void R22_5_A_minority_begins_no_lease_before_membership_has_declared_the_others_down()
     {
