@@ -88,10 +88,13 @@ SideWithout(s, e, dropped) ==
     LET staying == (Fit(s, e) \cup (s.electorate.new.voters \ (Jobless(s, e) \cup dropped))) \ {s.me}
     IN  [Side({s.me} \cup staying, s.me) EXCEPT !.witnessVote = WitnessVoteFor(s, e, staying)]
 
-(* A silent voter keeps its vote until another member comes or goes. *)
+(* R24.2: the voters that answer are no quorum without a witness vote. *)
+NeedsWitnessVote(s) == ~HolderHasQuorum([s EXCEPT !.wonWitnessVotes = {}], Answering(s))
+
+(* A silent voter keeps its vote until another member comes or goes.  During a tie, the list also keeps its witness vote. *)
 WantedSide(s, e) ==
     LET withSilent == SideWithout(s, e, WrittenOff(s, e))
-    IN  IF withSilent.voters = s.electorate.new.voters /\ ~s.tenure.isYielding THEN withSilent
+    IN  IF withSilent.voters = s.electorate.new.voters /\ ~s.tenure.isYielding THEN (IF NeedsWitnessVote(s) THEN s.electorate.new ELSE withSilent)
         ELSE SideWithout(s, e, WrittenOff(s, e) \cup Outvoted(s, e, s.electorate.new, Answering(s)))
 
 (* R22.3: the next step of a change, once a quorum has the last one. *)
@@ -134,16 +137,16 @@ ReleaseEnded(s, e) ==
     IF s.role # "ending" \/ s.runs > 0 THEN s
     ELSE Release([s EXCEPT !.role = "waiting", !.tenure = NoTenure, !.released = Greater(@, s.tenure.number)], e, s.tenure.number)
 
-(* R22.13: the voters that can take the lease over.  One that is not on a list needs all voters of that list. *)
+(* R22.13: the voters that can take the lease over.  One that is not on a list needs all voters of that list, and none can use the holder's witness votes. *)
 Successors(s, e) ==
     {voter \in Fit(s, e) \cap s.electorate.new.voters :
-        \A side \in Sides(s) : voter \in side.voters \/ (side.voters \ Gone(s)) \subseteq Answering(s)}
+        /\ \A side \in Sides(s) : voter \in side.voters \/ (side.voters \ Gone(s)) \subseteq Answering(s)
+        /\ ~NeedsWitnessVote(s)}
 
 (* R22.13: a move is a release between runs. *)
 MayMoveTo(s, e, successor) ==
     /\ s.role = "holding" /\ ~s.tenure.isYielding /\ s.runs = 0
     /\ successor \in Successors(s, e)
-    /\ HolderHasQuorum([s EXCEPT !.wonWitnessVotes = {}], Answering(s))
 
 (* R22.6 *)
 IsReported(s) == s.role = "holding" /\ HolderHasQuorum(s, Granters({g \in s.tenure.grants : g.progress = s.progress}))

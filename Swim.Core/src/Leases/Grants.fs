@@ -107,6 +107,10 @@ let repeatGrants
 let isAnswering (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
     hasGranted tenure (fun grant -> step.Now.Since grant.At < 3L * LeaseState.RenewalPeriod) voter
 
+/// R24.2: whether the voters that answer are no quorum without a witness vote.
+let needsWitnessVote (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
+    not (hasQuorumWith [||] step.State (isAnswering step tenure))
+
 /// Whether another member could be a voter, or take the lease.
 let isFit (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =
     other <> step.Self

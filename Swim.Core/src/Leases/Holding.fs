@@ -161,27 +161,30 @@ let private canTakeOver (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 
     && Array.contains other electorate.Voters.Members
     && Option.forall mayWin electorate.Previous
 
+/// R22.13: a successor needs a quorum of those that answer, and cannot use a witness vote that this member has won.
+let private mayPassTo (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (successor: 'Id) : bool =
+    canTakeOver step tenure successor && not (needsWitnessVote step tenure)
+
 /// Names the next member by age as the successor, if there is one.
 let handOver (step: LeaseContext<'Id>) : unit =
     match step.Role with
     | Role.Holding tenure ->
         let older = step.Candidates |> Array.takeWhile (fun other -> other <> step.Self)
         let inOrder = Array.append (Array.skip older.Length step.Candidates) older
-        let successor = Array.tryFind (canTakeOver step tenure) inOrder
+        let successor = Array.tryFind (mayPassTo step tenure) inOrder
         step.Role <- Role.Holding { tenure with Successor = successor }
 
         if successor.IsSome then
             step.Emit LeaseEffect.Accepted
     | _ -> ()
 
-/// R22.13: the successor needs a quorum of those that answer, and cannot use a witness vote that this member has won.
+/// R22.13: whether the holder may move its lease to a member.
 let mayMoveTo (step: LeaseContext<'Id>) (successor: 'Id) : bool =
     match step.Role with
     | Role.Holding tenure ->
         not tenure.IsYielding
         && Array.contains successor step.Candidates
-        && canTakeOver step tenure successor
-        && hasQuorumWith [||] step.State (isAnswering step tenure)
+        && mayPassTo step tenure successor
     | _ -> false
 
 /// R22.13: ends the lease in favour of another voter. It never does that during a run.

@@ -95,13 +95,15 @@ let private votersWith
     }
 
 /// A silent voter may come back and help after the next loss. So it keeps its vote until another member comes or goes.
+///
+/// R24.2: during a tie the list also keeps its witness vote, because a half can outvote the silent voters only with that vote.
 let private wantedVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseVoters<'Id> =
     let present = step.State.Electorate.Value.Voters
     let stays (voter: 'Id) : bool = not (isWrittenOff step tenure voter || hasNoJob step voter)
     let withSilent = votersWith step tenure stays
 
     if Electorate.haveSameMembers withSilent present && not tenure.IsYielding then
-        withSilent
+        if needsWitnessVote step tenure then present else withSilent
     else
         let isOutvoted = isOutvoted step tenure present (isAnswering step tenure)
         votersWith step tenure (fun voter -> stays voter && not (isOutvoted voter))

@@ -70,13 +70,13 @@ internal sealed class WitnessKeeper(
 
     private bool HasFailed => Now.Ticks >= _failsAt || Now.Ticks >= _staleAt;
 
-    private bool IsWatching => !IsBystander && (Now.Ticks < _watchUntil || _staleAt is not null);
+    private bool IsWatching => !NeedsNoRow && (Now.Ticks < _watchUntil || _staleAt is not null);
 
     /// <summary>
     /// R24.1: whether this process has left before it joined, and has no cache. It cannot have a lease, but the others may never have heard
     /// of it, and would take its row for that of a rival (R24.3). A process with a cache needs the row, because it can still remove entries.
     /// </summary>
-    private bool IsBystander => !_hasTakenPart && View.Phase == MemberPhase.Left && !witness.HasCache;
+    private bool NeedsNoRow => !_hasTakenPart && View.Phase == MemberPhase.Left && !witness.HasCache;
 
     private string Symptom =>
         Now.Ticks >= _staleAt && !(Now.Ticks >= _failsAt)
@@ -138,10 +138,9 @@ internal sealed class WitnessKeeper(
             _rows.Forget();
         }
 
-        if (IsBystander && _registered is null)
+        if (NeedsNoRow)
         {
-            _failsAt = null;
-            _staleAt = null;
+            Withdraw();
         }
         else if (!_isBusy)
         {
@@ -152,6 +151,26 @@ internal sealed class WitnessKeeper(
         WakeAfter(TimeSpan.FromTicks(ReadPeriod));
     }
 
+    /// <summary>Deletes the row. No statement follows that, so the witness cannot count as failed any more.</summary>
+    private void Withdraw()
+    {
+        if (_registered is not { } row)
+        {
+            _failsAt = null;
+            _staleAt = null;
+        }
+        else if (!_isBusy && Now.Ticks >= _retryAt)
+        {
+            DeleteRow(row);
+        }
+    }
+
+    private void DeleteRow(NodeIdentity row)
+    {
+        _vote = null;
+        Run(table.DeleteAsync(row), _ => _registered = null);
+    }
+
     private void BeginNext()
     {
         var request = _requests.Next;
@@ -160,15 +179,14 @@ internal sealed class WitnessKeeper(
             IsWatching ? _readAt
             : _ended.IsEmpty ? MemberClock.Never
             : _readAt + EndedRows.ReadPeriod;
-        var renewAt = IsBystander ? 0 : _renewAt;
-        var first = Math.Min(renewAt, Math.Min(askAt, readAt));
+        var first = Math.Min(_renewAt, Math.Min(askAt, readAt));
         var dueAt = Math.Max(first, _retryAt);
 
         if (Now.Ticks < dueAt)
         {
             Effects.WakeAt(dueAt);
         }
-        else if (first == renewAt)
+        else if (first == _renewAt)
         {
             KeepRow();
         }
@@ -193,10 +211,9 @@ internal sealed class WitnessKeeper(
         // offered is replaced too, but not while this member still asks for a vote, which may be that one.
         var hasOldVote = _vote is not null && _vote != _offered && _requests.Next is null;
 
-        if (_registered is { } earlier && (earlier != self || hasOldVote || IsBystander))
+        if (_registered is { } earlier && (earlier != self || hasOldVote))
         {
-            _vote = null;
-            Run(table.DeleteAsync(earlier), _ => _registered = null);
+            DeleteRow(earlier);
         }
         else if (_vote is { } vote)
         {

@@ -29,6 +29,41 @@ public sealed class ReplacedVoterTests : LeasedCluster
         JobHistory.CheckStrictly(Job.History);
     }
 
+    [Theory]
+    [InlineData(2, true, true)]
+    [InlineData(2, false, true)]
+    [InlineData(4, true, true)]
+    [InlineData(4, true, false)]
+    [InlineData(4, false, false)]
+    public void R24_2_A_deployment_after_a_won_tie_stops_no_job(int size, bool losesHolder, bool startsFirst)
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var all = Form(size);
+        Array.ForEach(losesHolder ? all[..(size / 2)] : all[(size / 2)..], machine => machine.Lose());
+        Cluster.Run(30);
+        var first = Job.History.Count - 1;
+        Cluster.Deploy(Cluster.Running, startsFirst);
+
+        Assert.Single(Job.Runners);
+        Assert.InRange(LongestPause(from: first), 0, 2);
+        JobHistory.CheckStrictly(Job.History);
+    }
+
+    [Fact]
+    public void R24_2_A_voter_that_has_lost_a_tie_begins_no_second_lease_after_a_deployment()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        var all = Form(2);
+        all[1].IsUnplugged = true;
+        Cluster.Run(20);
+        Cluster.Deploy([all[0]], startsFirst: true);
+        all[1].IsUnplugged = false;
+        Cluster.Run(60);
+
+        Assert.Single(Job.Runners);
+        JobHistory.CheckStrictly(Job.History);
+    }
+
     [Fact]
     public void R22_13_A_lease_moves_to_a_newcomer_only_when_that_needs_no_silent_voter()
     {

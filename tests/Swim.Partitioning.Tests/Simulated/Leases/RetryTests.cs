@@ -88,6 +88,21 @@ public sealed class RetryTests : LeasedCluster
     }
 
     [Fact]
+    public void R22_4_A_job_that_fails_stays_at_a_holder_whose_quorum_needs_its_witness_vote()
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        Options.HandOverAfterFailures = 1;
+        Job.FailingAt = [1];
+        Start(4, runSeconds: 40);
+        UntilRun(1, 15);
+        Cluster.Run(5);
+        Array.ForEach(Cluster.Running[2..], machine => machine.Lose());
+        UntilRun(2, 60);
+
+        Assert.Single(Job.History.DistinctBy(run => run.Occasion.HolderNumber));
+    }
+
+    [Fact]
     [Trait("Tier", "Slow")]
     public void A_scheduled_job_that_moves_after_each_failure_and_fails_everywhere_is_tried_ever_more_seldom()
     {
