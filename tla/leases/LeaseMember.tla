@@ -91,11 +91,16 @@ SideWithout(s, e, dropped) ==
 (* R24.2: the voters that answer are no quorum without a witness vote. *)
 NeedsWitnessVote(s) == ~HolderHasQuorum([s EXCEPT !.wonWitnessVotes = {}], Answering(s))
 
-(* A silent voter keeps its vote until another member comes or goes.  During a tie, the list also keeps its witness vote. *)
+(* A silent voter keeps its vote until another member comes or goes.  In a tie, the list stays as it is until a silent voter is outvoted. *)
 WantedSide(s, e) ==
-    LET withSilent == SideWithout(s, e, WrittenOff(s, e))
-    IN  IF withSilent.voters = s.electorate.new.voters /\ ~s.tenure.isYielding THEN (IF NeedsWitnessVote(s) THEN s.electorate.new ELSE withSilent)
-        ELSE SideWithout(s, e, WrittenOff(s, e) \cup Outvoted(s, e, s.electorate.new, Answering(s)))
+    LET present == s.electorate.new
+        outvoted == Outvoted(s, e, present, Answering(s))
+        withSilent == SideWithout(s, e, WrittenOff(s, e))
+        withoutOutvoted == SideWithout(s, e, WrittenOff(s, e) \cup outvoted)
+    IN  IF s.tenure.isYielding \/ withSilent.voters # present.voters THEN withoutOutvoted
+        ELSE IF ~(NeedsWitnessVote(s) /\ present.voters \subseteq Answering(s) \cup e.replaceable) THEN withSilent
+        ELSE IF HolderHasQuorum(s, Answering(s)) /\ outvoted # {} THEN withoutOutvoted
+        ELSE present
 
 (* R22.3: the next step of a change, once a quorum has the last one. *)
 NextElectorate(s, e) ==

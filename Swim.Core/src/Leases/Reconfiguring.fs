@@ -96,17 +96,28 @@ let private votersWith
 
 /// A silent voter may come back and help after the next loss. So it keeps its vote until another member comes or goes.
 ///
-/// R24.2: during a tie the list also keeps its witness vote, because a half can outvote the silent voters only with that vote.
+/// R24.2: a tie is different. A half can outvote the silent voters only while the list has the witness vote, and only the winner of that
+/// vote can hold the lease meanwhile. So the holder leaves the list as it is until it can remove those voters, and then does that at once.
 let private wantedVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseVoters<'Id> =
     let present = step.State.Electorate.Value.Voters
+    let isAnswering = isAnswering step tenure
+    let isOutvoted = isOutvoted step tenure present isAnswering
     let stays (voter: 'Id) : bool = not (isWrittenOff step tenure voter || hasNoJob step voter)
     let withSilent = votersWith step tenure stays
 
-    if Electorate.haveSameMembers withSilent present && not tenure.IsYielding then
-        if needsWitnessVote step tenure then present else withSilent
-    else
-        let isOutvoted = isOutvoted step tenure present (isAnswering step tenure)
+    let withoutOutvoted () : LeaseVoters<'Id> =
         votersWith step tenure (fun voter -> stays voter && not (isOutvoted voter))
+
+    let isReplaceable (voter: 'Id) : bool = isAnswering voter || step.Is(Facts.Replaceable, voter)
+
+    if tenure.IsYielding || not (Electorate.haveSameMembers withSilent present) then
+        withoutOutvoted ()
+    elif not (needsWitnessVote step tenure && Array.forall isReplaceable present.Members) then
+        withSilent
+    elif hasQuorum step.State isAnswering && Array.exists isOutvoted present.Members then
+        withoutOutvoted ()
+    else
+        present
 
 /// The next step of a change, once a quorum has the last one.
 let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElectorate<'Id> option =

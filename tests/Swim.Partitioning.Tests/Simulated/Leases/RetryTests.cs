@@ -88,16 +88,18 @@ public sealed class RetryTests : LeasedCluster
     }
 
     [Fact]
+    public void R24_2_A_job_that_fails_moves_within_the_half_that_has_won_a_tie()
+    {
+        FailAfterTie(lostBefore: 15);
+
+        Assert.Equal([1, 2], Job.History.Select(run => run.Machine));
+        Assert.InRange(Job.History[1].BeganAt - Job.History[0].EndedAt!.Value, 0, 1);
+    }
+
+    [Fact]
     public void R22_4_A_job_that_fails_stays_at_a_holder_whose_quorum_needs_its_witness_vote()
     {
-        Cluster.Database = new VirtualDatabase(Cluster);
-        Options.HandOverAfterFailures = 1;
-        Job.FailingAt = [1];
-        Start(4, runSeconds: 40);
-        UntilRun(1, 15);
-        Cluster.Run(5);
-        Array.ForEach(Cluster.Running[2..], machine => machine.Lose());
-        UntilRun(2, 60);
+        FailAfterTie(lostBefore: 4);
 
         Assert.Single(Job.History.DistinctBy(run => run.Occasion.HolderNumber));
     }
@@ -120,6 +122,19 @@ public sealed class RetryTests : LeasedCluster
     {
         Job.RunSeconds = runSeconds;
         Cluster.Form(size, prepare: one => one.Job = Job);
+    }
+
+    /// <summary>Half of four members are lost this many seconds before the holder's run fails. Returns when the next run has begun.</summary>
+    private void FailAfterTie(double lostBefore)
+    {
+        Cluster.Database = new VirtualDatabase(Cluster);
+        Options.HandOverAfterFailures = 1;
+        Job.FailingAt = [1];
+        Start(4, runSeconds: 30);
+        UntilRun(1, 15);
+        Cluster.Run(30 - lostBefore);
+        Array.ForEach(Cluster.Running[2..], machine => machine.Lose());
+        UntilRun(2, 30);
     }
 
     private void UseLock(string trouble, double freeAt) =>
