@@ -281,6 +281,7 @@ type internal Concretion(transition: Value) =
                     HasJoined = isTrue view?hasJoined
                     MayBeUnheard = false
                     IsAlone = false
+                    HasSuspects = (ids view?suspected).Length > 0
                     Strangers = [||]
                     HasOlderStranger = false
                     OpenWitnessVote = idOrNone view?openWitnessVote

@@ -59,6 +59,8 @@ type internal Surroundings<'Id> =
         MayBeUnheard: bool
         /// Whether no other member is active.
         IsAlone: bool
+        /// Whether membership suspects any member, of whichever service.
+        HasSuspects: bool
         /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
         Strangers: 'Id[]
         HasOlderStranger: bool

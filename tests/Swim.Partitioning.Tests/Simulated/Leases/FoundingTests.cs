@@ -127,6 +127,24 @@ public sealed class FoundingTests : LeasedCluster
     }
 
     [Fact]
+    public void R22_5_An_instance_that_is_cut_off_and_suspects_only_another_service_begins_no_lease()
+    {
+        var all = Cluster.Form(
+            12,
+            prepare: one => one.Options = one.Number > 3 ? one.Options with { Tags = Mail.Tags } : one.Options
+        );
+        Cluster.Run(10);
+        Cluster.Split(all[1]);
+        AddJob(all[1]);
+        Cluster.Run(8);
+        var suspects = all[1].Member.Snapshot.Members.Where(one => one.Status == MemberStatus.Suspect);
+        Assert.Contains(Assert.Single(suspects).Identity, all[3..].Select(one => one.Identity));
+
+        Cluster.Run(40);
+        Assert.Empty(Job.History);
+    }
+
+    [Fact]
     public void R22_5_An_instance_that_is_back_no_longer_counts_as_silent()
     {
         var all = Cluster.Form(2, Strict);
