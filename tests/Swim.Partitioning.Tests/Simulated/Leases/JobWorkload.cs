@@ -54,6 +54,7 @@ internal sealed class JobWorkload : Workload
     public override void Work() =>
         _watch.Observe(
             Fleet.Running.Find(one => one.IsAvailable && (Leads(one) || one.Job!.Active is not null))
+                ?? Fleet.Running.Find(LacksThreadToBegin)
         );
 
     public override void Finish()
@@ -61,4 +62,11 @@ internal sealed class JobWorkload : Workload
         Work();
         new JobHistory(Run).Check(Job.History);
     }
+
+    /// <summary>R20.15: a process that has won the lease needs a thread before its job learns of that.</summary>
+    private bool LacksThreadToBegin(VirtualProcess process) =>
+        Run.Excuses(
+            Exemptions.ThreadShortage,
+            process is { IsAvailable: true, Scheduler.LacksThreads: true, Job.Lease.Status.Number: not null }
+        );
 }
