@@ -117,6 +117,19 @@ let private confirmationTests =
             Expect.isTrue (isDown core) "the time for two was over before"
             Expect.equal (Seen.messages effects) [ suspected, Message.turnUndead ] "told, as R7.5 says"
 
+        testCase "R3.1 a Down by a late confirmation is passed on although a new member displaces it at once"
+        <| fun () ->
+            let core = Given.knowingWith { config with MaxMembers = 4 } (List.map Given.alive [ 2..5 ])
+            let wanted, _ = stage (core.Step(Given.apply [ accusedBy 3 ]))
+
+            for confirmations in wanted .. -1 .. 1 do
+                fire confirmations core |> ignore
+
+            let ping = Given.fromWith [ accusedBy 4; Given.alive 6 ] (Given.peer 5) (Message.ping 1u)
+            let told = core.Step ping |> Seen.packets |> List.collect Seen.updates
+            Expect.isNone (core.RecordAt 2) "member 6 has its place"
+            Expect.contains told (Given.down 2) "the answer tells of the Down"
+
         testCase "R14.2 no accuser counts twice, and neither the first, the suspect, nor a stranger counts"
         <| fun () ->
             let core, _ = suspecting ()

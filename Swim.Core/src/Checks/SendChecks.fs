@@ -65,6 +65,13 @@ module internal SendChecks =
     let private isSender (packet: Packet<'Id>) (record: MemberRecord<'Id>) =
         record = MemberRecord.alive packet.Header.Source packet.Header.SourceIncarnation
 
+    /// Whether the step has made this record. A later update of the same batch can change it again, or displace it from a full table (R18.4).
+    let private isMadeBy (seen: Observation<'Id>) (record: MemberRecord<'Id>) : bool =
+        seen.Effects
+        |> Seq.exists (function
+            | Notify event -> event.HasAfter && Observation.agree event.After record
+            | _ -> false)
+
     /// R8.5: an Announce carries nothing but our own record (R18.4), a TurnUndead nothing but its reason (R13.4), a Broadcast no updates, and a
     /// Feed active members other than its receiver.
     let messagesCarryWhatTheyMay (seen: Observation<'Id>) =
@@ -96,6 +103,11 @@ module internal SendChecks =
                 | ValueSome stone -> record = MemberRecord.down stone.Identity stone.Incarnation
                 | ValueNone -> false
 
+        let saysNewDown (packet: Packet<'Id>) : bool =
+            let record = packet.Updates[0]
+            let isOfReceiver = same seen record.Identity packet.Header.Destination
+            isOfReceiver && record.Status = MemberStatus.Down && isMadeBy seen record
+
         let saysWho (packet: Packet<'Id>) =
             packet.Updates.Count = 0
             || packet.Updates.Count = 1 && isSender packet packet.Updates[0] && seen.Rules.Config.Syncs
@@ -109,7 +121,7 @@ module internal SendChecks =
             | MessageKind.TurnUndead ->
                 packet.Updates.Count = reasons
                 && packet.Broadcasts.Count = 0
-                && (reasons = 0 || saysWhy packet)
+                && (reasons = 0 || saysWhy packet || saysNewDown packet)
             | MessageKind.Broadcast -> packet.Updates.Count = 0
             | MessageKind.Feed -> carriesActiveOthers packet
             | _ -> true)
@@ -143,7 +155,7 @@ module internal SendChecks =
         | ValueSome known -> Observation.agree known record
         | ValueNone -> false
 
-    /// R3.1: every update that a packet carries was pending, is known, or was just received.
+    /// R3.1: every update that a packet carries was pending, is known, or was just received or made.
     let updatesHaveASource (seen: Observation<'Id>) =
         let isTrue (record: MemberRecord<'Id>) =
             isKnown seen seen.After record
@@ -154,6 +166,7 @@ module internal SendChecks =
                 && seen.Rules.Identities.SameAddress(record.Identity, seen.After.Identity))
             || isPending seen.Before record
             || isBroughtBy seen record
+            || isMadeBy seen record
 
         not (isQuiet seen)
         || forAllPackets seen (fun packet ->
