@@ -20,6 +20,9 @@ internal sealed class TakeoverTimes(FaultRun run)
     // A channel needs this long to continue over datagrams.
     private const double FallbackSeconds = 7;
 
+    // R20.14: a channel still uses datagrams for this long after TCP passes again.
+    private const double ReturnSeconds = 5;
+
     private Timeline Timeline => run.Timeline;
     private List<VirtualProcess> All => run.Fleet.All;
 
@@ -117,7 +120,7 @@ internal sealed class TakeoverTimes(FaultRun run)
             .ToList();
         deadlines.Add(changes.Count > 1 ? changes.Max() + SettleSeconds : 0);
         var deadline = deadlines.Max();
-        var isSlow = now > deadline && Timeline.Has(Harm.BrokenTcp, since - 1, deadline);
+        var isSlow = now > deadline && Timeline.Has(Harm.BrokenTcp, since - 1 - ReturnSeconds, deadline);
 
         // The release of a holder that stops can be lost while its channels change to datagrams.
         var delay = FallbackSeconds + (last?.IsStopping == true ? SettleSeconds : 0);
