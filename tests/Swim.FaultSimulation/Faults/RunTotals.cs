@@ -39,7 +39,12 @@ internal sealed class RunTotals
 
     public void RequireFloors()
     {
-        foreach (var floors in _floors.GroupBy(one => one.What).Where(group => group.Count() >= LeastRuns))
+        // A run whose scenario cannot meet the thing has no floor for it, and does not make the mean more reliable.
+        var judged = _floors
+            .GroupBy(one => one.What)
+            .Where(group => group.Count(one => one.LeastMean > 0) >= LeastRuns);
+
+        foreach (var floors in judged)
         {
             var mean = floors.Average(one => one.Count);
             Assert.True(

@@ -83,7 +83,10 @@ internal sealed class PresenceWorkload : Workload
             Disconnect(Random.Draw(clients));
         }
 
-        if (Random.Next(300) == 0 && !Run.Scenario.IsOrdinaryDay && Serving() is [_, ..] serving)
+        // Each run with faults loses at least one batch, so that its floor does not depend on luck.
+        var isLossDue = Random.Next(300) == 0 || (_lostBatches == 0 && Now >= Run.CalmSince);
+
+        if (isLossDue && !Run.Scenario.IsOrdinaryDay && Serving() is [_, ..] serving)
         {
             LoseBatch(Random.Draw(serving));
         }
