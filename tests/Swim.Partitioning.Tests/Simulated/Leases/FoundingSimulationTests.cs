@@ -10,6 +10,15 @@ public sealed class FoundingSimulationTests
     [Fact]
     public void No_second_strict_lease_begins_under_faults() => Create(isStrict: true).Play(31, 60);
 
+    /// <summary>In this scenario an instance adds the job while its packets are dropped, and its only suspect belongs to another service.</summary>
+    [Fact]
+    public void R22_5_An_instance_that_is_cut_off_and_suspects_only_another_service_begins_no_lease()
+    {
+        var simulator = Create(isStrict: false);
+
+        Assert.Null(simulator.Try(simulator.Scenarios(747169234)).Failure);
+    }
+
     /// <summary>Two new instances meet the holder when their partition ends, and get its metadata a second later.</summary>
     [Fact]
     public void R22_5_An_instance_that_has_long_been_the_oldest_waits_for_the_metadata_of_an_older_one()

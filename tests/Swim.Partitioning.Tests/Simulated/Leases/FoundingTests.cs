@@ -32,6 +32,7 @@ public sealed class FoundingTests : LeasedCluster
         Cluster.Run(addedAfter);
         AddJob(all);
         Cluster.Run(90);
+        Assert.Single(Job.History);
         Cluster.Network.Heal();
         Cluster.Run(40);
 
@@ -124,24 +125,6 @@ public sealed class FoundingTests : LeasedCluster
         AddJob(all[2..]);
 
         Assert.InRange(UntilRun(1, 60), 25, 45);
-    }
-
-    [Fact]
-    public void R22_5_An_instance_that_is_cut_off_and_suspects_only_another_service_begins_no_lease()
-    {
-        var all = Cluster.Form(
-            12,
-            prepare: one => one.Options = one.Number > 3 ? one.Options with { Tags = Mail.Tags } : one.Options
-        );
-        Cluster.Run(10);
-        Cluster.Split(all[1]);
-        AddJob(all[1]);
-        Cluster.Run(8);
-        var suspects = all[1].Member.Snapshot.Members.Where(one => one.Status == MemberStatus.Suspect);
-        Assert.Contains(Assert.Single(suspects).Identity, all[3..].Select(one => one.Identity));
-
-        Cluster.Run(40);
-        Assert.Empty(Job.History);
     }
 
     [Fact]
