@@ -21,12 +21,8 @@ public sealed class ReplacedVoterTests : LeasedCluster
         Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
         Form(3, isStrict ? Strict : null)[lost].Lose();
         Cluster.Run(30);
-        var first = Job.History.Count - 1;
-        Cluster.Deploy(Cluster.Running, startsFirst);
 
-        Assert.Single(Job.Runners);
-        Assert.InRange(LongestPause(from: first), 0, 2);
-        JobHistory.CheckStrictly(Job.History);
+        AssertDeploymentStopsNoJob(startsFirst);
     }
 
     [Theory]
@@ -41,12 +37,8 @@ public sealed class ReplacedVoterTests : LeasedCluster
         var all = Form(size);
         Array.ForEach(losesHolder ? all[..(size / 2)] : all[(size / 2)..], machine => machine.Lose());
         Cluster.Run(30);
-        var first = Job.History.Count - 1;
-        Cluster.Deploy(Cluster.Running, startsFirst);
 
-        Assert.Single(Job.Runners);
-        Assert.InRange(LongestPause(from: first), 0, 2);
-        JobHistory.CheckStrictly(Job.History);
+        AssertDeploymentStopsNoJob(startsFirst);
     }
 
     [Fact]
@@ -180,6 +172,16 @@ public sealed class ReplacedVoterTests : LeasedCluster
         Cluster.Within(90, () => Cluster.IsWhole);
         Cluster.Run(30);
         Assert.Single(Job.Runners);
+    }
+
+    private void AssertDeploymentStopsNoJob(bool startsFirst)
+    {
+        var first = Job.History.Count - 1;
+        Cluster.Deploy(Cluster.Running, startsFirst);
+
+        Assert.Single(Job.Runners);
+        Assert.InRange(LongestPause(from: first), 0, 2);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     private double LongestPause(int from) =>
