@@ -23,6 +23,9 @@ internal sealed class TakeoverTimes(FaultRun run)
     // R20.14: a channel still uses datagrams for this long after TCP passes again.
     private const double ReturnSeconds = 5;
 
+    // R22.2: a voter that is gone within eight seconds of the last renewal has replaced no other. That renewal can be a second old.
+    private const double EarliestReplacementSeconds = 7;
+
     private Timeline Timeline => run.Timeline;
     private List<VirtualProcess> All => run.Fleet.All;
 
@@ -210,7 +213,8 @@ internal sealed class TakeoverTimes(FaultRun run)
 
         if (remaining.Count > silent.Count)
         {
-            return false;
+            var heardAt = silent.Contains(last!) ? Math.Min(since, lostAt) : since;
+            return run.Excuses(Exemptions.StopBeforeReplacement, MayBeReplaced(remaining, voters, heardAt));
         }
 
         if (
@@ -240,6 +244,16 @@ internal sealed class TakeoverTimes(FaultRun run)
         return 2 * silent.Count < voters.Count
             ? run.Excuses(Exemptions.StopBeforeReplacement, applies: true)
             : hasLostVote || !(isTie && run.Scenario.HasWitness);
+    }
+
+    /// <summary>R22.2: the remaining voters cannot tell whether a majority has replaced them, and has stopped only afterwards.</summary>
+    /// <param name="heardAt">When they last heard a holder.</param>
+    private bool MayBeReplaced(List<VirtualProcess> remaining, List<VirtualProcess> voters, double heardAt)
+    {
+        var goneTooEarly = voters.Count(one =>
+            one.EndedAt <= heardAt + EarliestReplacementSeconds && !run.Fleet.HasEndedUnseen(one)
+        );
+        return !run.Scenario.IsStrict && 2 * remaining.Count < voters.Count - goneTooEarly;
     }
 }
 
