@@ -310,8 +310,11 @@ internal sealed class CacheWorkload : Workload
             return true;
         }
 
-        // R24.6: the end of the former process counts only once the witness has answered or failed.
-        var returnSeconds = Timeline.Has(Harm.DatabaseOutage, since - 8, since) ? 8 : 3;
+        // R24.6: the end of the former process counts only once four reads, a second apart, have shown its row unchanged, or the witness has failed.
+        var returnSeconds =
+            Timeline.Has(Harm.DatabaseOutage, since - 8, since) ? 8
+            : Run.Scenario.HasWitness ? 5
+            : 3;
 
         // A new process at the address of a silent one counts as its return, and TCP that passes again shows a crash late.
         return Timeline.Has(Harm.Outage, since - 12, Now)
