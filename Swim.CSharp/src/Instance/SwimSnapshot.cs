@@ -179,6 +179,9 @@ public sealed class SwimSnapshot<TIdentity>
     /// <summary>Whether the member joined, and may still lack what the others know (R16.4).</summary>
     internal bool IsInFirstSync => _state.Sync.IsJoining;
 
+    /// <summary>Whether a probe has failed without a word from any helper, and no member has answered since (R14.7).</summary>
+    internal bool IsCallingRoll => _state.SilentPeriods > 0;
+
     internal SharedData<TIdentity> Data => new(_state, _identities);
 
     /// <summary>Gets the member whose answer to a sync this one awaits.</summary>

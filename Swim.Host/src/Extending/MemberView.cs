@@ -41,6 +41,9 @@ internal enum Reach
 
     /// <summary>It hears no other member, and their machines refuse its connections.</summary>
     OthersGone = 8,
+
+    /// <inheritdoc cref="SwimSnapshot{TIdentity}.IsCallingRoll"/>
+    CallingRoll = 16,
 }
 
 /// <summary>All that an extension may know of its member at one moment.</summary>
@@ -59,6 +62,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>
     public IReadOnlySet<NodeIdentity> RecentLeaves { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
 
+    /// <inheritdoc cref="JoinHandover.IsIncomplete"/>
+    public bool IsJoinIncomplete { get; init; }
+
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
     /// <summary>Whether the others can send it direct messages: it has a TCP port, and its tags leave room for its offer.</summary>
@@ -72,6 +78,10 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     /// <summary>Whether it does not know yet if there is a cluster.</summary>
     public bool IsJoining => Phase is MemberPhase.NotStarted or MemberPhase.Joining;
+
+    /// <summary>Whether it lacks the metadata of a member while its join is incomplete. Otherwise such a member has published none, or is new.</summary>
+    public bool AwaitsMetadata =>
+        IsJoinIncomplete && Snapshot!.Members.Any(other => !Snapshot.HasMetadataOf(other.Identity));
 
     /// <summary>Whether the others show the same, so that only their snapshots may differ.</summary>
     public bool HasFactsOf(MemberView other) => this with { Snapshot = other.Snapshot } == other;

@@ -35,9 +35,11 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 (diagnosis.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
                 | (diagnosis.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
                 | (diagnosis.Joining.IsUnanswered ? Reach.SeedsUnanswered : Reach.Normal)
-                | (diagnosis.Hints.Has(SwimHintKind.OthersGone) ? Reach.OthersGone : Reach.Normal),
+                | (diagnosis.Hints.Has(SwimHintKind.OthersGone) ? Reach.OthersGone : Reach.Normal)
+                | (snapshot.IsCallingRoll ? Reach.CallingRoll : Reach.Normal),
             Silences = parts.Silent.All,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
+            IsJoinIncomplete = parts.Handovers.Joining.IsIncomplete,
             Seeds = parts.Joiner?.Known ?? KnownSeeds.None,
             HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
             OfferRefusal = refusal,

@@ -90,9 +90,10 @@ internal sealed class CacheWorkload : Workload
                 _readyAt.TryAdd(cache, Now);
             }
 
-            // R25.4: a strict instance catches up only when it has met a quorum of its seeds.
+            // R21.4, R25.4: an instance catches up only when it knows the others, and a strict one when it has met a quorum of its seeds.
             if (
                 cache.IsReady
+                && !cache.Process.Context.View.AwaitsMetadata
                 && !(Run.Scenario.IsStrict && cache.Process.Context.View.Reach.HasFlag(Reach.MayBeCutOff))
             )
             {

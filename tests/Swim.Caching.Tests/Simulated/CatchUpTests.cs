@@ -25,6 +25,31 @@ public sealed class CatchUpTests : CacheTest
     }
 
     [Fact]
+    public void R21_4_A_newcomer_whose_first_sync_is_late_keeps_the_bound_and_then_keeps_its_entries()
+    {
+        Options.MaxStaleTime = TimeSpan.FromSeconds(3);
+        var remover = Form(3)[0];
+        Cluster.Network.HasStreams = false;
+        var newcomer = Start();
+        Fill(newcomer);
+        remover.Memory.Remove(Price);
+        Cluster.Run(1);
+
+        // Without TCP the sync needs seconds anyway, and a short loss of packets delays it beyond the member's patience.
+        Cluster.Split(newcomer.Machine);
+        Cluster.Run(2.5);
+        Assert.True(newcomer.IsReady);
+        Assert.Empty(newcomer.Others);
+        Assert.False(newcomer.Has(Price));
+
+        Cluster.Network.Heal();
+        Read(20);
+        Fill(newcomer);
+        Cluster.Run(10);
+        Assert.True(newcomer.Has(Price));
+    }
+
+    [Fact]
     public void A_newcomer_drops_what_was_removed_before_it_was_known_and_keeps_the_rest()
     {
         var caches = Form(3);

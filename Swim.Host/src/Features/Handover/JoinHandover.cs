@@ -12,6 +12,7 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
 
     private volatile StateFetch? _fetch;
     private volatile bool _hasMet;
+    private volatile bool _hasGivenUp;
     private Action? _fetched;
     private long _beganAt;
     private long _readyAt;
@@ -28,6 +29,9 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
     /// </summary>
     public bool IsFetching =>
         HasMet ? _fetch is not null : member.Snapshot.ConnectionState == ConnectionState.Active;
+
+    /// <summary>Whether the member is still fetching the items, or has given that up because they did not arrive. Any thread may read it.</summary>
+    public bool IsIncomplete => IsFetching || _hasGivenUp;
 
     public HandoverRole Role =>
         member.IsDefunct ? HandoverRole.Left
@@ -124,6 +128,7 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
 
         if (member.Clock.GetElapsedTime(_arrivedAt) >= Period || waited >= member.Options.AloneAfter)
         {
+            _hasGivenUp = true;
             End();
         }
     }
@@ -140,6 +145,7 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
         _beganAt = member.Clock.Now;
         _arrivedAt = member.Clock.Now;
         _hasWarned = false;
+        _hasGivenUp = false;
         DueAt = 0;
     }
 

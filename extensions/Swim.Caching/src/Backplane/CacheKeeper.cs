@@ -303,7 +303,13 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
-        if (!Sender.IsReady || _catchUp.IsUnderWay || _events.IsInDoubt || MayMissInstances)
+        if (
+            !Sender.IsReady
+            || _catchUp.IsUnderWay
+            || _catchUp.IsPremature
+            || _events.IsInDoubt
+            || MayMissInstances
+        )
         {
             return;
         }
@@ -346,6 +352,7 @@ internal sealed class CacheKeeper : Extension
             _ when !_absences.IsEmpty =>
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",
+            _ when _catchUp.IsPremature => "the tags of other members have not arrived yet",
             _ when MayBeCutOff => "this instance reaches no other member",
             _ when _events.IsInDoubt => "removals that travel as events may have been missed",
             { HasLeft: true } when _instances.UnconfirmedTime <= CacheInstances.StallTime =>

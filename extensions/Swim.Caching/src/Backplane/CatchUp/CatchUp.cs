@@ -39,6 +39,12 @@ internal sealed class CatchUp(
     /// <summary>Whether the first one has succeeded, and has missed no instance so far.</summary>
     public bool HasCaughtUp { get; private set; }
 
+    /// <summary>
+    /// Whether it could miss instances whose metadata has not arrived. The time is limited, because a member without a name, tags or a job
+    /// never sends any.
+    /// </summary>
+    public bool IsPremature => Trust.Now < MaxJoinTime.Ticks && effects.View.AwaitsMetadata;
+
     private Trust Trust => memory.Trust;
 
     /// <summary>Others may not have known this instance for a while, so they neither sent to it nor waited for it.</summary>
