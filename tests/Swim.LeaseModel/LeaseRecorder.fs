@@ -97,6 +97,7 @@ module private Inputs =
                 "me", id scale around.Self
                 "isStrict", Flag around.IsStrict
                 "hasJoined", Flag around.HasJoined
+                "isCallingRoll", Flag around.IsCallingRoll
                 "timeOfDay", Number 0L
                 "candidates", ids scale input.Candidates
                 "strangers", ids scale around.Strangers

@@ -36,7 +36,7 @@ Running == started \ down
 Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> other \in cut)
 
 NewView(m, others) ==
-    [me |-> m, hasJoined |-> TRUE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
+    [me |-> m, hasJoined |-> TRUE, isCallingRoll |-> FALSE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
      heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}, superseded |-> {},
      isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openWitnessVote |-> 0, wonWitnessVotes |-> {},
      instances |-> others, oldest |-> IF 1 \in others THEN 1 ELSE m, suspected |-> {}, silentCandidates |-> {}, watched |-> {}, hasUnmetSeeds |-> FALSE,

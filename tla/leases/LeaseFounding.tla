@@ -16,7 +16,7 @@ CONSTANTS
     Removes,     \* whether instances stop, and an operator removes them on the other side
     Listings,    \* what the seeds may name: "all" instances that run, or only the "own" side
     AddsLate,    \* whether the job may lack a lease when the partition begins
-    Safeguards   \* "census" and "unmet" (R22.5), "witness" and "heirs" (R24.3), "seeds" (R22.8), "service" (R25.4)
+    Safeguards   \* "census", "unmet" and "roll" (R22.5), "witness" and "heirs" (R24.3), "seeds" (R22.8), "service" (R25.4)
 
 VARIABLES
     started,
@@ -87,9 +87,15 @@ ViewOf(m) ==
     LET counted == (Near(m) \cup IF On("census") THEN lost[m] ELSE {}) \ Foreign
         rows == IF HasWitness /\ On("witness") THEN Running \ (Near(m) \cup (Foreign \cap lost[m])) ELSE {}
         elders == {other \in started \ Foreign : SideOf(other) # SideOf(m) /\ (other < m \/ other \in lost[m])}
-    IN  [active |-> Near(m), suspected |-> {}, instances |-> counted, oldest |-> Lowest(counted), watched |-> lost[m],
+    IN  [active |-> Near(m), suspected |-> {}, isCallingRoll |-> FALSE, instances |-> counted, oldest |-> Lowest(counted), watched |-> lost[m],
          silentCandidates |-> IF On("unmet") THEN lost[m] \cap hadJob ELSE {},
          outOfReach |-> rows, older |-> 1..(m - 1), heirs |-> IF On("heirs") /\ elders # {} THEN rows ELSE {}]
+
+(* R14.7: a member that is cut off alone suspects one other, which may be of another service, and keeps the rest active during its roll call. *)
+Views(m) ==
+    {ViewOf(m)} \cup
+        {[ViewOf(m) EXCEPT !.active = @ \cup lost[m], !.suspected = {target}, !.isCallingRoll = On("roll")] :
+            target \in IF Near(m) = {m} THEN lost[m] ELSE {}}
 
 Seeds(m, listing) == (IF listing = "all" THEN Running ELSE Near(m)) \ (Foreign \cup {m})
 
@@ -107,7 +113,7 @@ IsFirstElectorateAllowed(m, listing) ==
     LET seen == (Near(m) \cap jobs) \cup Met(m)
     IN  /\ voters[m] = {} /\ HasHeardSeeds(m, listing)
         /\ 2 * Cardinality(seen \cap Near(m)) > Cardinality(seen)
-        /\ SilentRivals(ViewOf(m), {}, Met(m), Near(m) \cap jobs) = {}
+        /\ \E seeing \in Views(m) : SilentRivals(seeing, {}, Met(m), Near(m) \cap jobs) = {}
         /\ ShownByWitness(ViewOf(m), {}, {}, Met(m)) = {}
 
 (* The operator follows the log, and so removes only processes that have ended. *)

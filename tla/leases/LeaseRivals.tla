@@ -11,8 +11,8 @@ AreMostInstances(e, departed, among) == IsQuorum(Side(e.instances, e.oldest), de
 (* A silent member of the job that has never talked to this one may have begun a lease alone. *)
 Unmet(e, departed, acquainted) == e.silentCandidates \ (departed \cup acquainted)
 
-(* An instance without the job counts as reached while it is active, unless membership suspects any member. *)
-Reached(e, agreeing) == agreeing \cup (IF e.suspected = {} THEN e.active ELSE {})
+(* An instance without the job counts as reached while it is active, unless membership suspects any instance or calls the roll. *)
+Reached(e, agreeing) == agreeing \cup (IF e.isCallingRoll \/ e.instances \cap e.suspected # {} THEN {} ELSE e.active)
 
 (* The members whose silence forbids a first electorate. *)
 SilentRivals(e, away, known, granting) ==

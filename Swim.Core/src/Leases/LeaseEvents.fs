@@ -59,8 +59,8 @@ type internal Surroundings<'Id> =
         MayBeUnheard: bool
         /// Whether no other member is active.
         IsAlone: bool
-        /// Whether membership suspects any member, of whichever service.
-        HasSuspects: bool
+        /// R14.7: whether a probe has failed without a word from any helper, and no member has answered since.
+        IsCallingRoll: bool
         /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
         Strangers: 'Id[]
         HasOlderStranger: bool

@@ -29,11 +29,12 @@ let private unmet (step: LeaseContext<'Id>) : 'Id[] =
 /// The members whose silence forbids a first electorate.
 ///
 /// An instance without the job cannot be polled, so it counts as reached while it is active. That says little at the begin of a partition, when
-/// membership suspects some members and has not yet probed the others. A suspect of another service counts too, because a member that is cut
-/// off suspects only the target of its first failed probe (R14.7).
+/// membership suspects some instances and has not yet probed the others. A member that is cut off alone may suspect no instance, because it
+/// suspects only the target of its first failed probe and then calls the roll (R14.7).
 let silent (step: LeaseContext<'Id>) (hasGranted: 'Id -> bool) : 'Id[] =
     let instances = step.Census.Instances
-    let isInDoubt = step.Surroundings.HasSuspects
+    let isSuspected (other: 'Id) : bool = step.Is(Facts.Suspected, other)
+    let isInDoubt = step.Surroundings.IsCallingRoll || Array.exists isSuspected instances
 
     let isReached (other: 'Id) : bool =
         other = step.Self || hasGranted other || (step.Is(Facts.Active, other) && not isInDoubt)

@@ -44,7 +44,7 @@ internal sealed class LeaseMembers
             hasJoined: !view.IsJoining,
             mayBeUnheard: view.Reach.HasFlag(Reach.MayBeUnheard),
             isAlone: Snapshot.Members.Count == 0,
-            hasSuspects: Snapshot.Members.Any(other => other.Status == MemberStatus.Suspect),
+            isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
             strangers,
             hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
             openVote is { } witnessVote ? new(witnessVote) : null,
