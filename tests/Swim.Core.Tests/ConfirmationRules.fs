@@ -347,6 +347,29 @@ let private viewTests =
             let effects = alone () |> hearSync Message.syncDigest sums []
             Expect.equal (toldOf2 effects) [ MemberRecord.alive suspected 1us ] "as it is for the others"
 
+        testCase "R16.3 a member that is Down in our view alone is told as Suspect to one that lacks no other"
+        <| fun () ->
+            let told (edition: RuleEdition) (lacking: int list) =
+                let others = [ 4..11 ] |> List.except lacking |> List.map Given.alive
+                let known = MemberRecord.alive Given.me 0us :: others
+                let asker = Given.knownBy (Given.peer 3) { config with Syncs = true } known
+                let ack = Given.packet Given.me 0us asker.Identity (Message.ack 99u) [] []
+                asker.Step(PacketReceived { ack with Digest = 1UL }) |> ignore
+                let digest = asker.Fire(SyncDue asker.State.Sync.Sequence) |> Seen.sent MessageKind.SyncDigest
+                let core = alone ()
+                core.State.RuleEdition <- edition
+                core.Step(PacketReceived digest.Head) |> toldOf2
+
+            let alive = [ MemberRecord.alive suspected 1us ]
+
+            Expect.equal
+                (told RuleEdition.Current [])
+                [ MemberRecord.suspect suspected 1us ]
+                "it has forgotten"
+
+            Expect.equal (told RuleEdition.Current [ 7 ]) alive "it may be joining"
+            Expect.equal (told RuleEdition.SecondRollCall []) alive "the replay of an earlier release"
+
         testCase "R16.3 of a member that is Down in our view alone others learn the incarnation"
         <| fun () ->
             let all = SyncPart.OfRanges([| true |], 0u, UInt32.MaxValue)

@@ -19,9 +19,9 @@ let private roundsUntilDown (meanwhile: unit -> unit) (core: CheckedMember) : in
 let private hear (message: Message<TestId>) (core: CheckedMember) =
     core.Step(Given.from (Given.peer 2) message) |> ignore
 
-let private ofEdition (edition: RollCallEdition) addresses =
+let private ofEdition (edition: RuleEdition) addresses =
     let core = withPeers addresses
-    core.State.RollCallEdition <- edition
+    core.State.RuleEdition <- edition
     failProbes 2 core |> ignore
     core
 
@@ -123,8 +123,12 @@ let tests =
 
             testCase "R14.10 and R14.11 are off in the replay of a release that lacked them"
             <| fun () ->
-                let core = ofEdition RollCallEdition.First [ 2..12 ]
+                let core = ofEdition RuleEdition.FirstRollCall [ 2..12 ]
                 hear Message.gossip core
                 Expect.equal core.State.SilentPeriods 0 "any packet ends a roll call"
-                Expect.equal (roundsUntilDown ignore (ofEdition RollCallEdition.First [ 2..12 ])) 5 "rounds"
+
+                Expect.equal
+                    (roundsUntilDown ignore (ofEdition RuleEdition.FirstRollCall [ 2..12 ]))
+                    5
+                    "rounds"
         ]

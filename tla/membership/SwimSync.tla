@@ -98,12 +98,15 @@ Covered(chosen, last) ==
 (* R16.1: a record as it is for the others.  Row.shared *)
 Shared(record) == IF record.st = "lone" THEN Rec("alive", record.i) ELSE record
 
+(* R16.3: a record for a member that lacks it.  Row.lacked *)
+Lacking(record) == IF record.st = "lone" THEN Rec("suspect", record.i) ELSE record
+
 (* R16.3: the active members that we know from `first` on.                 *)
 (* Syncing.sendRecords                                                     *)
-SendRecords(us, to, table, ranges, first) ==
+SendRecords(us, to, table, ranges, first, suspects) ==
     LET chosen == {s \in Places(ranges, first, MaxPlace) : IsShared(table[s])}
     IN Packet("records", us, to, {}, ranges, first, Covered(chosen, MaxPlace),
-              {Told(s, Shared(table[s])) : s \in Fitting(chosen)})
+              {Told(s, IF suspects THEN Lacking(table[s]) ELSE Shared(table[s])) : s \in Fitting(chosen)})
 
 (* R16.3: what we know better than we were told, if anything: a record that*)
 (* supersedes it, or a tombstone.  Syncing.correction                      *)
@@ -118,14 +121,13 @@ Correct(us, to, table, records) ==
         better == {r \in known : r.st # "unknown"}
     IN IF better = {} THEN {} ELSE {Packet("reply", us, to, {}, {}, 0, 0, better)}
 
-(* R16.3: what a member lacks that did not name it.  Syncing.addLacking *)
-Lacking(record) == IF record.st = "lone" THEN Rec("suspect", record.i) ELSE record
-
 (* R16.3: we compare the sums of a member with ours.  Syncing.compare *)
 Compare(us, table, p) ==
     LET ours == Digest(table)
         differs(s) == {d \in p.sums : RangeOf(d[1]) = RangeOf(s)} # {d \in ours : RangeOf(d[1]) = RangeOf(s)}
-    IN {SendRecords(us, p.from, table, {RangeOf(s) : s \in {t \in Subject : differs(t)}}, 1)}
+        ranges == {RangeOf(s) : s \in {t \in Subject : differs(t)}}
+        lacksNoOther == p.sums = {d \in ours : table[d[1]].st # "lone" \/ RangeOf(d[1]) \notin ranges}
+    IN {SendRecords(us, p.from, table, ranges, 1, On("lacking") /\ lacksNoOther)}
 
 (* R16.3: we tell what the other lacks at the places that it told us of.   *)
 (* Syncing.reply                                                           *)
@@ -144,7 +146,7 @@ Reply(us, table, p) ==
 Proceed(us, table, p) ==
     Correct(us, p.from, table, p.records)
         \cup (IF Places(p.ranges, p.last + 1, MaxPlace) = {} THEN {}
-              ELSE {SendRecords(us, p.from, table, p.ranges, p.last + 1)})
+              ELSE {SendRecords(us, p.from, table, p.ranges, p.last + 1, FALSE)})
 
 -----------------------------------------------------------------------------
 (* The world.                                                              *)
@@ -172,11 +174,21 @@ Init ==
                       \E m \in Node : IsDeclared(views[m][s]) /\ views[m][s].i = i}
     /\ pair = {} /\ flaw = {}
 
-(* What must hold of every step: a record does not go backwards. *)
+(* Whether the first records of an undisturbed sync say that a subject is  *)
+(* Alive which is Down at their sender, although nothing else differs.     *)
+Revives(member, table) ==
+    \E other \in pair \ {member}, s \in Subject :
+        /\ \E p \in packets : p.kind = "records" /\ p.first = 1
+        /\ views[member][s] = Unknown /\ views[other][s].st = "lone" /\ table[s].st = "alive"
+        /\ \A t \in Subject \ {s} : views[member][t] = views[other][t] /\ RangeOf(t) # RangeOf(s)
+
+(* What must hold of every step: a record does not go backwards, and a     *)
+(* subject that one member has forgotten is not revived.                   *)
 Learn(member, table) ==
     /\ views' = [views EXCEPT ![member] = table]
     /\ flaw' = flaw \cup (IF \E s \in Subject : table[s] # views[member][s] /\ Supersedes(table[s], views[member][s])
                           THEN {"RecordsMoveForward"} ELSE {})
+                    \cup (IF Revives(member, table) THEN {"TheLoneAreNotRevived"} ELSE {})
 
 (* R16.2, R16.4: a member begins a sync with one whose digest differs.     *)
 (* How long it waits before that, and for an answer, is left open.         *)
@@ -284,6 +296,11 @@ DigestsTellTheActive ==
 
 (* No sync makes a member forget what it knew better (R13.1). *)
 RecordsMoveForward == "RecordsMoveForward" \notin flaw
+
+(* A member that forgets a lone Down gets it back only as Suspect, so its  *)
+(* own failed probe confirms the suspicion.  As Alive it would become a    *)
+(* lone Down again, and two members could repeat that without end (R16.3). *)
+TheLoneAreNotRevived == "TheLoneAreNotRevived" \notin flaw
 
 (* After a sync that nothing disturbed both members have the same digest,  *)
 (* whatever they knew before, whichever began it, and in however many pieces*)

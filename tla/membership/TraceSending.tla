@@ -108,6 +108,12 @@ MayList(step, sent) ==
     IN IF sent[1] \in step.extra.alone THEN sent = <<sent[1], known.g, known.i, "alive", NoId>>
        ELSE IsActive(known) /\ Plain(sent) = <<sent[1], known.g, known.i, known.st>> /\ HasRightAccuser(step, sent)
 
+(* R16.3: the answer to a digest may name as Suspect what is Down in our   *)
+(* view alone.  A trace has no sums, so it does not show when it must.     *)
+MaySuspect(step, asked, sent) ==
+    LET known == step.state.mem[sent[1]]
+    IN asked.k = "syncdigest" /\ sent[1] \in step.extra.alone /\ sent = <<sent[1], known.g, known.i, "suspect", NoId>>
+
 (* R16.3: a reply has a Down or a tombstone only to correct a record.      *)
 (* R14.9: around a partition that Down is a suspicion of ours.             *)
 (* Syncing.reply, Reunion.soften                                           *)
@@ -144,7 +150,8 @@ IsFurther(before, step, line, asked, traced) ==
        /\ CASE traced.k = "syncdigest" ->
                  records = {} /\ (isAnswer \/ (line.op = "Sync" /\ Knows(me, IdentityOf(traced.dst))))
             [] traced.k = "syncrecords" ->
-                 isAnswer /\ asked.k \in {"syncdigest", "syncreply"} /\ \A sent \in records : MayList(step, sent)
+                 /\ isAnswer /\ asked.k \in {"syncdigest", "syncreply"}
+                 /\ \A sent \in records : MayList(step, sent) \/ MaySuspect(step, asked, sent)
             [] traced.k = "syncreply" ->
                  /\ isAnswer /\ asked.k \in {"syncrecords", "syncreply"}
                  /\ \A sent \in records : MayReply(step, asked, sent)

@@ -22,8 +22,8 @@ internal sealed record RecordingHeader(
 /// <typeparam name="TIdentity">The identity of members.</typeparam>
 internal abstract record RecordingEntry<TIdentity>(long Number, int Member, long Microseconds)
 {
-    /// <summary>Of a start or a checkpoint: the rules of the roll call with which the member takes its steps.</summary>
-    public RollCallEdition RollCallEdition { get; init; }
+    /// <summary>Of a start or a checkpoint: the rules with which the member takes its steps.</summary>
+    public RuleEdition RuleEdition { get; init; }
 }
 
 /// <summary>

@@ -61,7 +61,7 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
     /// <summary>The version of its format, which also says which rules its members had.</summary>
     public byte FormatVersion => _entries.Version;
 
-    private RollCallEdition RollCallEdition => RecordingFormat.EditionOf(FormatVersion);
+    private RuleEdition RuleEdition => RecordingFormat.EditionOf(FormatVersion);
 
     /// <summary>The number of entries that were read, without the header.</summary>
     public long GoodEntries { get; private set; }
@@ -209,7 +209,7 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
                     ConfigBytes.Read(ref reader)
                 )
                 {
-                    RollCallEdition = RollCallEdition,
+                    RuleEdition = RuleEdition,
                 };
             case EntryKind.Step:
                 var answers = reader.Bits();
@@ -228,10 +228,10 @@ internal sealed class RecordingReader<TIdentity> : IDisposable
                     member,
                     time,
                     ConfigBytes.Read(ref reader),
-                    _checkpoints.Read(ref reader, RollCallEdition)
+                    _checkpoints.Read(ref reader, RuleEdition)
                 )
                 {
-                    RollCallEdition = RollCallEdition,
+                    RuleEdition = RuleEdition,
                 };
             default:
                 return null;

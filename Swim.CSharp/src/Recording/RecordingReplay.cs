@@ -82,7 +82,7 @@ internal sealed class RecordingReplay<TIdentity>(
 
     private void Start(RecordingEntry<TIdentity> entry, SwimConfig config, State<TIdentity> state)
     {
-        state.RollCallEdition = entry.RollCallEdition;
+        state.RuleEdition = entry.RuleEdition;
         _members.Start(entry.Member, config, state);
     }
 

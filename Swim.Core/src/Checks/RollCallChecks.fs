@@ -49,7 +49,7 @@ module internal RollCallChecks =
         && mayCall seen
         && RollCall.isComplete
             &seen.Rules.Config
-            before.RollCallEdition
+            before.RuleEdition
             before.Members.ActiveCount
             before.RollCall
 
@@ -85,7 +85,7 @@ module internal RollCallChecks =
         | _ -> ValueNone
 
     let private isEndedBy (seen: Observation<'Id>) (kind: MessageKind) : bool =
-        RollCall.isAnswer kind || seen.Before.RollCallEdition = RollCallEdition.First
+        RollCall.isAnswer kind || seen.Before.RuleEdition = RuleEdition.FirstRollCall
 
     /// R14.10: no packet but an answer ends a roll call. The first other one begins it again, and later ones do not.
     let onlyAnswersEndRollCalls (seen: Observation<'Id>) : bool =
@@ -105,7 +105,7 @@ module internal RollCallChecks =
         let config = seen.Rules.Config
         let longest = Sizing.longestSuspicion &config config.SuspectToDownAfter
 
-        before.RollCallEdition <> RollCallEdition.Current
+        before.RuleEdition = RuleEdition.FirstRollCall
         || before.SilentPeriods = 0
         || not (isFailure seen)
         || seen.After.Members.ActiveCount = before.Members.ActiveCount

@@ -146,6 +146,13 @@ module internal Row =
         else
             record &row
 
+    /// R16.3: the record for a member that lacks it. What is Down in our view alone is Suspect, so that a failed probe there confirms it.
+    let lacked (row: inref<Row<'Id>>) : MemberRecord<'Id> =
+        if row.Remarks.IsOurViewAlone then
+            MemberRecord.suspect row.Identity row.Incarnation
+        else
+            record &row
+
 /// A row as it is kept, without references: nothing in the rows of a large table has to be visited when garbage is
 /// collected.
 [<Struct; NoEquality; NoComparison>]

@@ -252,3 +252,21 @@ module MemberTable =
         swap owner cursor drawn owned
         owned.Cursor <- cursor + 1
         struct (owned, cursor)
+
+    /// R16.1: what the members that are Down in our view alone add to the sum of one of `count` equal ranges.
+    let internal sumOfOurViewAlone (count: int) (range: int) (table: MemberTable<'Id>) : uint64 =
+        let width = (1UL <<< 32) / uint64 count
+        let first = uint64 range * width
+        let sum = ref 0UL
+
+        let add (place: uint32) (position: int) : bool =
+            let cell = &table.Rows.Cells.Reference position
+            let isInRange = uint64 place < first + width
+
+            if isInRange && cell.Remarks.IsOurViewAlone then
+                sum.Value <- sum.Value + table.Rows.DigestOf &cell
+
+            isInRange
+
+        HashIndex.visitFrom (uint32 first) add table.Index
+        sum.Value

@@ -3,15 +3,6 @@ namespace Swim.Core
 open System
 open Swim
 
-/// The rules of the roll call that a member has. Only the replay of an earlier release's recording has older ones.
-type internal RollCallEdition =
-    /// R14.7 to R14.11.
-    | Current = 0uy
-    /// R14.7 to R14.9, where any packet ends a roll call.
-    | First = 1uy
-    /// None of these rules.
-    | Absent = 2uy
-
 /// What a member remembers while many others are silent: the roll call (R14.7), the contact (R14.8), the reunion (R14.9).
 [<NoEquality; NoComparison>]
 type internal RollCall<'Id> =
@@ -155,10 +146,10 @@ module internal RollCall =
     /// Whether we are alone if the round in progress gets no answer.
     let isComplete
         (config: inref<SwimConfig>)
-        (edition: RollCallEdition)
+        (edition: RuleEdition)
         (others: int)
         (call: RollCall<'Id>)
         : bool =
         calls others call.Round >= int64 Passes * int64 others
         && isTelling &config others call.IsOneWay call.Round
-        && (edition <> RollCallEdition.Current || outlastsBlackout &config others call.Round)
+        && (edition = RuleEdition.FirstRollCall || outlastsBlackout &config others call.Round)

@@ -148,8 +148,8 @@ type State<'Id> internal (source: State<'Id>) =
     /// What we remember while many others are silent (R14.7 to R14.11).
     member val internal RollCall: RollCall<'Id> = source.RollCall with get, set
 
-    /// Which of R14.7 to R14.11 this member has: all, unless the recording of an earlier release is replayed.
-    member val internal RollCallEdition: RollCallEdition = source.RollCallEdition with get, set
+    /// Which rules this member has: all, unless the recording of an earlier release is replayed.
+    member val internal RuleEdition: RuleEdition = source.RuleEdition with get, set
 
     /// Whether there are roll calls. What a roll call concludes must be open to refutation, and its members must be asked
     /// again: else a short blackout would leave every member alone for good.
@@ -158,12 +158,12 @@ type State<'Id> internal (source: State<'Id>) =
         && config.AccountableAccusers
         && config.PeriodicAnnounceToDown.HasValue
         && not config.DownIsFinal
-        && state.RollCallEdition <> RollCallEdition.Absent
+        && state.RuleEdition <> RuleEdition.NoRollCall
 
     /// R14.1, R14.11: how long a probe period lasts that begins now. Rounds measure time, so health does not stretch them
     /// once it is clear that answers are not merely late.
     member internal state.ProbePeriod(config: inref<SwimConfig>) : TimeSpan =
-        if state.RollCall.IsUnheard && state.RollCallEdition = RollCallEdition.Current then
+        if state.RollCall.IsUnheard && state.RuleEdition <> RuleEdition.FirstRollCall then
             config.ProbePeriod
         else
             Sizing.probePeriod &config state.Health.Score

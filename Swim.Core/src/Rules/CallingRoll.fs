@@ -81,7 +81,7 @@ module internal CallingRoll =
         let call = RollCall.withContact sender step.State.RollCall
 
         step.Change().RollCall <-
-            if RollCall.isAnswer kind || step.State.RollCallEdition = RollCallEdition.First then
+            if RollCall.isAnswer kind || step.State.RuleEdition = RuleEdition.FirstRollCall then
                 { RollCall.ended call with IsAnswered = true }
             elif call.IsOneWay then
                 call
@@ -116,7 +116,7 @@ module internal CallingRoll =
         step.Change().RollCall <-
             if continues then { call with Round = call.Round + 1 } else RollCall.ended call
 
-        if continues && RollCall.isComplete &step.Rules.Config step.State.RollCallEdition others call then
+        if continues && RollCall.isComplete &step.Rules.Config step.State.RuleEdition others call then
             for position in others - 1 .. -1 .. max 0 (others - RollCall.DownsPerRound) do
                 let known = step.State.Members[position]
                 let record = MemberRecord.down known.Identity known.Incarnation

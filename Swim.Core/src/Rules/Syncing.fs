@@ -177,13 +177,14 @@ module internal Syncing =
 
         covered
 
-    /// R16.3: tells what we know in these ranges from `first` on, as much as fits.
+    /// R16.3: tells what we know in these ranges from `first` on, as much as fits. `suspects` names as Suspect what is Down in our view alone.
     let private sendRecords
         (step: StepContext<'Id>)
         (destination: 'Id)
         channel
         ranges
         (first: uint32)
+        (suspects: bool)
         : unit =
         let piece =
             SyncPiece(step, roomForRecords step destination Message.syncRecords channel ranges)
@@ -193,9 +194,10 @@ module internal Syncing =
 
         let addMember position =
             let row = members.Rows[position]
+            let record = if suspects then Row.lacked &row else Row.shared &row
 
             not (Row.isShared &row)
-            || piece.TryAdd(ValueSome(Row.shared &row), ValueOption.map Sharing.forSync row.Metadata)
+            || piece.TryAdd(ValueSome record, ValueOption.map Sharing.forSync row.Metadata)
 
         let addItem position =
             items.Rows[position].IsSpent
@@ -212,11 +214,23 @@ module internal Syncing =
 
         Sending.sendSync step Message.syncRecords destination channel part piece.Records piece.Items
 
-    /// R16.3: compares the sums of a member with ours.
+    /// R16.3: compares the sums of a member with ours. If it lacks only members that are Down in our view alone, it has probably forgotten
+    /// them. It gets them as Suspect, because two members would otherwise bring a dead one back to each other without end.
     let private compare (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
+        let members = step.State.Members
         let theirs = packet.Sync.Sums
-        let ranges = Array.map2 (<>) theirs (ownSums step theirs.Length)
-        sendRecords step packet.Header.Source packet.Channel ranges 0u
+        let ours = ownSums step theirs.Length
+
+        let lacksNoOther (range: int) : bool =
+            theirs[range] = ours[range]
+            || theirs[range] + MemberTable.sumOfOurViewAlone ours.Length range members = ours[range]
+
+        let suspects =
+            members.OurViewAloneCount > 0
+            && step.State.RuleEdition = RuleEdition.Current
+            && Seq.forall lacksNoOther (Seq.init ours.Length id)
+
+        sendRecords step packet.Header.Source packet.Channel (Array.map2 (<>) theirs ours) 0u suspects
 
     /// What we know at the address of a record that we were told, if that says something else: a record that supersedes
     /// it, or a tombstone. Of what is Down in our view alone that is the incarnation.
@@ -287,15 +301,9 @@ module internal Syncing =
             true
         else
             let record =
-                if row.Remarks.IsOurViewAlone then
-                    if told.Names row.Identity then
-                        ValueNone
-                    else
-                        ValueSome(MemberRecord.suspect row.Identity row.Incarnation)
-                elif repeats || not (told.Names row.Identity) then
-                    ValueSome members[position]
-                else
-                    ValueNone
+                if not (told.Names row.Identity) then ValueSome(Row.lacked &row)
+                elif repeats && not row.Remarks.IsOurViewAlone then ValueSome members[position]
+                else ValueNone
 
             let said =
                 if repeats then
@@ -358,7 +366,7 @@ module internal Syncing =
             correct step source packet.Channel packet.Updates
 
         match SyncPart.NextFrom(part.Ranges, uint64 part.Last + 1UL) with
-        | ValueSome next -> sendRecords step source packet.Channel part.Ranges next
+        | ValueSome next -> sendRecords step source packet.Channel part.Ranges next false
         // After a correction more may follow.
         | ValueNone when not isCorrection -> endJoining step
         | ValueNone -> ()

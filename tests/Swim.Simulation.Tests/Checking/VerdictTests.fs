@@ -78,6 +78,23 @@ let tests =
                 "R9 a feed is one too many"
                 (Given.joined 4 6000.0 [ 1000.0, ScenarioAction.Restart 3 ])
 
+            testCase "R16.3 two members do not bring a dead one back to each other without end"
+            <| fun () ->
+                let text =
+                    "nodes 4
+                    config local remove-down-after=6548ms max-packet-size=212 down-is-final=on \
+                        suspicion-confirmations=1 accountable-accusers=off periodic-gossip=1/403ms
+                    begin joined
+                    network latency 20ms..330ms loss 6%
+                    length 5500ms
+                    at 0s split 1,3 | 2 | 4
+                    at 1149ms freeze 3 for 4203ms
+                    at 1149ms share 3 event red 0"
+
+                let scenario = Expect.wantOk (ScenarioText.read text |> Result.mapError string) "the scenario"
+                let trial = { Identities = Mixed; Scenario = scenario; RandomSeed = 428982UL; Tries = 1 }
+                Expect.isEmpty (Scenarios.run (RealProtocol()) trial).Failures "member 2 stays away"
+
             testCase "the verdict does not expect members to agree that never learned of each other"
             <| fun () ->
                 let scenario =

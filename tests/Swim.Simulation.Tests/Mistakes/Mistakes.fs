@@ -146,9 +146,9 @@ let private overlooksRollCall (rules: Rules<'Id>, state: State<'Id>, event: Even
 
 /// Takes a step without R14.10 and R14.11.
 let private takesFirstEdition (rules: Rules<'Id>, state: State<'Id>, event: Event<'Id>) =
-    let having edition = changed (fun (copy: State<'Id>) -> copy.RollCallEdition <- edition)
-    let struct (after, effects) = real (rules, having RollCallEdition.First state, event)
-    struct (having state.RollCallEdition after, effects)
+    let having edition = changed (fun (copy: State<'Id>) -> copy.RuleEdition <- edition)
+    let struct (after, effects) = real (rules, having RuleEdition.FirstRollCall state, event)
+    struct (having state.RuleEdition after, effects)
 
 let private ofHealth () : (string * Step<'Id>) list =
     [

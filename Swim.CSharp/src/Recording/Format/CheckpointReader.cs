@@ -13,7 +13,7 @@ namespace Swim.Recording.Format;
 internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
 {
     // Arguments are evaluated from left to right, in the order in which they were written.
-    public Checkpoint<TIdentity> Read(ref ByteReader reader, RollCallEdition edition) =>
+    public Checkpoint<TIdentity> Read(ref ByteReader reader, RuleEdition edition) =>
         new(
             reader.ReadIdentity(codec),
             reader.UInt16(),
@@ -49,13 +49,13 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
                 ReadPiles(ref reader)
             ),
             reader.Varint(),
-            edition == RollCallEdition.Absent ? RollCall.none<TIdentity>() : ReadRollCall(ref reader, edition)
+            edition == RuleEdition.NoRollCall ? RollCall.none<TIdentity>() : ReadRollCall(ref reader, edition)
         );
 
-    private RollCall<TIdentity> ReadRollCall(ref ByteReader reader, RollCallEdition edition) =>
+    private RollCall<TIdentity> ReadRollCall(ref ByteReader reader, RuleEdition edition) =>
         new(
             reader.Int32(),
-            edition == RollCallEdition.Current && reader.Flag(),
+            edition != RuleEdition.FirstRollCall && reader.Flag(),
             reader.Flag(),
             ReadIdentityIfAny(ref reader),
             reader.Int32(),

@@ -42,17 +42,17 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
         WriteSync(writer, image.Sync);
         WriteShared(writer, image);
 
-        if (state.RollCallEdition != RollCallEdition.Absent)
+        if (state.RuleEdition != RuleEdition.NoRollCall)
         {
-            WriteRollCall(writer, image.RollCall, state.RollCallEdition);
+            WriteRollCall(writer, image.RollCall, state.RuleEdition);
         }
     }
 
-    private void WriteRollCall(ByteWriter writer, RollCall<TIdentity> call, RollCallEdition edition)
+    private void WriteRollCall(ByteWriter writer, RollCall<TIdentity> call, RuleEdition edition)
     {
         writer.Varint((ulong)call.Round);
 
-        if (edition == RollCallEdition.Current)
+        if (edition != RuleEdition.FirstRollCall)
         {
             writer.Flag(call.IsOneWay);
         }

@@ -17,6 +17,9 @@ internal static class RecordingFormat
     /// <summary>The version of members without R14.10 and R14.11.</summary>
     public const byte VersionOfFirstRollCall = 3;
 
+    /// <summary>The last version of members that always name as Alive in a SyncRecords what is Down in their view alone (R16.3).</summary>
+    public const byte VersionOfSecondRollCall = 4;
+
     /// <summary>The bytes of the magic and the version, before the first entry.</summary>
     public const int PreludeSize = 8;
 
@@ -39,13 +42,14 @@ internal static class RecordingFormat
     public static ulong Renewals<TIdentity>(AddressClaims<TIdentity> claims) =>
         (ulong)((claims.Waits * RenewalsOfWait) + claims.Renewals);
 
-    /// <summary>The rules of the roll call that the members had which wrote this version.</summary>
-    public static RollCallEdition EditionOf(byte version) =>
+    /// <summary>The rules that the members had which wrote this version.</summary>
+    public static RuleEdition EditionOf(byte version) =>
         version switch
         {
-            VersionBeforeRollCall => RollCallEdition.Absent,
-            VersionOfFirstRollCall => RollCallEdition.First,
-            _ => RollCallEdition.Current,
+            VersionBeforeRollCall => RuleEdition.NoRollCall,
+            VersionOfFirstRollCall => RuleEdition.FirstRollCall,
+            VersionOfSecondRollCall => RuleEdition.SecondRollCall,
+            _ => RuleEdition.Current,
         };
 }
 
