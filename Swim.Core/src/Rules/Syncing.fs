@@ -220,17 +220,18 @@ module internal Syncing =
         let members = step.State.Members
         let theirs = packet.Sync.Sums
         let ours = ownSums step theirs.Length
+        let ranges = Array.map2 (<>) theirs ours
 
-        let lacksNoOther (range: int) : bool =
-            theirs[range] = ours[range]
+        let lacksNoOther (range: int) (differs: bool) : bool =
+            not differs
             || theirs[range] + MemberTable.sumOfOurViewAlone ours.Length range members = ours[range]
 
         let suspects =
             members.OurViewAloneCount > 0
             && step.State.RuleEdition = RuleEdition.Current
-            && Seq.forall lacksNoOther (Seq.init ours.Length id)
+            && Array.forall id (Array.mapi lacksNoOther ranges)
 
-        sendRecords step packet.Header.Source packet.Channel (Array.map2 (<>) theirs ours) 0u suspects
+        sendRecords step packet.Header.Source packet.Channel ranges 0u suspects
 
     /// What we know at the address of a record that we were told, if that says something else: a record that supersedes
     /// it, or a tombstone. Of what is Down in our view alone that is the incarnation.
