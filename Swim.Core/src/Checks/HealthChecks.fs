@@ -147,7 +147,7 @@ module internal HealthChecks =
     /// R14.1: the worse our health, the longer the next probe period. R14.11: but not from the second round of a roll call on.
     let healthStretchesPeriods (seen: Observation<'Id>) =
         let isTimed =
-            seen.After.SilentPeriods > 1 && seen.After.RuleEdition <> RuleEdition.FirstRollCall
+            seen.After.SilentPeriods > 1 && RuleEdition.hasPatientRollCall seen.After.RuleEdition
 
         not (Observation.isConclusion seen)
         || Observation.forAll 0 seen.Effects.Count (fun index ->

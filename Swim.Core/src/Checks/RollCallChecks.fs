@@ -85,7 +85,7 @@ module internal RollCallChecks =
         | _ -> ValueNone
 
     let private isEndedBy (seen: Observation<'Id>) (kind: MessageKind) : bool =
-        RollCall.isAnswer kind || seen.Before.RuleEdition = RuleEdition.FirstRollCall
+        RollCall.isAnswer kind || not (RuleEdition.hasPatientRollCall seen.Before.RuleEdition)
 
     /// R14.10: no packet but an answer ends a roll call. The first other one begins it again, and later ones do not.
     let onlyAnswersEndRollCalls (seen: Observation<'Id>) : bool =
@@ -105,7 +105,7 @@ module internal RollCallChecks =
         let config = seen.Rules.Config
         let longest = Sizing.longestSuspicion &config config.SuspectToDownAfter
 
-        before.RuleEdition = RuleEdition.FirstRollCall
+        not (RuleEdition.hasPatientRollCall before.RuleEdition)
         || before.SilentPeriods = 0
         || not (isFailure seen)
         || seen.After.Members.ActiveCount = before.Members.ActiveCount

@@ -152,4 +152,4 @@ module internal RollCall =
         : bool =
         calls others call.Round >= int64 Passes * int64 others
         && isTelling &config others call.IsOneWay call.Round
-        && (edition = RuleEdition.FirstRollCall || outlastsBlackout &config others call.Round)
+        && (not (RuleEdition.hasPatientRollCall edition) || outlastsBlackout &config others call.Round)

@@ -10,3 +10,10 @@ type internal RuleEdition =
     | FirstRollCall = 2uy
     /// In addition, R14.7 to R14.9 are off.
     | NoRollCall = 3uy
+
+[<RequireQualifiedAccess>]
+module internal RuleEdition =
+
+    /// Whether R14.10 and R14.11 hold: only an answer ends a roll call, and a roll call outlasts a blackout.
+    let hasPatientRollCall (edition: RuleEdition) : bool =
+        edition = RuleEdition.Current || edition = RuleEdition.SecondRollCall

@@ -163,7 +163,7 @@ type State<'Id> internal (source: State<'Id>) =
     /// R14.1, R14.11: how long a probe period lasts that begins now. Rounds measure time, so health does not stretch them
     /// once it is clear that answers are not merely late.
     member internal state.ProbePeriod(config: inref<SwimConfig>) : TimeSpan =
-        if state.RollCall.IsUnheard && state.RuleEdition <> RuleEdition.FirstRollCall then
+        if state.RollCall.IsUnheard && RuleEdition.hasPatientRollCall state.RuleEdition then
             config.ProbePeriod
         else
             Sizing.probePeriod &config state.Health.Score

@@ -81,7 +81,7 @@ module internal CallingRoll =
         let call = RollCall.withContact sender step.State.RollCall
 
         step.Change().RollCall <-
-            if RollCall.isAnswer kind || step.State.RuleEdition = RuleEdition.FirstRollCall then
+            if RollCall.isAnswer kind || not (RuleEdition.hasPatientRollCall step.State.RuleEdition) then
                 { RollCall.ended call with IsAnswered = true }
             elif call.IsOneWay then
                 call
