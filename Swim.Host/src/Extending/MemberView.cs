@@ -80,8 +80,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public bool IsJoining => Phase is MemberPhase.NotStarted or MemberPhase.Joining;
 
     /// <summary>Whether it lacks the metadata of a member while its join is incomplete. Otherwise such a member has published none, or is new.</summary>
-    public bool AwaitsMetadata =>
-        IsJoinIncomplete && Snapshot!.Members.Any(other => !Snapshot.HasMetadataOf(other.Identity));
+    public bool AwaitsMetadata => IsJoinIncomplete && Snapshot!.LacksAnyMetadata();
 
     /// <summary>Whether the others show the same, so that only their snapshots may differ.</summary>
     public bool HasFactsOf(MemberView other) => this with { Snapshot = other.Snapshot } == other;

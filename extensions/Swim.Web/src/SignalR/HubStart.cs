@@ -54,7 +54,7 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
     private bool MayMissNewcomer =>
         Array.Exists(_asked, peer => peer.Named is null)
         && effects.View.Snapshot is { HasLeft: false } snapshot
-        && snapshot.Members.Any(member => !snapshot.HasMetadataOf(member.Identity));
+        && snapshot.LacksAnyMetadata();
 
     /// <summary>Completes when it <see cref="IsReady"/>.  Any thread may call it.</summary>
     public Task WaitAsync() => _wait.WaitAsync();
