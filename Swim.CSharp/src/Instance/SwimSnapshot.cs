@@ -182,6 +182,9 @@ public sealed class SwimSnapshot<TIdentity>
     /// <summary>Whether a probe has failed without a word from any helper, and no member has answered since (R14.7).</summary>
     internal bool IsCallingRoll => _state.SilentPeriods > 0;
 
+    /// <summary>The sum of all that the member knows, which its acknowledgements carry (R16.1).</summary>
+    internal ulong Digest => _state.Digest;
+
     internal SharedData<TIdentity> Data => new(_state, _identities);
 
     /// <summary>Gets the member whose answer to a sync this one awaits.</summary>

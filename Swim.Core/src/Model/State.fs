@@ -160,6 +160,18 @@ type State<'Id> internal (source: State<'Id>) =
         && not config.DownIsFinal
         && state.RuleEdition <> RuleEdition.NoRollCall
 
+    /// R16.1: what our own record and metadata add to the digest.
+    member internal state.OwnDigest: uint64 =
+        let record = Digest.ofRecord state.Fingerprint state.Incarnation
+
+        match state.Shared.Metadata with
+        | ValueSome metadata -> record + ItemTable.digestWith state.Fingerprint metadata
+        | ValueNone -> record
+
+    /// R16.1: the sum of all that we know, ourselves included; never 0. Only while we are Active.
+    member internal state.Digest: uint64 =
+        max 1UL (state.Members.Digest.Total + state.Shared.Items.Digest.Total + state.OwnDigest)
+
     /// R14.1, R14.11: how long a probe period lasts that begins now. Rounds measure time, so health does not stretch them
     /// once it is clear that answers are not merely late.
     member internal state.ProbePeriod(config: inref<SwimConfig>) : TimeSpan =

@@ -61,16 +61,10 @@ type internal StepContext<'Id when 'Id: equality>() =
     member _.State = state
 
     /// R16.1: what we add ourselves to the digest: our record, and what we say of ourselves.
-    member _.OwnDigest: uint64 =
-        let record = Digest.ofRecord state.Fingerprint state.Incarnation
-
-        match state.Shared.Metadata with
-        | ValueSome metadata -> record + ItemTable.digestWith state.Fingerprint metadata
-        | ValueNone -> record
+    member _.OwnDigest: uint64 = state.OwnDigest
 
     /// R16.1: the sum of all that we know, ourselves included; never 0. Only while we are Active.
-    member step.Digest: uint64 =
-        max 1UL (state.Members.Digest.Total + state.Shared.Items.Digest.Total + step.OwnDigest)
+    member _.Digest: uint64 = state.Digest
 
     /// Our own record.
     member _.Self: MemberRecord<'Id> = state.Self rules.Config.DownIsFinal

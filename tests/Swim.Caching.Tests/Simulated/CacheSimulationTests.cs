@@ -19,6 +19,11 @@ public sealed class CacheSimulationTests
     public void R20_8_A_tool_that_stops_before_its_join_is_complete_leaves_no_old_value_at_those_it_has_met() =>
         Assert.Null(Simulator.Try(Scenario.Of(738961954).With([1, 2, 3, 4])).Failure);
 
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R21_4_Two_newcomers_that_agree_with_each_other_keep_the_bound() =>
+        Assert.Null(Simulator.Try(Scenario.Of(491076844)).Failure);
+
     [Theory]
     [InlineData(0, 11, false, "which was removed")]
     [InlineData(0, 9, false, null)]

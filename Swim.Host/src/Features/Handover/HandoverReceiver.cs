@@ -48,6 +48,7 @@ internal sealed class HandoverReceiver(HostedMember member, Handovers parts)
             _taken = CompletionOf(header.Source, packet.Items);
         }
 
+        _taken ??= parts.Doubt.HandlerOf(packet);
         return isTaken;
     }
 

@@ -22,6 +22,7 @@ internal sealed class Handovers
         Sender = new(member);
         Contents = new(member, Sender);
         FirstSync = new(member, hasSeeds: seeds is not null);
+        Doubt = new(member);
         Joining = new(member, this);
         Leaving = new(member, this);
         Changes = new(member, this);
@@ -38,6 +39,7 @@ internal sealed class Handovers
     public HandoverSender Sender { get; }
     public ContentRequests Contents { get; }
     public FirstSync FirstSync { get; }
+    public MetadataDoubt Doubt { get; }
     public JoinHandover Joining { get; }
     public LeaveHandover Leaving { get; }
     public RecentLeaves RecentLeaves { get; }

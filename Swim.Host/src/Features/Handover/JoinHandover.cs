@@ -12,7 +12,6 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
 
     private volatile StateFetch? _fetch;
     private volatile bool _hasMet;
-    private volatile bool _hasGivenUp;
     private Action? _fetched;
     private long _beganAt;
     private long _readyAt;
@@ -30,8 +29,8 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
     public bool IsFetching =>
         HasMet ? _fetch is not null : member.Snapshot.ConnectionState == ConnectionState.Active;
 
-    /// <summary>Whether the member is still fetching the items, or has given that up because they did not arrive. Any thread may read it.</summary>
-    public bool IsIncomplete => IsFetching || _hasGivenUp;
+    /// <summary>Whether the member knows a cluster, and may still lack the metadata of its members. Any thread may read it.</summary>
+    public bool IsIncomplete => HasMet ? parts.Doubt.IsActive : IsFetching;
 
     public HandoverRole Role =>
         member.IsDefunct ? HandoverRole.Left
@@ -104,8 +103,15 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
 
     public override void Tick()
     {
-        if (_fetch is not { } fetch || member.IsDefunct || fetch.TryComplete() || IsLastMember())
+        if (_fetch is not { } fetch)
         {
+            End();
+            return;
+        }
+
+        if (member.IsDefunct || fetch.TryComplete() || IsLastMember())
+        {
+            parts.Doubt.End();
             End();
             return;
         }
@@ -128,7 +134,6 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
 
         if (member.Clock.GetElapsedTime(_arrivedAt) >= Period || waited >= member.Options.AloneAfter)
         {
-            _hasGivenUp = true;
             End();
         }
     }
@@ -145,7 +150,7 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
         _beganAt = member.Clock.Now;
         _arrivedAt = member.Clock.Now;
         _hasWarned = false;
-        _hasGivenUp = false;
+        parts.Doubt.Begin();
         DueAt = 0;
     }
 

@@ -1,0 +1,76 @@
+using Swim.Host;
+
+namespace Swim.Caching.Tests.Simulated;
+
+/// <summary>R21.4: a newcomer whose first sync is late waits for the metadata of others, but not for metadata that a member never sends.</summary>
+public sealed class MissingMetadataTests : CacheTest
+{
+    public MissingMetadataTests() => Options.MaxStaleTime = TimeSpan.FromSeconds(3);
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(0, 20)]
+    [InlineData(3, 20)]
+    public void R21_4_A_member_without_metadata_does_not_prolong_the_wait(int instances, double age)
+    {
+        var plain = Cluster.Start(null, [.. Form(instances).Select(one => one.Machine)]);
+        Cluster.Run(age);
+        Cluster.Network.HasStreams = false;
+        var newcomer = StartBeside(plain);
+        InterruptJoin(newcomer);
+
+        Read(8);
+
+        AssertKeepsEntries(newcomer);
+    }
+
+    [Fact]
+    public void R21_4_A_sync_ends_the_wait_without_an_equal_digest()
+    {
+        var plain = Cluster.Start(null, Form(1)[0].Machine);
+        Cluster.Run(20);
+        Cluster.Network.HasStreams = false;
+        var newcomer = StartBeside(plain);
+        InterruptJoin(newcomer);
+
+        Cluster.Within(10, () => newcomer.Others.Any());
+
+        Assert.False(newcomer.Process.Context.View.AwaitsMetadata);
+    }
+
+    [Fact]
+    public void R21_4_The_wait_ends_after_30_seconds_if_no_sync_completes()
+    {
+        var mute = VirtualCluster.Defaults with
+        {
+            Config = VirtualCluster.Defaults.Config with { Syncs = false },
+        };
+        var plain = Cluster.Start(mute);
+        var newcomer = StartBeside(plain);
+
+        Read(31);
+
+        Assert.True(newcomer.Process.Context.View.AwaitsMetadata);
+        AssertKeepsEntries(newcomer);
+    }
+
+    private VirtualCache StartBeside(VirtualMachine seed) =>
+        Start(VirtualCluster.Defaults with { Seeds = [seed.Seed] });
+
+    /// <summary>Without TCP the sync needs seconds anyway, and a short loss of packets delays it beyond the member's patience.</summary>
+    private void InterruptJoin(VirtualCache newcomer)
+    {
+        Cluster.Run(0.5);
+        Cluster.Split(newcomer.Machine);
+        Cluster.Run(3);
+        Assert.True(newcomer.Process.Context.View.AwaitsMetadata);
+        Cluster.Network.Heal();
+    }
+
+    private void AssertKeepsEntries(VirtualCache cache)
+    {
+        Fill(cache);
+        Cluster.Run(5);
+        Assert.True(cache.Has(Price));
+    }
+}
