@@ -9,6 +9,9 @@ internal interface IPacketTap<TIdentity>
     /// <summary>Returns true if the core is not to get this packet. Its records are valid until the next packet arrives.</summary>
     bool TakesReceived(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime);
 
+    /// <summary>Is called with the digest that an acknowledgement carries (R16.2), before the core gets that packet.</summary>
+    void HearsDigest(TIdentity sender, ulong digest);
+
     /// <summary>Returns true if the host will send this request for contents later.</summary>
     bool TakesRequest(TIdentity destination, ArraySegment<SharedItem<TIdentity>> notices);
 }

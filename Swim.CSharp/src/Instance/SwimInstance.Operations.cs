@@ -259,6 +259,11 @@ public sealed partial class SwimInstance<TIdentity>
             return SwimError.None;
         }
 
+        if (packet.Digest != 0)
+        {
+            Tap?.HearsDigest(header.Source, packet.Digest);
+        }
+
         if (channel == PacketChannel.Stream)
         {
             _effects.Asking = header.Source;

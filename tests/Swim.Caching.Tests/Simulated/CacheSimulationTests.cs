@@ -21,7 +21,7 @@ public sealed class CacheSimulationTests
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public void R21_4_Two_newcomers_that_agree_with_each_other_keep_the_bound() =>
+    public void R21_4_Two_newcomers_without_TCP_keep_the_bound() =>
         Assert.Null(Simulator.Try(Scenario.Of(491076844)).Failure);
 
     [Theory]

@@ -39,6 +39,35 @@ public sealed class MissingMetadataTests : CacheTest
     }
 
     [Fact]
+    public void R21_4_An_equal_digest_ends_the_wait_without_a_sync()
+    {
+        var plain = Cluster.Start();
+        Cluster.Run(20);
+        Cluster.Network.HasStreams = false;
+        var newcomer = StartBeside(plain);
+        InterruptJoin(newcomer, seconds: 4.5);
+
+        Cluster.Within(5, () => !newcomer.Process.Context.View.AwaitsMetadata);
+    }
+
+    [Fact]
+    public void R21_4_Two_newcomers_that_agree_only_with_each_other_keep_the_bound()
+    {
+        var remover = Form(3)[0];
+        Cluster.Network.HasStreams = false;
+        VirtualCache[] newcomers = [Start(), Start()];
+        Array.ForEach(newcomers, Fill);
+        remover.Memory.Remove(Price);
+        Cluster.Run(0.5);
+
+        Cluster.Split(newcomers[0].Machine, newcomers[1].Machine);
+        Cluster.Run(3);
+
+        Assert.All(newcomers, one => Assert.DoesNotContain(remover.Process.Identity, one.Others));
+        Assert.All(newcomers, one => Assert.False(one.Has(Price)));
+    }
+
+    [Fact]
     public void R21_4_The_wait_ends_after_30_seconds_if_no_sync_completes()
     {
         var mute = VirtualCluster.Defaults with
@@ -58,11 +87,11 @@ public sealed class MissingMetadataTests : CacheTest
         Start(VirtualCluster.Defaults with { Seeds = [seed.Seed] });
 
     /// <summary>Without TCP the sync needs seconds anyway, and a short loss of packets delays it beyond the member's patience.</summary>
-    private void InterruptJoin(VirtualCache newcomer)
+    private void InterruptJoin(VirtualCache newcomer, double seconds = 3)
     {
         Cluster.Run(0.5);
         Cluster.Split(newcomer.Machine);
-        Cluster.Run(3);
+        Cluster.Run(seconds);
         Assert.True(newcomer.Process.Context.View.AwaitsMetadata);
         Cluster.Network.Heal();
     }

@@ -21,6 +21,8 @@ internal sealed class HandoverReceiver(HostedMember member, Handovers parts)
     public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
         parts.Contents.Defers(destination, notices);
 
+    public void HearsDigest(NodeIdentity sender, ulong digest) => parts.Doubt.HearDigest(sender, digest);
+
     public bool TakesReceived(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime)
     {
         var header = packet.Header;

@@ -20,9 +20,15 @@ internal sealed class MetadataDoubt(HostedMember member)
 
     /// <summary>Returns what to do once the core has taken the packet, or null if the packet cannot end the doubt.</summary>
     public Action? HandlerOf(in Packet<NodeIdentity> packet) =>
-        IsActive && (HasOwnDigest(packet) || IsLastOfSync(packet))
-            ? EndIfInformed(packet.Header.Source)
-            : null;
+        IsActive && IsLastOfSync(packet) ? HandlerOfSyncWith(packet.Header.Source) : null;
+
+    public void HearDigest(NodeIdentity sender, ulong digest)
+    {
+        if (IsActive && digest == member.Snapshot.Digest)
+        {
+            EndIfInformed(sender);
+        }
+    }
 
     /// <summary>R16.3: either member may have begun the sync. A reply that covers no range is only a correction.</summary>
     private static bool IsLastOfSync(in Packet<NodeIdentity> packet) =>
@@ -30,10 +36,10 @@ internal sealed class MetadataDoubt(HostedMember member)
         && (packet.Header.Kind == MessageKind.SyncRecords || part.Ranges.Contains(true))
         && SyncPart.NextFrom(part.Ranges, part.Last + 1UL).IsNone;
 
-    private bool HasOwnDigest(in Packet<NodeIdentity> packet) =>
-        packet.Digest != 0 && packet.Digest == member.Snapshot.Digest;
+    // The closure is created here, so that other packets allocate nothing.
+    private Action HandlerOfSyncWith(NodeIdentity other) => () => EndIfInformed(other);
 
-    private Action EndIfInformed(NodeIdentity other) => () => _isActive &= !IsInformed(other);
+    private void EndIfInformed(NodeIdentity other) => _isActive &= !IsInformed(other);
 
     /// <summary>
     /// Two newcomers agree with each other while both lack the metadata of all older members, so the other member must have had the time to
