@@ -173,20 +173,15 @@ internal sealed class KeyRingExchange(
         }
     }
 
-    /// <summary>Adds the entries of a message, and continues when the new ones are saved, so that a confirmed entry survives a crash.</summary>
+    /// <summary>
+    /// Adds the entries of a message, and continues when all that the sender names are saved, so that a confirmed entry survives a crash.
+    /// It is not enough to wait for the new ones, because another exchange may have brought an entry a moment earlier.
+    /// </summary>
     private void Receive(KeyRingMessage message, NodeIdentity sender, Action then)
     {
         var added = store.Replica.Add(message.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>());
         added.ForEach(entry => KeyRingLog.Received(logger, entry.Name, sender));
-
-        if (added.Count > 0)
-        {
-            store.BeginSync(effects, then);
-        }
-        else
-        {
-            then();
-        }
+        store.WhenSaved(effects, message.Names, then);
     }
 
     private void End(Peer peer, string? obstacle)

@@ -11,6 +11,9 @@ internal sealed class KeyRingStore
     private readonly KeyDirectory? _directory;
     private readonly KeyRingProblems _problems;
 
+    // The entries that the last sync has saved, or has failed to. Those that were read at the start count as saved.
+    private volatile KeyRingEntry[] _synced;
+
     /// <exception cref="InvalidOperationException">The directory cannot be read.</exception>
     public KeyRingStore(KeyDirectory? directory, KeyRingProblems problems)
     {
@@ -21,6 +24,7 @@ internal sealed class KeyRingStore
         {
             var stored = directory?.Read() ?? [];
             Replica.Add(stored);
+            _synced = Replica.Entries;
 
             if (!stored.TrueForAll(Replica.Covers))
             {
@@ -62,6 +66,27 @@ internal sealed class KeyRingStore
         }
     }
 
+    /// <summary>
+    /// Calls back under the lock once the ring has no entry with one of these names that is still to be saved. It checks again after a
+    /// sync, because another such entry may have arrived meanwhile.
+    /// </summary>
+    public void WhenSaved(IExtensionEffects effects, string[] names, Action then)
+    {
+        if (
+            _directory is not null
+            && NamesOf(Replica.Entries).Except(NamesOf(_synced)).Intersect(names).Any()
+        )
+        {
+            effects.UseFiles(SyncDirectory, () => WhenSaved(effects, names, then));
+        }
+        else
+        {
+            then();
+        }
+
+        static IEnumerable<string> NamesOf(KeyRingEntry[] entries) => entries.Select(entry => entry.Name);
+    }
+
     /// <summary>Syncs the directory without the lock, and then calls back under it. Without a directory it calls back at once.</summary>
     public void BeginSync(IExtensionEffects effects, Action ended)
     {
@@ -87,11 +112,14 @@ internal sealed class KeyRingStore
 
         lock (_lock)
         {
+            var entries = Replica.Entries;
+
             try
             {
                 var stored = _directory.Read();
                 Replica.Add(stored);
-                _directory.Write(Replica.Entries, stored);
+                entries = Replica.Entries;
+                _directory.Write(entries, stored);
                 _problems.Clear(Subject);
             }
             catch (Exception exception)
@@ -101,6 +129,8 @@ internal sealed class KeyRingStore
                     $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {ReasonOf(exception)}"
                 );
             }
+
+            _synced = entries;
         }
     }
 }

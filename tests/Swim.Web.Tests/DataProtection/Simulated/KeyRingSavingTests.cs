@@ -1,0 +1,92 @@
+using Swim.Web.DataProtection;
+using static Swim.Web.Tests.Simulated.VirtualKeyRing;
+
+namespace Swim.Web.Tests.Simulated;
+
+/// <summary>An instance with a directory confirms only the entries that it has saved, however they have reached it.</summary>
+public sealed class KeyRingSavingTests : IDisposable
+{
+    private readonly VirtualCluster _cluster = new();
+    private readonly Folder _folder = new();
+    private readonly VirtualKeyRing _one;
+    private readonly VirtualKeyRing _saver;
+
+    public KeyRingSavingTests()
+    {
+        _one = new(_cluster, AddLocal(_cluster));
+        _saver = new(_cluster, AddLocal(_cluster, _one.Machine), directory: _folder[""]);
+        _cluster.Run(5);
+    }
+
+    private int SavedKeys => Directory.GetFiles(_folder[""], "*.xml").Length;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_key_that_two_exchanges_bring_is_confirmed_to_neither_before_it_is_saved()
+    {
+        var other = new VirtualKeyRing(_cluster, AddLocal(_cluster, _one.Machine));
+        _cluster.Run(5);
+        var keys = Keys(1);
+        DelayFiles(true);
+
+        Task[] changes = [_one.Add(keys), other.Add(keys)];
+        _cluster.Run(1);
+        Assert.Equal((1, 0), (_saver.Replica.KeyCount, SavedKeys));
+        Assert.DoesNotContain(changes, change => change.IsCompleted);
+
+        DelayFiles(false);
+        _cluster.Within(0.1, () => changes.All(change => change.IsCompletedSuccessfully));
+        Assert.Equal(1, SavedKeys);
+    }
+
+    [Fact]
+    public void A_key_that_arrives_while_another_is_saved_is_not_confirmed_with_that_one()
+    {
+        var keys = Keys(2);
+        DelayFiles(true);
+        _saver.Replica.Add([keys[0]]);
+        var isAnswered = CallSaverWithNamesOf(keys);
+
+        // The second key arrives after the first was saved, but before the extension has learnt of that.
+        _saver.Process.Scheduler.StallsWorkers = true;
+        DelayFiles(false);
+        _cluster.Run(2.5);
+        DelayFiles(true);
+        _saver.Replica.Add([keys[1]]);
+        _saver.Process.Scheduler.StallsWorkers = false;
+        _cluster.Run(0.1);
+        Assert.Equal(1, SavedKeys);
+        Assert.False(isAnswered());
+
+        DelayFiles(false);
+        _cluster.Within(0.1, isAnswered);
+        Assert.Equal(2, SavedKeys);
+    }
+
+    [Fact]
+    public void A_caller_does_not_wait_for_the_saving_of_a_key_that_it_lacks()
+    {
+        DelayFiles(true);
+        _saver.Replica.Add(Keys(1));
+
+        var isAnswered = CallSaverWithNamesOf([]);
+
+        Assert.True(isAnswered());
+        Assert.Equal(0, SavedKeys);
+    }
+
+    /// <summary>Makes the first call of an exchange, and gives it the time to arrive. The result tells whether it has its reply.</summary>
+    private Func<bool> CallSaverWithNamesOf(KeyRingEntry[] entries)
+    {
+        var ring = new KeyRingReplica();
+        ring.Add(entries);
+        var payload = ring.MessageFor(null).ToBytes();
+        var call = _one.Machine.Messages.Ask(_saver.Machine.Identity, "data-protection.Shop", payload);
+        _cluster.Run(0.1);
+        return () => call is { HasEnded: true, Failure: null };
+    }
+
+    /// <summary>The thread for files has ended for lack of work, so it is the only one that a shortage of threads holds up.</summary>
+    private void DelayFiles(bool isDelayed) => _saver.Process.Scheduler.LacksThreads = isDelayed;
+}
